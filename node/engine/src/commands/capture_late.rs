@@ -117,7 +117,7 @@ mod tests {
         Action, Audience, BUYER_BYTES_MAX, Grade, HoldId, Limits, Millis, OrderId, OrderStateName, Receipt,
         RefundId,
     };
-    use crate::{RefundReason, Rejection, ReturnPolicy, SalePhase, SeatClaim, SeatIndex, Settings};
+    use crate::{LimitsOverTime, RefundReason, Rejection, ReturnPolicy, SalePhase, SeatClaim, SeatIndex, Settings};
 
     fn capture() -> Action {
         Action::CaptureLate {
@@ -168,9 +168,9 @@ mod tests {
     const REST: Millis = Millis(1_000);
 
     /// The same, once the hold has lapsed: the seats rest.
-    fn resting_since_declined() -> Stage {
+    fn resting_since_declined(limits: Limits) -> Stage {
         let returns = ReturnPolicy { rest_ms_min: REST, rest_ms_max: REST, is_drawn: false };
-        let mut stage = Stage::with(layout(&[&[10]]), Settings { returns, ..settings(Limits::default()) });
+        let mut stage = Stage::with(layout(&[&[10]]), Settings { returns, ..settings(limits) });
         stage.begin_payment("ann", &[1, 2]);
         stage.pass(Millis(600_000));
         stage.must(Action::DeclinePayment { order: OrderId(1), reason: "no cover".into() });
@@ -181,7 +181,7 @@ mod tests {
     #[test]
     fn sells_seats_that_rest_since_it_was_declined() {
         for has_ben_had_them in [false, true] {
-            let mut stage = resting_since_declined();
+            let mut stage = resting_since_declined(Limits::default());
             if has_ben_had_them {
                 stage.pass(REST);
                 stage.must(Action::ExpireHold { hold: HoldId(2) });
@@ -194,10 +194,10 @@ mod tests {
         }
     }
 
-    /// I6: nobody waits for what they have.
+    /// I6: nobody waits for what they have. Only where buyers need not pause can they queue for a seat that they have just lost.
     #[test]
     fn ends_the_wait_for_what_it_sells() {
-        let mut stage = resting_since_declined();
+        let mut stage = resting_since_declined(Limits { over_time: LimitsOverTime::NONE, ..Limits::default() });
         stage.wait("ann", 1);
         stage.wait("ben", 1);
         stage.must(capture());
@@ -209,7 +209,7 @@ mod tests {
     /// The time of a rest stands still in it, as that of holds does.
     #[test]
     fn sells_seats_that_have_rested_through_a_pause() {
-        let mut stage = resting_since_declined();
+        let mut stage = resting_since_declined(Limits::default());
         stage.must(Action::PauseSale { reason: "a lamp has fallen".into(), holds_wait: true });
         stage.pass(Millis(60_000));
         stage.must(Action::ResumeSale);
