@@ -30,6 +30,7 @@ mod seat_map;
 mod shard_clock;
 mod snapshot_request;
 mod suspension;
+mod watcher_groups;
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};

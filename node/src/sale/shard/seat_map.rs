@@ -10,9 +10,10 @@ use bytes::Bytes;
 use earlybird_engine::{Counts, Millis, SalePause, SalePhase, SeatIndex, State, Timestamp};
 use earlybird_proto::encode_seat_changes;
 use parking_lot::Mutex;
-use tokio::sync::broadcast;
+use tokio::sync::watch;
 
 use super::free_seats::{FreeSeats, count_free_seats, encode_changed_counts, recount_free_seats};
+use super::watcher_groups::WatcherGroups;
 
 /// Shortest and longest time between two deltas.
 const PUBLISH_EVERY_MS_MIN: u64 = 100;
@@ -81,8 +82,7 @@ pub(crate) struct SeatMapFeed {
     recent: Mutex<VecDeque<Arc<SeatMapDelta>>>,
     /// Time until the next delta.
     pause_ms: AtomicU64,
-    /// None after the shard was closed.
-    sender: Mutex<Option<broadcast::Sender<Arc<SeatMapDelta>>>>,
+    watchers: WatcherGroups,
 }
 
 impl SeatMapFeed {
@@ -103,7 +103,7 @@ impl SeatMapFeed {
             current: ArcSwap::from_pointee(first),
             recent: Mutex::new(VecDeque::with_capacity(DELTAS_KEPT)),
             pause_ms: AtomicU64::new(PUBLISH_EVERY_MS_MIN),
-            sender: Mutex::new(Some(broadcast::Sender::new(DELTAS_KEPT))),
+            watchers: WatcherGroups::default(),
         }
     }
 
@@ -145,7 +145,7 @@ impl SeatMapFeed {
             is_cancelled,
         });
         changed.clear();
-        // `SeatMapWatch::new` takes the same lock, so that a new watcher gets each delta after its snapshot exactly once.
+        // Under the lock, so that a watcher who sees the new version finds its delta.
         let mut recent = self.recent.lock();
         self.current.store(Arc::new(SeatMapSnapshot {
             version,
@@ -161,13 +161,23 @@ impl SeatMapFeed {
         if recent.len() == DELTAS_KEPT {
             recent.pop_front();
         }
-        recent.push_back(Arc::clone(&delta));
-        if let Some(sender) = &*self.sender.lock() {
-            let delta_bytes = delta.changes.len() + delta.free_seats_changes.len();
-            self.pause_ms.store(pause_ms(delta_bytes, sender.receiver_count()), Ordering::Relaxed);
-            // The send fails if there are no watchers.
-            drop(sender.send(delta));
+        let delta_bytes = delta.changes.len() + delta.free_seats_changes.len();
+        recent.push_back(delta);
+        drop(recent);
+        self.pause_ms.store(pause_ms(delta_bytes, self.watchers.count_watchers()), Ordering::Relaxed);
+        self.watchers.wake_all();
+    }
+
+    /// What a watcher with this version needs next: the delta after it if that is kept, else a snapshot. None if it has the newest.
+    fn find_update(&self, version: Option<u64>) -> Option<SeatMapUpdate> {
+        if version == Some(self.current.load().version) {
+            return None;
         }
+        let recent = self.recent.lock();
+        Some(match recent.iter().rfind(|delta| Some(delta.from_version) == version) {
+            Some(delta) => SeatMapUpdate::Delta(Arc::clone(delta)),
+            None => SeatMapUpdate::Snapshot(self.current()),
+        })
     }
 
     /// When the next delta may be published after one at `published_at`.
@@ -176,12 +186,12 @@ impl SeatMapFeed {
     }
 
     pub(super) fn is_watched(&self) -> bool {
-        self.sender.lock().as_ref().is_some_and(|sender| sender.receiver_count() > 0)
+        self.watchers.count_watchers() > 0
     }
 
     /// Ends all watches.
     pub(super) fn close(&self) {
-        self.sender.lock().take();
+        self.watchers.close();
     }
 }
 
@@ -192,22 +202,19 @@ fn status_byte(state: &State, seat: u32) -> u8 {
 /// A watch of one seat map. All watches share the same deltas.
 pub struct SeatMapWatch {
     shard: Arc<super::Shard>,
-    /// Updates to send before the live deltas, in reverse order.
-    backlog: Vec<SeatMapUpdate>,
-    receiver: Option<broadcast::Receiver<Arc<SeatMapDelta>>>,
+    /// The version that the watcher has; none until it has a snapshot of this activation.
+    version: Option<u64>,
+    /// Tells that there may be a later one. None if the shard was closed before the watch began.
+    turn: Option<watch::Receiver<()>>,
 }
 
 impl SeatMapWatch {
     /// Begins with the deltas after `resume` (generation and version) if all of them are still kept, else with a snapshot.
     pub(super) fn new(shard: Arc<super::Shard>, resume: Option<(u64, u64)>) -> Self {
         let feed = &shard.seat_map;
-        let recent = feed.recent.lock();
-        let receiver = feed.sender.lock().as_ref().map(broadcast::Sender::subscribe);
-        let current = feed.current();
-        let backlog = missed_deltas(&recent, &current, resume)
-            .unwrap_or_else(|| vec![SeatMapUpdate::Snapshot(Arc::clone(&current))]);
-        drop(recent);
-        Self { shard, backlog, receiver }
+        let resume = resume.filter(|(generation, _)| *generation == feed.current.load().generation);
+        let turn = feed.watchers.add_watcher();
+        Self { shard, version: resume.map(|(_, version)| version), turn }
     }
 
     /// The activation that is watched.
@@ -217,35 +224,20 @@ impl SeatMapWatch {
 
     /// The next update. None when the shard was closed: ask the directory for the performance again, and resume the watch.
     pub async fn next(&mut self) -> Option<SeatMapUpdate> {
-        if let Some(update) = self.backlog.pop() {
-            return Some(update);
-        }
-        match self.receiver.as_mut()?.recv().await {
-            Ok(delta) => Some(SeatMapUpdate::Delta(delta)),
-            Err(broadcast::error::RecvError::Closed) => None,
-            Err(broadcast::error::RecvError::Lagged(_)) => {
-                *self = Self::new(Arc::clone(&self.shard), None);
-                self.backlog.pop()
+        loop {
+            if let Some(update) = self.shard.seat_map.find_update(self.version) {
+                self.version = Some(match &update {
+                    SeatMapUpdate::Snapshot(snapshot) => snapshot.version,
+                    SeatMapUpdate::Delta(delta) => delta.version,
+                });
+                return Some(update);
+            }
+            if self.turn.as_mut()?.changed().await.is_err() {
+                // What was published last may not have had its turn.
+                self.turn = None;
             }
         }
     }
-}
-
-/// The deltas that a watcher has missed, in reverse order. None if they are not all kept.
-fn missed_deltas(
-    recent: &VecDeque<Arc<SeatMapDelta>>,
-    current: &SeatMapSnapshot,
-    resume: Option<(u64, u64)>,
-) -> Option<Vec<SeatMapUpdate>> {
-    let (generation, version) = resume?;
-    if generation != current.generation || version > current.version {
-        return None;
-    }
-    if version < current.version && recent.front().is_none_or(|oldest| oldest.from_version > version) {
-        return None;
-    }
-    let later = recent.iter().rev().take_while(|delta| delta.from_version >= version);
-    Some(later.map(|delta| SeatMapUpdate::Delta(Arc::clone(delta))).collect())
 }
 
 /// Time until the next delta, after one of this size went to this many watchers.
