@@ -12,7 +12,8 @@
 //!
 //! From form 5 on, the names of buyers are in a row of their own beside it, see `names.rs`. In a row that begins with an entry of form 4 they
 //! are among the bytes that the checksum is over. When one of them is erased, the row keeps its checksum, and so the chain; what it says then is
-//! compared with `rewritten`. So somebody who can write to the database could change such a row, and no other, without anybody noticing.
+//! compared with `rewritten`. So somebody who can write to the database could change such a row without anybody noticing. The checksum of all
+//! later rows has a mark at its end, which is in the chain with it: none of them can be passed off as such a row.
 //!
 //! Before form 4, each entry had a row of its own: its body is the entry, and there is neither checksum nor chain. The chain begins with
 //! the first row after those. Of such a row, `rewritten` only tells that a name was erased in it.
@@ -32,6 +33,8 @@ use crate::rows::{corrupt, unsigned};
 
 /// The most bytes of a shared row, so that whoever reads a journal has room for what is read at once.
 const ROW_BYTES_MAX: usize = 64 << 20;
+/// Follows the hash in the checksum of a row that is never rewritten.
+const FINAL_MARK: u8 = Form::NAMES_APART.0;
 
 /// In the order of `journal.sql`. The last ones are the checksum of what was written over it, the chain of the row before, and the names.
 pub(crate) type JournalColumns = (
@@ -119,7 +122,8 @@ impl<'a> RowPlan<'a> {
         let numbers = [self.first.0, self.epoch.0, self.at.0, self.entries];
         let hash = hash_row(self.performance, numbers, self.kind, &self.body);
         let (kept, names) = keep_names(&self.names).unzip();
-        self.checksum = Some(add_names(hash, names));
+        let checksum = add_names(hash, names);
+        self.checksum = Some(if self.has_names_apart { mark_final(checksum) } else { checksum });
         self.kept_names = kept;
     }
 }
@@ -174,9 +178,12 @@ pub(crate) fn read_row(
     };
     let rewritten = rewritten.map(Hash::from_column);
     let found = add_names(hash_row(performance, [first, epoch, at, entries], &kind, &body), names_hash);
-    if found != *rewritten.as_ref().unwrap_or(&checksum)
-        || (rewritten.is_some() && !begins_in_old_form(&body))
-    {
+    let is_sound = match (checksum.as_bytes().len() > found.as_bytes().len(), rewritten) {
+        (true, None) => mark_final(found) == checksum,
+        (true, Some(_)) => false,
+        (false, rewritten) => found == *rewritten.as_ref().unwrap_or(&checksum),
+    };
+    if !is_sound {
         return Err(damaged());
     }
     if chain.as_deref() != Some(continue_chain(before.as_deref(), &checksum).as_bytes()) {
@@ -266,8 +273,10 @@ fn split_entry(body: &[u8]) -> Option<(u64, &[u8], &[u8])> {
     Some((passed_ms, entry, behind))
 }
 
-fn begins_in_old_form(body: &[u8]) -> bool {
-    split_entry(body).is_some_and(|(_, entry, _)| entry.first() < Some(&Form::NAMES_APART.0))
+fn mark_final(checksum: Hash) -> Hash {
+    let mut bytes = checksum.into_bytes();
+    bytes.push(FINAL_MARK);
+    Hash::from_column(bytes)
 }
 
 /// The name is in it, so that no row counts in the journal of another performance.

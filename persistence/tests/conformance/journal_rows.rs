@@ -159,6 +159,26 @@ pub(crate) async fn a_rewritten_row_is_noticed(fixture: &Fixture) {
     store.close().await;
 }
 
+/// Rows of form 4 are written over when a name is erased, and the chain stays. That is no way to change a later one.
+pub(crate) async fn no_row_is_passed_off_as_one_whose_names_were_erased(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    let mut forged = writer.batch("a", 1, 1);
+    (forged.entries[0].form, forged.entries[0].body) = (Form(4), "\u{4}ben".into());
+    fixture.store.append(&forged).await.unwrap();
+    fixture.store.close().await;
+    fixture.run("UPDATE journal SET performance_id = 'forged'").await;
+    let store = open(&fixture.url).await.unwrap();
+    store.append(&writer.batch("a", 1, 1)).await.unwrap();
+    store.close().await;
+    let forged = |column| format!("(SELECT {column} FROM journal WHERE performance_id = 'forged')");
+    let columns = format!("body = {}, rewritten = {}", forged("body"), forged("checksum"));
+    fixture.run(&format!("UPDATE journal SET {columns} WHERE performance_id = 'a'")).await;
+    let store = open(&fixture.url).await.unwrap();
+    let what = fault(&*store, "a", 0).await;
+    assert!(what.contains("a damaged row in its journal, of the entries 1 to 1"), "{what}");
+    store.close().await;
+}
+
 pub(crate) async fn a_damaged_row_is_named(fixture: &Fixture) {
     const DAMAGES: [&str; 12] = [
         "sequence = 3",

@@ -166,6 +166,7 @@ conformance! {
         of_appends_that_overlap_one_wins,
         a_missing_row_is_not_the_end,
         a_rewritten_row_is_noticed,
+        no_row_is_passed_off_as_one_whose_names_were_erased,
         a_damaged_row_is_named,
     },
     jobs::{
