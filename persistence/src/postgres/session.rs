@@ -46,7 +46,7 @@ pub(super) async fn prepare(
         settings.push(("enable_seqscan", "off".to_owned()));
     }
     let (names, values): (Vec<&str>, Vec<String>) = settings.into_iter().unzip();
-    let (pid, started_us, ..): (i32, i64, i64, Option<String>) =
+    let (pid, started_us, ..): (i32, i64, i64, Option<String>, Option<String>) =
         sqlx::query_as(include_str!("../../sql/postgres/session.sql"))
             .bind(names)
             .bind(values)
