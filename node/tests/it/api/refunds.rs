@@ -50,6 +50,55 @@ async fn the_fee_of_the_policy_is_kept_and_all_of_it_shows() {
     assert_eq!(orders.list_orders(list).await.expect("a page").into_inner().orders, [rest]);
 }
 
+#[tokio::test]
+async fn days_are_those_of_the_venue() {
+    let house = House::open().await;
+    let mut catalog = v1::catalog_client::CatalogClient::new(house.server.channel());
+    let get = v1::GetPerformanceRequest { name: NAME.into() };
+    let present = catalog.get_performance(get).await.expect("it exists").into_inner();
+    let in_berlin = v1::UpdateVenueRequest {
+        venue: Some(v1::Venue {
+            name: present.venue.clone(),
+            time_zone: "Europe/Berlin".into(),
+            ..Default::default()
+        }),
+        update_mask: Some(prost_types::FieldMask { paths: vec!["time_zone".into()] }),
+        request_id: request_id(),
+    };
+    catalog.update_venue(in_berlin).await.expect("a good time zone");
+    for (number, (time_zone, expected)) in
+        [("", Some("Europe/Berlin")), ("Asia/Seoul", None)].into_iter().enumerate()
+    {
+        let steps = vec![v1::RefundStep::default()];
+        let terms = v1::Performance {
+            start_time: Some(from_now(86_400)),
+            refund_policy: Some(v1::RefundPolicy {
+                steps,
+                time_zone: time_zone.into(),
+                ..Default::default()
+            }),
+            etag: String::new(),
+            ..present.clone()
+        };
+        let create = v1::CreatePerformanceRequest {
+            performance_id: format!("night-{number}"),
+            performance: Some(terms.clone()),
+            request_id: request_id(),
+        };
+        let created = catalog.create_performance(create).await.map(tonic::Response::into_inner);
+        for answer in [created, update(&house, terms, &["start_time", "refund_policy"]).await] {
+            match expected {
+                Some(zone) => {
+                    assert_eq!(answer.expect("good terms").refund_policy.expect("a policy").time_zone, zone)
+                }
+                None => {
+                    assert!(failure(answer).0.message().contains("must be that of the venue, Europe/Berlin"))
+                }
+            }
+        }
+    }
+}
+
 /// The performance is five days away: a fifth is kept, as on all days from the third before it on.
 #[tokio::test]
 async fn the_fee_depends_on_the_day() {

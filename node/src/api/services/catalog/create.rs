@@ -11,6 +11,7 @@ use tonic::Status;
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
 use super::performance::{check_spec, wire_performance};
+use super::refund_steps::count_days_at_venue;
 use super::venue::wire_venue;
 use super::{CatalogService, venue_not_found};
 use crate::api::errors::{Problem, Reason};
@@ -93,7 +94,10 @@ impl CatalogService {
         let venue = VenueId::from(venue);
         let layout = self.find_venue(&venue).await?.venue.layout.0.clone();
         let now = self.node.clock.now();
-        let mut spec = check_spec(performance, &layout, now, &mut wrong);
+        // A copy: the request as it was sent is what its repetition is known by.
+        let mut performance = performance.clone();
+        count_days_at_venue(&*self.node.store, &mut performance, &venue).await?;
+        let mut spec = check_spec(&performance, &layout, now, &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
         let form = self.node.cluster.journal_form().written();
         if form < Form::V4 {

@@ -3,11 +3,14 @@
 use earlybird_engine::{
     CloseBeforeStart, LocalClock, RefundFee, RefundSchedule, RefundStep, Timestamp, UtcOffset,
 };
+use earlybird_persistence::{Store, VenueId};
 use earlybird_proto::v1;
 use jiff::Span;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
+use tonic::Status;
 
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::parse_time_zone;
 use crate::api::wire::validate::AMOUNT_MINOR_MAX;
 use crate::api::wire::violations::Violations;
@@ -19,13 +22,41 @@ const CLOSE_DAYS_MAX: u32 = 365;
 const CLOCK_SPAN_MS: i64 = 3 * 366 * 24 * 3_600_000;
 const TIME_FORM: &str = "%H:%M";
 
+/// Has a refund policy count its days by the clocks of the venue, if that has a time zone: the policy need not name it, and may not
+/// name another.
+pub(super) async fn count_days_at_venue(
+    store: &dyn Store,
+    performance: &mut v1::Performance,
+    venue: &VenueId,
+) -> Result<(), Status> {
+    let Some(policy) = performance.refund_policy.as_mut().filter(|policy| depends_on_day(policy)) else {
+        return Ok(());
+    };
+    // Not from the cache: the venue may have got its time zone at another node a moment ago.
+    let changes = store.venue_changes(venue, venue).await.map_err(Problem::from)?.pop();
+    let Some(zone) = changes.map(|changes| changes.time_zone).filter(|zone| !zone.is_empty()) else {
+        return Ok(());
+    };
+    let mut wrong = Violations::default();
+    if policy.time_zone.is_empty() {
+        policy.time_zone = zone.into();
+    } else if !policy.time_zone.eq_ignore_ascii_case(&zone) {
+        wrong.add(format!("{POLICY}.time_zone"), format!("must be that of the venue, {zone}, or empty"));
+    }
+    wrong.into_result(Reason::InvalidPerformance)
+}
+
+fn depends_on_day(policy: &v1::RefundPolicy) -> bool {
+    !policy.steps.is_empty() || policy.close_before_start.is_some()
+}
+
 /// Checks the parts of a refund policy that depend on the day; none if it has none. The second value is when refunds close by them.
 pub(super) fn check_schedule(
     wire: &v1::RefundPolicy,
     start_time: Option<Timestamp>,
     wrong: &mut Violations,
 ) -> (Option<RefundSchedule>, Option<Timestamp>) {
-    if wire.steps.is_empty() && wire.close_before_start.is_none() {
+    if !depends_on_day(wire) {
         return (None, None);
     }
     let zone = wrong.check_value(format!("{POLICY}.time_zone"), parse_time_zone(&wire.time_zone));

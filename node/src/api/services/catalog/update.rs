@@ -12,6 +12,7 @@ use tokio::time::Instant;
 use tonic::Status;
 
 use super::performance::{check_spec, show_changes, wire_performance};
+use super::refund_steps::count_days_at_venue;
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
@@ -47,11 +48,15 @@ impl Api {
         let id = validate::request_id(&request.request_id)?;
         let stamp = RequestStamp { id, fingerprint: request.fingerprint(&mut Fingerprinter::default()) };
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
-        let wanted = request.performance.unwrap_or_default();
+        let mut wanted = request.performance.unwrap_or_default();
         let name = names::performance("performance.name", &wanted.name)?;
         caller.may_see(name)?;
         let shard = self.find_shard(name).await?;
         let info = shard.performance();
+        let is_new_policy = fields.iter().any(|field| field == "refund_policy");
+        if is_new_policy && !shard.read_state(|state| state.has_answered(id)) {
+            count_days_at_venue(&*self.node.store, &mut wanted, &info.venue).await?;
+        }
         loop {
             // 2. Make the new terms from the present ones. A request that is repeated has changed the etag itself.
             let (present, is_repeated) =
