@@ -1,12 +1,14 @@
 //! Turns entries of journals, and what happens to members and coupons, into changes as the API tells them.
 
 use bytes::Bytes;
-use earlybird_engine::{Entry, Event, Form, HoldId, OrderId, RefundId, SeatIndex, Timestamp, decode_entry};
+use earlybird_engine::{
+    Entry, Event, Form, HoldId, OrderId, RefundId, SeatCharge, SeatIndex, Timestamp, decode_entry,
+};
 use earlybird_persistence::{
     CommitPlace, CommittedRow, JournalRecord, PEOPLE, PerformanceId, PersonChange, Sequence,
 };
 use earlybird_proto::v1::Change;
-use earlybird_proto::v1::change::Type;
+use earlybird_proto::v1::change::{Charge, Type};
 use earlybird_proto::{names, time};
 use prost::Message as _;
 
@@ -173,8 +175,9 @@ fn describe_event(performance: &str, event: &Event) -> Option<Change> {
             Change { seats: seat_numbers(seats), ..of_hold(Type::Resting, hold) }
         }
         Event::RestEnded { hold } => of_hold(Type::Freed, hold),
-        Event::PaymentBegun { order, hold, amount_minor, .. } => Change {
+        Event::PaymentBegun { order, hold, amount_minor, charges, .. } => Change {
             hold: names::of_hold(performance, hold),
+            charges: charges.iter().map(wire_charge).collect(),
             amount_minor: *amount_minor,
             ..of_order(Type::Paying, order)
         },
@@ -213,6 +216,15 @@ fn describe_event(performance: &str, event: &Event) -> Option<Change> {
         Event::SettlementAwaited { .. } | Event::RequestsForgotten => return None,
     };
     Some(change)
+}
+
+fn wire_charge(charge: &SeatCharge) -> Charge {
+    Charge {
+        ticket_type: charge.ticket_type.to_string(),
+        price_minor: charge.price_minor,
+        fee_minor: charge.fee_minor,
+        discount_minor: charge.discount_minor,
+    }
 }
 
 fn wire_time(at: Timestamp) -> Option<prost_types::Timestamp> {

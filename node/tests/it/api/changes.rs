@@ -61,6 +61,8 @@ async fn check_changes(plan: Plan) {
     assert_eq!(types(&past), [Type::Held, Type::Paying, Type::Paid, Type::Held]);
     assert_eq!((past[0].buyer_id.as_str(), &past[0].seats, &past[0].hold), ("ann", &hold.seats, &hold.name));
     assert_eq!((&past[1].order, past[1].amount_minor), (&order.name, hold.amount_minor));
+    let prices: Vec<i64> = past[1].charges.iter().map(|charge| charge.price_minor).collect();
+    assert_eq!(prices, [STALLS_MINOR, CIRCLE_MINOR]);
     assert_eq!((&past[2].order, past[2].performance.as_str()), (&order.name, NAME));
     assert_eq!((past[1].caused_by.as_str(), past[2].caused_by.as_str()), ("caller", "server"));
 
