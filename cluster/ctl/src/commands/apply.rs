@@ -69,16 +69,29 @@ pub(crate) async fn apply(
     }
     confirm(manner, "Make these changes?")?;
     // 3. Make them.
-    let venue = match venue {
-        Some(venue) => venue,
-        None => import_venue(on, file).await?,
+    let mut done = Vec::new();
+    let made = async {
+        let venue = match venue {
+            Some(venue) => venue,
+            None => import_venue(on, file).await?,
+        };
+        update_venue(on, file, &venue).await?;
+        done.push(name_of_venue(file));
+        for performance in performances {
+            let name = name_of_performance(performance.section);
+            put_performance(on, file, performance).await?;
+            done.push(name);
+        }
+        match show {
+            Some(show) => put_show(on, file, show).await,
+            None => Ok(()),
+        }
     };
-    update_venue(on, file, &venue).await?;
-    for performance in performances {
-        put_performance(on, file, performance).await?;
-    }
-    if let Some(show) = show {
-        put_show(on, file, show).await?;
+    if let Err(failure) = made.await {
+        if !done.is_empty() {
+            eprintln!("As the file says by now: {}. Apply it again for the rest.", done.join(", "));
+        }
+        return Err(failure);
     }
     manner.output.print(&changes)
 }

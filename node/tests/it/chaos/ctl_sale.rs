@@ -102,6 +102,20 @@ async fn a_file_says_what_is_on_sale() {
     assert_eq!(same, created, "and nothing else");
 }
 
+/// `earlybirdctl` tells them from limits that somebody has set by the defaults, which it has to know as the node does.
+#[tokio::test]
+async fn limits_that_no_file_has_set_follow_the_others() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let wider =
+        [("seats_per_buyer_max = 4, hold_ttl = \"7m\"", "seats_per_buyer_max = 20, hold_ttl = \"45m\"")];
+    let (changed, created) = (Server::start().await, Server::start().await);
+    for changes in [&[][..], &wider, &[], &wider] {
+        apply(&changed, &write(folder.path(), changes), &[]).await;
+    }
+    apply(&created, &write(folder.path(), &wider), &[]).await;
+    assert_eq!(premiere(&changed).await.limits, premiere(&created).await.limits);
+}
+
 /// Whoever searches for it finds all its evenings, also one that another file has added.
 #[tokio::test]
 async fn a_file_says_what_show_its_performances_belong_to() {
@@ -143,6 +157,11 @@ async fn a_wrong_file_is_refused_with_its_line() {
         let told = fault(&server, &file).await;
         let place = format!("carmen.toml:{}: ", line(from));
         assert!(told.contains(&place) && told.contains(said), "{place} {said}: {told}");
+        assert_eq!(
+            told.contains("by now: venues/early-bird-club."),
+            said.contains("unknown category"),
+            "{told}"
+        );
     }
     let file = write(folder.path(), &[]);
     apply(&server, &file, &[]).await;

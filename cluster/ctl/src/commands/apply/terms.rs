@@ -3,6 +3,7 @@
 //! A node shows values that nobody has set: they come from others, and follow them when these change. Here they are left out. Sent back, they
 //! would stay as they were, or not go with what the file changes.
 
+use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::{Limits, Performance};
 use prost_types::Duration;
 
@@ -51,7 +52,7 @@ fn leave_out_defaults(performance: &mut Performance) {
     }
 }
 
-/// The defaults are those that the API describes.
+/// The defaults are those that the API describes. A test with a real node, in `ctl_sale.rs`, keeps them the same as the engine's.
 fn leave_out_default_limits(limits: &mut Limits) {
     let hold_ttl_ms = span_ms(limits.hold_ttl).unwrap_or(600_000);
     let offer_ttl_ms = span_ms(limits.offer_ttl).unwrap_or(hold_ttl_ms);
@@ -72,7 +73,7 @@ fn leave_out_default_limits(limits: &mut Limits) {
 }
 
 fn span_ms(span: Option<Duration>) -> Option<i64> {
-    span.map(|span| span.seconds.saturating_mul(1_000).saturating_add(i64::from(span.nanos / 1_000_000)))
+    span.as_ref().map(duration_ms)
 }
 
 #[cfg(test)]
