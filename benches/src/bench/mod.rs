@@ -26,11 +26,13 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use futures::future::LocalBoxFuture;
 
-use crate::row::Row;
+use crate::row::{Figure, Goal, Row};
 use crate::world::World;
 
 /// Longest that one benchmark may take.
 const TIMEOUT: Duration = Duration::from_secs(900);
+/// What must be left of an older release's rate: two runs of one program differ by as much.
+const TIMES_OLD: f64 = 0.95;
 
 type Run = for<'w> fn(&'w World) -> LocalBoxFuture<'w, anyhow::Result<Vec<Row>>>;
 
@@ -105,6 +107,12 @@ pub async fn run(world: &World, only: &[String]) -> anyhow::Result<Measured> {
         }
     }
     Ok(measured)
+}
+
+/// A rate beside that of an older release, if one has taken turns with this one.
+fn beside_older(what: &str, ours: Figure, old_rates: Vec<f64>) -> Option<Row> {
+    let old = (!old_rates.is_empty()).then(|| Figure::per_second(median(old_rates)))?;
+    Some(Row::new(what, ours, Goal::TimesPeer(TIMES_OLD)).against("the older release", old))
 }
 
 /// The middle one; of two, the better.

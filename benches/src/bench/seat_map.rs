@@ -8,8 +8,9 @@ use anyhow::ensure;
 use earlybird_proto::v1::GetSeatMapRequest;
 use rush::connect::{Wire, seating};
 
-use super::median;
+use super::{beside_older, median};
 use crate::house;
+use crate::peers::earlybird::Earlybird;
 use crate::row::{Figure, Goal, Row};
 use crate::world::World;
 
@@ -18,18 +19,32 @@ const CONNECTIONS: usize = 4;
 const IN_FLIGHT: usize = 32;
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
-    let node = world.node(&[]).await?;
+    let (node, old_node) = (world.node(&[]).await?, world.old_node().await?);
+    let (performance, wires) = sell_half(&node).await?;
+    let old_wires = match &old_node {
+        Some(old_node) => Some(sell_half(old_node).await?.1),
+        None => None,
+    };
+    let (mut rates, mut old_rates) = (Vec::new(), Vec::new());
+    for _ in 0..world.rounds() {
+        if let Some(wires) = &old_wires {
+            old_rates.push(measure_reads(world, wires, &performance).await?);
+        }
+        rates.push(measure_reads(world, &wires, &performance).await?);
+        eprintln!("  {:.0?}/s; older release {:.0?}/s", rates.last(), old_rates.last());
+    }
+    let what = format!("GetSeatMap of {SEATS} seats, unary, {IN_FLIGHT} in flight");
+    let ours = Figure::per_second(median(rates));
+    let row = Row::new(&what, ours, Goal::AtLeast(2_000.0));
+    Ok([row].into_iter().chain(beside_older(&what, ours, old_rates)).collect())
+}
+
+/// A performance of which half of the seats are taken, and connections to its node.
+async fn sell_half(node: &Earlybird) -> anyhow::Result<(String, Vec<Wire>)> {
     let venue = house::import(&node.dialer, "hall", SEATS).await?;
     let performance = house::perform(&node.dialer, &venue, "gala", Duration::from_secs(3_600)).await?;
     house::fill(&node.dialer, &performance, 0..SEATS / 2).await?;
-    let wires: Vec<Wire> = (0..CONNECTIONS).map(|number| node.dialer.channel(number)).collect();
-    let mut rates = Vec::new();
-    for _ in 0..world.rounds() {
-        rates.push(measure_reads(world, &wires, &performance).await?);
-        eprintln!("  {:.0?}/s", rates.last());
-    }
-    let what = format!("GetSeatMap of {SEATS} seats, unary, {IN_FLIGHT} in flight");
-    Ok(vec![Row::new(what, Figure::per_second(median(rates)), Goal::AtLeast(2_000.0))])
+    Ok((performance, (0..CONNECTIONS).map(|number| node.dialer.channel(number)).collect()))
 }
 
 /// Maps read a second.

@@ -8,7 +8,7 @@ use earlybird_proto::v1::{SessionRequest, SessionResponse};
 use rush::connect::Dialer;
 use rush::session::SessionClient;
 
-use super::median;
+use super::{beside_older, median};
 use crate::house;
 use crate::load::{Answered, Commands, Mix, closed, meaning};
 use crate::peers::earlybird::Earlybird;
@@ -31,8 +31,7 @@ const REDIS_COMMANDS_PER_SECOND: u64 = 80_000;
 const BUSY_IN_FLIGHT: usize = 4_096;
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
-    let node = world.node(&[]).await?;
-    let mut stage = Stage::prepare(world, node).await?;
+    let mut stage = Stage::prepare(world).await?;
     let mut rows = stage.beside_echo(world, BUSY_IN_FLIGHT, None).await?;
     for pipeline in PIPELINES {
         let in_flight = pipeline.connections * pipeline.depth;
@@ -41,26 +40,29 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     Ok(rows)
 }
 
-/// The servers, and who buys.
+/// The servers.
 struct Stage {
-    node: Earlybird,
+    ours: Seller,
+    old: Option<Seller>,
     echo: Echo,
     redis: Redis,
+}
+
+/// A node, and who buys from it.
+struct Seller {
+    node: Earlybird,
     venue: String,
     performance: String,
     /// They know which seats are still free.
     scripts: Vec<Mix>,
 }
 
-impl Stage {
-    async fn prepare(world: &World, node: Earlybird) -> anyhow::Result<Self> {
+impl Seller {
+    async fn open(node: Earlybird) -> anyhow::Result<Self> {
         let venue = house::import(&node.dialer, "hall", SEATS).await?;
-        let performance = house::perform(&node.dialer, &venue, "gala", Duration::from_secs(3_600)).await?;
-        house::fill(&node.dialer, &performance, 0..SEATS_TAKEN).await?;
-        let rejection = a_rejection(&node.dialer, &performance).await?;
-        let echo = world.echo(&rejection).await?;
-        let scripts = scripts(&performance);
-        Ok(Self { node, echo, redis: world.redis().await?, venue, performance, scripts })
+        let mut seller = Self { node, venue, performance: String::new(), scripts: Vec::new() };
+        seller.turn_to("gala").await?;
+        Ok(seller)
     }
 
     /// Goes on with a performance whose free seats are all still free.
@@ -72,6 +74,30 @@ impl Stage {
         Ok(())
     }
 
+    /// Messages a second of the node.
+    async fn measure_mix(&mut self, world: &World, in_flight: usize) -> anyhow::Result<f64> {
+        let scripts = std::mem::take(&mut self.scripts);
+        let (rate, tally, scripts) =
+            closed(&self.node.dialer, scripts, in_flight / SESSIONS, world.span()).await?;
+        self.scripts = scripts;
+        let is_sold_out = self.scripts.iter().any(Mix::is_sold_out);
+        ensure!(!is_sold_out, "no seat is free any more: the holds were not the mission's mix");
+        eprintln!("  {:.2}% accepted", tally.accepted as f64 * 100.0 / tally.all() as f64);
+        Ok(rate)
+    }
+}
+
+impl Stage {
+    async fn prepare(world: &World) -> anyhow::Result<Self> {
+        let ours = Seller::open(world.node(&[]).await?).await?;
+        let old = match world.old_node().await? {
+            Some(node) => Some(Seller::open(node).await?),
+            None => None,
+        };
+        let echo = world.echo(&a_rejection(&ours.node.dialer, &ours.performance).await?).await?;
+        Ok(Self { ours, old, echo, redis: world.redis().await? })
+    }
+
     /// Lets the servers take turns with so many commands in flight.
     async fn beside_echo(
         &mut self,
@@ -79,11 +105,17 @@ impl Stage {
         in_flight: usize,
         pipeline: Option<Pipeline>,
     ) -> anyhow::Result<Vec<Row>> {
-        self.turn_to(&format!("gala-{in_flight}")).await?;
-        let (mut ours, mut echoed, mut redis) = (Vec::new(), Vec::new(), Vec::new());
+        for seller in self.old.iter_mut().chain([&mut self.ours]) {
+            seller.turn_to(&format!("gala-{in_flight}")).await?;
+        }
+        let (mut ours, mut old, mut echoed, mut redis) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for _ in 0..world.rounds() {
             echoed.push(self.measure_echo(world, in_flight).await?);
-            ours.push(self.measure_mix(world, in_flight).await?);
+            if let Some(seller) = &mut self.old {
+                old.push(seller.measure_mix(world, in_flight).await?);
+                eprintln!("  older release: {:.0?}/s", old.last());
+            }
+            ours.push(self.ours.measure_mix(world, in_flight).await?);
             eprintln!("  {in_flight} in flight: {:.0?}/s; echo {:.0?}/s", ours.last(), echoed.last());
             if let Some(pipeline) = pipeline {
                 let count = REDIS_COMMANDS_PER_SECOND * world.span().measured.as_secs();
@@ -98,6 +130,7 @@ impl Stage {
         // What a message costs shows in a session that is kept busy; with few in flight both mostly wait.
         let goal = if in_flight == BUSY_IN_FLIGHT { Goal::TimesPeer(0.5) } else { Goal::None };
         let mut rows = vec![Row::new(&what, ours, goal).against("echo stream", figure(echoed))];
+        rows.extend(beside_older(&what, ours, old));
         if let Some(Pipeline { connections, depth }) = pipeline {
             let peer = format!("Redis, -c {connections} -P {depth}");
             rows.push(Row::new(&what, ours, Goal::TimesPeer(3.0)).against(peer, figure(redis)));
@@ -107,20 +140,8 @@ impl Stage {
 
     /// Messages a second of the echo.
     async fn measure_echo(&self, world: &World, in_flight: usize) -> anyhow::Result<f64> {
-        let scripts = scripts(&self.performance);
+        let scripts = scripts(&self.ours.performance);
         let (rate, ..) = closed(&self.echo.dialer, scripts, in_flight / SESSIONS, world.span()).await?;
-        Ok(rate)
-    }
-
-    /// Messages a second of the node.
-    async fn measure_mix(&mut self, world: &World, in_flight: usize) -> anyhow::Result<f64> {
-        let scripts = std::mem::take(&mut self.scripts);
-        let (rate, tally, scripts) =
-            closed(&self.node.dialer, scripts, in_flight / SESSIONS, world.span()).await?;
-        self.scripts = scripts;
-        let is_sold_out = self.scripts.iter().any(Mix::is_sold_out);
-        ensure!(!is_sold_out, "no seat is free any more: the holds were not the mission's mix");
-        eprintln!("  {:.2}% accepted", tally.accepted as f64 * 100.0 / tally.all() as f64);
         Ok(rate)
     }
 }

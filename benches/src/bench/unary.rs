@@ -6,9 +6,10 @@ use earlybird_proto::v1::{HoldSeatsRequest, SessionResponse};
 use rand::Rng;
 use tonic::Code;
 
-use super::median;
+use super::{beside_older, median};
 use crate::house;
 use crate::load::{Calls, Commands, unary};
+use crate::peers::earlybird::Earlybird;
 use crate::row::{Figure, Goal, Row};
 use crate::world::World;
 
@@ -16,12 +17,13 @@ const SEATS: u32 = 10_000;
 const CALLS: Calls = Calls { connections: 4, in_flight: 256 };
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
-    let node = world.node(&[]).await?;
-    let venue = house::import(&node.dialer, "hall", SEATS).await?;
-    let performance = house::perform(&node.dialer, &venue, "gala", Duration::from_secs(3_600)).await?;
-    house::fill(&node.dialer, &performance, 0..SEATS).await?;
+    let (node, old_node) = (world.node(&[]).await?, world.old_node().await?);
+    let performance = sell_out(&node).await?;
+    if let Some(old_node) = &old_node {
+        sell_out(old_node).await?;
+    }
     let echo = world.echo(&SessionResponse::default()).await?;
-    let (mut ours, mut echoed) = (Vec::new(), Vec::new());
+    let (mut ours, mut old, mut echoed) = (Vec::new(), Vec::new(), Vec::new());
     for _ in 0..world.rounds() {
         let empty = |_| HoldSeatsRequest::default;
         echoed.push(unary(&echo.dialer, CALLS, world.span(), Code::Ok, empty).await?);
@@ -29,11 +31,27 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
             let mut commands = Commands::new(&performance);
             move || commands.hold(vec![rand::rng().random_range(0..SEATS)])
         };
+        if let Some(old_node) = &old_node {
+            old.push(unary(&old_node.dialer, CALLS, world.span(), Code::Aborted, late).await?);
+        }
         ours.push(unary(&node.dialer, CALLS, world.span(), Code::Aborted, late).await?);
-        eprintln!("  {:.0?}/s; echo {:.0?}/s", ours.last(), echoed.last());
+        eprintln!(
+            "  {:.0?}/s; echo {:.0?}/s; older release {:.0?}/s",
+            ours.last(),
+            echoed.last(),
+            old.last()
+        );
     }
     let figure = |rates| Figure::per_second(median(rates));
-    let what = format!("unary HoldSeats, rejected, {} in flight", CALLS.in_flight);
-    let row = Row::new(what, figure(ours), Goal::TimesPeer(0.8));
-    Ok(vec![row.against("empty unary echo", figure(echoed))])
+    let (what, ours) = (format!("unary HoldSeats, rejected, {} in flight", CALLS.in_flight), figure(ours));
+    let row = Row::new(&what, ours, Goal::TimesPeer(0.8)).against("empty unary echo", figure(echoed));
+    Ok([row].into_iter().chain(beside_older(&what, ours, old)).collect())
+}
+
+/// A performance of which all seats are taken.
+async fn sell_out(node: &Earlybird) -> anyhow::Result<String> {
+    let venue = house::import(&node.dialer, "hall", SEATS).await?;
+    let performance = house::perform(&node.dialer, &venue, "gala", Duration::from_secs(3_600)).await?;
+    house::fill(&node.dialer, &performance, 0..SEATS).await?;
+    Ok(performance)
 }
