@@ -31,6 +31,7 @@ use super::courier::{Answer, Courier};
 use super::progress::{Line, Progress};
 use super::receiver::Receiver;
 use crate::changes::{ChangeBatch, ChangeFilter, ChangeReader, Changes, ChangesError, write_json};
+use crate::runtime::backoff::Backoff;
 use crate::runtime::clock::Clock;
 use crate::runtime::time::to_store;
 
@@ -278,7 +279,7 @@ async fn wait_until(at: Option<Instant>) {
 }
 
 fn pause_after(tries: u32) -> Duration {
-    (PAUSE_FIRST * (1_u32 << tries.saturating_sub(1).min(10))).min(PAUSE_MAX)
+    Backoff::new(PAUSE_FIRST, PAUSE_MAX).pause_after(tries)
 }
 
 /// The body of a request, as the standard recommends it.

@@ -21,6 +21,11 @@ impl Backoff {
         pause
     }
 
+    /// The pause after so many tries, for callers that keep only their count.
+    pub(crate) fn pause_after(&self, tries: u32) -> Duration {
+        self.next.saturating_mul(2_u32.saturating_pow(tries.saturating_sub(1))).min(self.longest)
+    }
+
     /// Sleeps for the next pause.
     pub(crate) async fn wait(&mut self) {
         tokio::time::sleep(self.next_pause()).await;
