@@ -338,7 +338,8 @@ test("sales that nobody has counted are not sold out, and those that are over ca
 });
 
 test("an operator cancels a performance, which is asked once more, and watches the refunds", async () => {
-  for (let buyer = 0; buyer < 5; buyer++) await buy(`bob-${buyer}`, [22 + buyer]);
+  // One is refunded each second: that is how long the operator has to stop it, also on a busy machine.
+  for (let buyer = 0; buyer < 15; buyer++) await buy(`bob-${buyer}`, [22 + buyer]);
   const order = await buy("bob", [20, 21]);
   const page = await openPage(browser, `${house.console}/#/${performance}`, { viewport: { width: 360, height: 740 } });
   // Whoever presses Enter twice has not read the question.

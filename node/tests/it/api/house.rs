@@ -120,6 +120,17 @@ impl House {
         let provider = provider(plan.payment_ms).await;
         let server = Server::start_with(plan.server.paying_through(&provider)).await;
         create(&server, plan.limits, plan.phases, plan.refund_policy).await;
+        Self::of_server(server, provider)
+    }
+
+    /// The same house after a kill -9.
+    pub(super) async fn kill_and_restart(mut self) -> Self {
+        self.server.kill9().await;
+        self.server.restart().await;
+        Self::of_server(self.server, self._provider)
+    }
+
+    fn of_server(server: Server, provider: Simulator) -> Self {
         let channel = server.channel();
         Self {
             seating: SeatingClient::new(channel.clone()),

@@ -85,6 +85,7 @@ async fn a_hold_keeps_its_price_and_an_order_its_refunds() {
     let kept = v1::RefundPolicy { fee: Some(Fee::FeeBasisPoints(10_000)), ..Default::default() };
     let dearer = v1::Performance { refund_policy: Some(kept), ..prices(2 * STALLS_MINOR) };
     update(&house, dearer, &["prices", "refund_policy"]).await.expect("good terms");
+    let house = house.kill_and_restart().await;
 
     let get = v1::GetHoldRequest { name: held.name.clone(), buyer_id: "alice".into() };
     let shown = house.seating.clone().get_hold(get).await.expect("it lives").into_inner();
@@ -113,6 +114,23 @@ async fn of_two_updates_of_what_was_read_one_wins() {
     let whatever_it_is = v1::Performance { etag: String::new(), ..named("Carmen III") };
     let updated = update(&house, whatever_it_is, &["display_name"]).await.expect("it names no etag");
     assert_eq!(updated.display_name, "Carmen III");
+}
+
+#[tokio::test]
+async fn updates_at_once_undo_nothing_of_each_other() {
+    let house = House::open().await;
+    for round in 1..=20 {
+        let renamed = v1::Performance { display_name: format!("Carmen {round}"), ..Default::default() };
+        let with_fee = v1::Performance { booking_fee_minor: round, ..Default::default() };
+        tokio::try_join!(
+            update(&house, renamed.clone(), &["display_name"]),
+            update(&house, with_fee, &["booking_fee_minor"]),
+        )
+        .expect("neither names an etag");
+        let [now, _] = shown(&house).await;
+        assert_eq!((&now.display_name, now.booking_fee_minor), (&renamed.display_name, round));
+        assert_eq!(now.etag, (2 * round).to_string());
+    }
 }
 
 /// I8, also where the same fields would be wrong by now.

@@ -1,13 +1,15 @@
 //! The port for browsers: whom it lets in, to what, and what caches may keep.
 
 use earlybird_proto::v1;
+use futures::future::select_all;
 use prost::Message;
 use reqwest::{Method, Response, StatusCode};
 use tonic::Code;
 
+use super::connections::{connect, read_to_end};
 use super::memory::taken_bytes;
 use super::tokens::{options_with_tokens, token};
-use super::{CLUB, import, performance, request_id};
+use super::{CLUB, catalog, import, performance, request_id};
 use crate::chaos::eventually;
 use crate::support::{Called, Options, Server, call_by_web};
 
@@ -99,6 +101,22 @@ async fn a_page_acts_for_its_buyer_in_its_performance() {
         assert_eq!(refused.refusal(), Some(Code::PermissionDenied), "{origin:?}");
     }
     assert_eq!(open_session(&server, "https://elsewhere.example").await, Err(Code::InvalidArgument));
+}
+
+#[tokio::test]
+async fn browsers_have_their_own_limit_of_connections() {
+    let options = for_pages(Options::default()).with("EARLYBIRD_BROWSERS__CONNECTIONS_MAX", "2");
+    // So none is closed for its silence.
+    let server = Server::start_with(options.with("EARLYBIRD_GRPC__FIRST_CALL_TIMEOUT", "10m")).await;
+    let mut streams = Vec::new();
+    for _ in 0..3 {
+        streams.push(connect(server.browsers(), b"").await);
+    }
+    select_all(streams.iter_mut().map(|stream| Box::pin(read_to_end(stream)))).await;
+    let mut frontends: Vec<_> = (0..3).map(|_| catalog(&server)).collect();
+    for frontend in &mut frontends {
+        frontend.list_venues(v1::ListVenuesRequest::default()).await.expect("their port has room");
+    }
 }
 
 #[tokio::test]
