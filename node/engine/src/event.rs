@@ -284,8 +284,10 @@ pub enum RefundReason {
     LateCapture,
     /// The bank took the deposit back: there is nothing to pay back, and the seats are free.
     DepositReverted,
-    /// An administrator says that the money went back already, by another way than this server: none is moved.
+    /// An administrator says that the money went back already, past the provider, who keeps that part of the payment: none is moved.
     PaidOutside,
+    /// An administrator says that the provider has paid it back already. None is moved, and the provider's record decides. From form 5 on.
+    PaidByProvider,
 }
 
 impl Event {

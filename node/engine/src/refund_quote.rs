@@ -11,7 +11,7 @@ use crate::commands::shape::check_distinct;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
-    LimitKind, OrderId, OrderStateName, RefundBy, RefundFee, RefundPolicy, RefundReason, RefundState,
+    Form, LimitKind, OrderId, OrderStateName, RefundBy, RefundFee, RefundPolicy, RefundReason, RefundState,
     RefundStep,
 };
 use crate::{Rejection, SeatCharge, SeatIndex, SeatList, Seats, State, Timestamp};
@@ -73,13 +73,22 @@ impl State {
         match by {
             RefundBy::Cancellation if self.cancelled_at.is_none() => Err(Rejection::RefundNotAllowed),
             RefundBy::Cancellation => Ok((0, RefundReason::PerformanceCancelled)),
-            RefundBy::Admin { fee_minor } | RefundBy::Outside { fee_minor }
+            RefundBy::Admin { fee_minor }
+            | RefundBy::Outside { fee_minor }
+            | RefundBy::AtProvider { fee_minor }
                 if !(0..=paid_minor).contains(fee_minor) =>
             {
                 Err(Rejection::InvalidFee { fee_minor: *fee_minor, paid_minor })
             }
             RefundBy::Admin { fee_minor } => Ok((*fee_minor, RefundReason::Admin)),
-            RefundBy::Outside { fee_minor } => Ok((*fee_minor, RefundReason::PaidOutside)),
+            RefundBy::AtProvider { fee_minor } if order.settle_by.is_none() => {
+                self.require_form(Form::V5)?;
+                Ok((*fee_minor, RefundReason::PaidByProvider))
+            }
+            // Of an order that the business settles itself there is no record to look at.
+            RefundBy::Outside { fee_minor } | RefundBy::AtProvider { fee_minor } => {
+                Ok((*fee_minor, RefundReason::PaidOutside))
+            }
             RefundBy::Buyer(_) => {
                 self.check_refund_attempts(order)?;
                 // Buyers of a cancelled performance get everything back, without a fee or a deadline.

@@ -302,7 +302,8 @@ impl CheckFields for v1::RefundOrderRequest {
         let stamp = request_stamp(&self, &self.request_id, by)?;
         let (id, order) = names::order("name", &self.name)?;
         let id_len = id.len();
-        let by = validate::refund_by(self.buyer_id, self.fee_minor, self.paid_outside)?;
+        let by = validate::refund_by(self.buyer_id, self.fee_minor)?;
+        let by = validate::refund_way(by, self.paid_outside, self.paid_by_provider)?;
         let note = self.reason.into();
         let refund_account = self.refund_account.map(validate::refund_account).transpose()?.map(Box::new);
         let to_account = refund_account.is_some();

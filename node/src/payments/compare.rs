@@ -27,6 +27,8 @@ pub(super) struct OrderFacts {
     pub(super) state: OrderStateName,
     pub(super) amount_minor: i64,
     pub(super) refunded_minor: i64,
+    /// How much of that went back past the provider.
+    pub(super) outside_minor: i64,
     /// What was kept of seats that were given back.
     pub(super) fees_minor: i64,
     pub(super) currency: String,
@@ -150,7 +152,7 @@ impl OrderFacts {
             OrderStateName::Paying | OrderStateName::Declined => 0,
             _ if self.is_reverted => 0,
             OrderStateName::Paid | OrderStateName::Refunding | OrderStateName::Refunded => {
-                self.amount_minor.saturating_sub(self.refunded_minor)
+                self.amount_minor.saturating_sub(self.refunded_minor).saturating_add(self.outside_minor)
             }
         }
     }
@@ -164,8 +166,10 @@ impl OrderFacts {
         };
         let differ = |kind| {
             let (ours_minor, provider_code) = match kind {
-                // All of it should be gone but for the fees of earlier refunds.
-                DifferenceKind::RefundRefused => (self.fees_minor, self.refusal.clone()),
+                // All of it should be gone but for the fees of earlier refunds, and what those paid back past the provider.
+                DifferenceKind::RefundRefused => {
+                    (self.fees_minor.saturating_add(self.outside_minor), self.refusal.clone())
+                }
                 _ => (self.balance_minor(), Box::default()),
             };
             Comparison::Differ(Difference { kind, ours_minor, theirs_minor, provider_code })
@@ -259,6 +263,7 @@ mod tests {
             state,
             amount_minor: 1_000,
             refunded_minor,
+            outside_minor: 0,
             fees_minor: 0,
             currency: "KRW".into(),
             is_deposit: false,
@@ -337,6 +342,13 @@ mod tests {
         let dollars = PaymentRecord { currency: "USD".into(), ..record(PaymentState::Captured, 1_000) };
         check(&paid(0), Some(dollars), Some(DifferenceKind::Amount));
         check(&OrderFacts { amount_minor: 0, ..paid(0) }, None, None);
+    }
+
+    #[test]
+    fn the_provider_keeps_what_was_paid_back_past_it() {
+        let in_cash = OrderFacts { outside_minor: 300, ..facts(OrderStateName::Paid, 300) };
+        check(&in_cash, record(PaymentState::Captured, 1_000), None);
+        check(&in_cash, record(PaymentState::Captured, 700), Some(DifferenceKind::RefundUnknownToUs));
     }
 
     #[test]

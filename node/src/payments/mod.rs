@@ -33,6 +33,7 @@ mod merchant_accounts;
 mod no_gateway;
 mod outcome;
 mod outside;
+mod paid_outside;
 mod pay_with_coupon;
 pub(crate) mod performance_cancellation;
 mod provider;

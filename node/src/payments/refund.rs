@@ -11,7 +11,7 @@
 //!
 //! Invariant: no money goes back twice. The record is read before every attempt, since people refund in the provider's console, and the
 //! provider may have forgotten the idempotency key of an earlier attempt. Only the first attempt of a refund that the house begins is sent at
-//! once: there may be thousands together.
+//! once, since there may be thousands together, and only if it is for all that the provider should have: that refuses more than it has.
 
 use std::time::Duration;
 
@@ -37,8 +37,10 @@ const ACCOUNT_REFUSALS: [&str; 5] = [
     "REFUND_REJECTED",
 ];
 
-/// Why a refund fails whose money went back by hand, at least in part. Whoever asked can book it as paid outside.
+/// Why a refund fails whose money went back by hand, at least in part. Whoever asked can book it as paid by the provider.
 pub(super) const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
+/// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
+const NOT_PAID_BACK: &str = "NOT_PAID_BACK";
 /// What the reason of a refund begins with that a person has ended.
 pub(super) const ENDED_BY_HAND: &str = "ENDED_BY_HAND";
 /// How long the provider may refuse a refund with the same code before it is taken for definite.
@@ -116,7 +118,9 @@ pub(super) struct Repayment {
     /// Whether a buyer or an operator asked for the refund. They are told that an account is missing or wrong, and the refund
     /// fails; one that the server began by itself waits for an account instead.
     pub(super) is_asked_for: bool,
-    /// What is left of the payment after it, in minor units.
+    /// Whether an operator says that the provider has made it already. It is looked for in the record, and never sent.
+    pub(super) is_only_booked: bool,
+    /// What the provider has left of the payment after it, in minor units.
     pub(super) balance_after_minor: i64,
 }
 
@@ -138,7 +142,8 @@ impl Payments {
         // Without the account that it needs a refund is never sent. Its record is read all the same, since there may be
         // nothing to refund.
         let lacks_account = repayment.needs_account && repayment.cancellation.refund_account.is_none();
-        let mut may_cancel = !asks_first && !lacks_account && !repayment.is_asked_for;
+        let mut may_cancel =
+            !asks_first && !lacks_account && !repayment.is_asked_for && repayment.balance_after_minor == 0;
         let mut refusal = RepeatedRefusal::default();
         loop {
             // 1. Send the refund, if it is certain that none is on its way.
@@ -159,6 +164,9 @@ impl Payments {
             }) {
                 Ok(Standing::Done) => return Some(RefundAnswer::Done),
                 Ok(Standing::Reverted) => return Some(RefundAnswer::Reverted),
+                Ok(Standing::Open | Standing::PaidByHand) if repayment.is_only_booked => {
+                    return Some(RefundAnswer::Refused(NOT_PAID_BACK.to_owned()));
+                }
                 Ok(Standing::PaidByHand) => return Some(RefundAnswer::Refused(PAID_BACK_BY_HAND.to_owned())),
                 Ok(Standing::Open) if let Some(reason) = guard.ended_because() => {
                     return Some(RefundAnswer::Refused(reason));
@@ -270,6 +278,7 @@ impl Repayment {
         // If the provider tells no reasons, any refund may be this one.
         let may_be_ours = || {
             has_tried
+                || self.is_only_booked
                 || ours().next().is_some()
                 || record.cancels.iter().any(|cancel| cancel.reason.is_empty())
         };
@@ -322,6 +331,7 @@ mod tests {
             cancellation,
             needs_account: false,
             is_asked_for: true,
+            is_only_booked: false,
             balance_after_minor: 400,
         }
     }

@@ -96,7 +96,7 @@ fn is_for_pending_refund(state: &State, action: &Action) -> bool {
     let is_owner = match by {
         RefundBy::Buyer(buyer) => state.order(*order).is_some_and(|view| view.buyer == buyer),
         RefundBy::Admin { .. } => true,
-        RefundBy::Outside { .. } | RefundBy::Cancellation => false,
+        RefundBy::Outside { .. } | RefundBy::AtProvider { .. } | RefundBy::Cancellation => false,
     };
     is_owner && seats.is_empty() && state.refund_without_asker(*order).is_some()
 }

@@ -43,6 +43,7 @@ mod tests {
             state,
             amount_minor,
             refunded_minor: 0,
+            outside_minor: 0,
             fees_minor: 0,
             currency: "KRW".into(),
             is_deposit: false,

@@ -14,7 +14,7 @@ use super::compare::{Comparison, Difference, DifferenceKind, OrderFacts};
 use super::journal::OutOfReach;
 use super::reference::order_reference;
 use super::tasks::Task;
-use super::{GatewayError, PaymentName, Payments, repeated_key};
+use super::{GatewayError, PaymentName, Payments, paid_outside, repeated_key};
 use crate::runtime::time::to_store;
 use crate::sale::shard::Shard;
 
@@ -215,6 +215,7 @@ fn read_order_facts(
         state: view.state,
         amount_minor: view.amount_minor,
         refunded_minor: view.refunded_minor,
+        outside_minor: paid_outside::sum_in_state(state, view.order),
         fees_minor: view.fees_minor,
         currency: state.settings().currency.to_string(),
         is_deposit: view.deposit_deadline.is_some(),

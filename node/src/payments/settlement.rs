@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundState, State};
+use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundReason, RefundState, State};
 use earlybird_persistence::{HoldId, HoldToken, PerformanceId};
 
 use super::bill::{Bill, read_bill};
@@ -13,7 +13,7 @@ use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer};
 use super::reference::{REVERSION_MARK, order_reference, refund_mark};
 use super::refund::{RefundAnswer, Repayment};
 use super::tasks::TaskGuard;
-use super::{Cancellation, PaymentName, Payments};
+use super::{Cancellation, PaymentName, Payments, paid_outside};
 use crate::runtime::failpoint::crash_here_in_tests;
 use crate::sale::shard::Shard;
 
@@ -220,8 +220,10 @@ pub(super) fn read_pending_refund(
         idempotency_key: String::new(),
         refund_account: None,
     };
+    let by_provider_minor =
+        order.refunded_minor.saturating_sub(paid_outside::sum_in_state(state, view.order));
     let balance_after_minor =
-        order.amount_minor.saturating_sub(order.refunded_minor).saturating_sub(view.amount_minor);
+        order.amount_minor.saturating_sub(by_provider_minor).saturating_sub(view.amount_minor);
     Some(Repayment {
         refund,
         began_at: view.began_at,
@@ -231,6 +233,7 @@ pub(super) fn read_pending_refund(
         cancellation,
         needs_account: order.deposit_deadline.is_some(),
         is_asked_for: state.refund_without_asker(view.order) != Some(refund),
+        is_only_booked: view.reason == RefundReason::PaidByProvider,
         balance_after_minor,
     })
 }

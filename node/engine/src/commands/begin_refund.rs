@@ -306,6 +306,21 @@ mod tests {
         }
     }
 
+    /// The provider's record has to show it. Older forms have no word for that.
+    #[test]
+    fn what_the_provider_has_paid_back_waits_for_its_record() {
+        let mut stage = Stage::new(Limits::default());
+        stage.state.write_in_form(Form::V4);
+        stage.buy("ann", &[1, 2]);
+        let booking = || refund(RefundBy::AtProvider { fee_minor: 30 }, 1, &[2]);
+        assert_eq!(stage.act(booking()), Err(Rejection::OlderNodes));
+        stage.state.write_in_form(Form::V5);
+        stage.must(booking());
+        let view = stage.state.refund(RefundId(1)).expect("it began");
+        let expected = (RefundReason::PaidByProvider, 70, &RefundState::Pending);
+        assert_eq!((view.reason, view.amount_minor, view.state), expected);
+    }
+
     #[test]
     fn completes_a_refund_of_nothing_at_once() {
         let fee = RefundFee::PerSeatMinor(100);

@@ -117,7 +117,9 @@ mod tests {
         Action, Audience, BUYER_BYTES_MAX, Grade, HoldId, Limits, Millis, OrderId, OrderStateName, Receipt,
         RefundId,
     };
-    use crate::{LimitsOverTime, RefundReason, Rejection, ReturnPolicy, SalePhase, SeatClaim, SeatIndex, Settings};
+    use crate::{
+        LimitsOverTime, RefundReason, Rejection, ReturnPolicy, SalePhase, SeatClaim, SeatIndex, Settings,
+    };
 
     fn capture() -> Action {
         Action::CaptureLate {
@@ -197,7 +199,8 @@ mod tests {
     /// I6: nobody waits for what they have. Only where buyers need not pause can they queue for a seat that they have just lost.
     #[test]
     fn ends_the_wait_for_what_it_sells() {
-        let mut stage = resting_since_declined(Limits { over_time: LimitsOverTime::NONE, ..Limits::default() });
+        let mut stage =
+            resting_since_declined(Limits { over_time: LimitsOverTime::NONE, ..Limits::default() });
         stage.wait("ann", 1);
         stage.wait("ben", 1);
         stage.must(capture());

@@ -346,8 +346,13 @@ pub enum RefundBy {
         /// What is kept, in minor units.
         fee_minor: i64,
     },
-    /// An administrator who has paid the money back by another way than this server: it moves none.
+    /// An administrator who has paid the money back past the provider: this server moves none.
     Outside {
+        /// What is kept, in minor units.
+        fee_minor: i64,
+    },
+    /// An administrator who has had the provider pay the money back: this server moves none.
+    AtProvider {
         /// What is kept, in minor units.
         fee_minor: i64,
     },

@@ -39,7 +39,7 @@ pub(super) fn give_account(
             }
         }
         RefundBy::Admin { .. } => {}
-        RefundBy::Outside { .. } | RefundBy::Cancellation => return Ok(None),
+        RefundBy::Outside { .. } | RefundBy::AtProvider { .. } | RefundBy::Cancellation => return Ok(None),
     }
     Ok(Some(smallvec![Event::RefundAccountGiven { refund, order: id }]))
 }

@@ -373,9 +373,10 @@ fn refund(random: &mut StdRng, model: &Model, buyer: BuyerId) -> Action {
         None if random.random_bool(0.3) => RefundBy::Cancellation,
         None => {
             let fee_minor = [0, 0, 100, -1][random.random_range(0..4)];
-            match random.random_bool(0.3) {
-                true => RefundBy::Outside { fee_minor },
-                false => RefundBy::Admin { fee_minor },
+            match random.random_range(0..10) {
+                0..2 => RefundBy::Outside { fee_minor },
+                2..4 => RefundBy::AtProvider { fee_minor },
+                _ => RefundBy::Admin { fee_minor },
             }
         }
     };

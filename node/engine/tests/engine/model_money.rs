@@ -312,13 +312,20 @@ impl Model {
                 return Ok((0, RefundReason::PerformanceCancelled));
             }
             RefundBy::Cancellation => return Err(Rejection::RefundNotAllowed),
-            RefundBy::Admin { fee_minor } | RefundBy::Outside { fee_minor }
+            RefundBy::Admin { fee_minor }
+            | RefundBy::Outside { fee_minor }
+            | RefundBy::AtProvider { fee_minor }
                 if *fee_minor < 0 || *fee_minor > paid_minor =>
             {
                 return Err(Rejection::InvalidFee { fee_minor: *fee_minor, paid_minor });
             }
             RefundBy::Admin { fee_minor } => return Ok((*fee_minor, RefundReason::Admin)),
             RefundBy::Outside { fee_minor } => return Ok((*fee_minor, RefundReason::PaidOutside)),
+            RefundBy::AtProvider { fee_minor } if self.orders[id.0 as usize - 1].settle_by.is_some() => {
+                return Ok((*fee_minor, RefundReason::PaidOutside));
+            }
+            RefundBy::AtProvider { .. } if self.form < Form::V5 => return Err(Rejection::OlderNodes),
+            RefundBy::AtProvider { fee_minor } => return Ok((*fee_minor, RefundReason::PaidByProvider)),
             RefundBy::Buyer(_) => {}
         }
         let max = self.settings.limits.payment_attempts_max;

@@ -90,13 +90,14 @@ impl Api {
     ) -> Result<v1::QuoteRefundResponse, Status> {
         let seats = validate::seats(&request.seats, SEATS_NAMED_MAX)?;
         let (id, order) = names::order("name", &request.name)?;
-        let by = validate::refund_by(request.buyer_id, request.fee_minor, false)?;
+        let by = validate::refund_by(request.buyer_id, request.fee_minor)?;
         caller.may_see(id)?;
         match &by {
             RefundBy::Buyer(buyer) => caller.may_act_for(&buyer.0)?,
-            RefundBy::Admin { .. } | RefundBy::Outside { .. } | RefundBy::Cancellation => {
-                caller.require_admin()?
-            }
+            RefundBy::Admin { .. }
+            | RefundBy::Outside { .. }
+            | RefundBy::AtProvider { .. }
+            | RefundBy::Cancellation => caller.require_admin()?,
         }
         let shard = self.find_shard(id).await?;
         let info = shard.performance();

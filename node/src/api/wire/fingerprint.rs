@@ -133,7 +133,8 @@ fingerprint! {
             .add_later_text(&it.coupon).add_tickets(&it.tickets);
     RefundOrderRequest as RefundOrder: |body, it|
         body.add_text(&it.name).add_text(&it.buyer_id).add_seats(&it.seats).add_text(&it.reason).add_later_number(it.fee_minor)
-            .add_account(it.refund_account.as_ref()).add_later_text(if it.paid_outside { "paid outside" } else { "" });
+            .add_account(it.refund_account.as_ref()).add_later_text(if it.paid_outside { "paid outside" } else { "" })
+            .add_later_text(if it.paid_by_provider { "paid by provider" } else { "" });
     BlockSeatsRequest as BlockSeats: |body, it| body.add_text(&it.performance).add_seats(&it.seats);
     UnblockSeatsRequest as UnblockSeats: |body, it| body.add_text(&it.performance).add_seats(&it.seats);
     PauseSaleRequest as PauseSale: |body, it|
@@ -208,15 +209,16 @@ mod tests {
     /// One of them moves money, and the other moves none.
     #[test]
     fn a_refund_that_is_only_booked_is_another_request() {
-        let refund = |fee_minor, paid_outside| {
-            let request = v1::RefundOrderRequest { fee_minor, paid_outside, ..Default::default() };
+        let refund = |fee_minor, (paid_outside, paid_by_provider)| {
+            let request =
+                v1::RefundOrderRequest { fee_minor, paid_outside, paid_by_provider, ..Default::default() };
             request.fingerprint(&mut Fingerprinter::default())
         };
-        let mut all =
-            vec![refund(None, false), refund(None, true), refund(Some(1), false), refund(Some(1), true)];
+        let ways = [(false, false), (true, false), (false, true)];
+        let mut all = [ways.map(|way| refund(None, way)), ways.map(|way| refund(Some(1), way))].concat();
         all.sort_unstable();
         all.dedup();
-        assert_eq!(all.len(), 4);
+        assert_eq!(all.len(), 6);
     }
 
     #[test]

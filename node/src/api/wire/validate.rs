@@ -248,21 +248,34 @@ pub fn receipt(merchant_account: &str, url: String) -> Result<Receipt, Problem> 
 /// Checks who asks for a refund: a buyer, or an administrator, who alone may set a fee.
 ///
 /// # Errors
-/// `INVALID_FIELD` when the buyer has no valid name, a buyer names a fee or books a refund, or the fee is negative.
-pub fn refund_by(buyer_id: String, fee_minor: Option<i64>, paid_outside: bool) -> Result<RefundBy, Problem> {
+/// `INVALID_FIELD` when the buyer has no valid name, a buyer names a fee, or the fee is negative.
+pub fn refund_by(buyer_id: String, fee_minor: Option<i64>) -> Result<RefundBy, Problem> {
     match (buyer_id.as_str(), fee_minor) {
         ("", Some(fee_minor)) if fee_minor < 0 => {
             Err(Problem::invalid_field("fee_minor", "must be 0 or more"))
         }
-        ("", fee_minor) if paid_outside => Ok(RefundBy::Outside { fee_minor: fee_minor.unwrap_or(0) }),
         ("", fee_minor) => Ok(RefundBy::Admin { fee_minor: fee_minor.unwrap_or(0) }),
         (_, Some(_)) => {
             Err(Problem::invalid_field("fee_minor", "is for administrators; leave it out with a buyer_id"))
         }
-        (_, None) if paid_outside => {
-            Err(Problem::invalid_field("paid_outside", "is for administrators; leave it out with a buyer_id"))
-        }
         (_, None) => buyer(buyer_id).map(RefundBy::Buyer),
+    }
+}
+
+/// Checks whether a refund is only to be booked, and which way its money has gone.
+///
+/// # Errors
+/// `INVALID_FIELD` when a buyer books a refund, or both ways are named.
+pub fn refund_way(by: RefundBy, paid_outside: bool, paid_by_provider: bool) -> Result<RefundBy, Problem> {
+    match (by, paid_outside, paid_by_provider) {
+        (by, false, false) => Ok(by),
+        (_, true, true) => Err(Problem::invalid_field("paid_by_provider", "cannot go with paid_outside")),
+        (RefundBy::Admin { fee_minor }, true, _) => Ok(RefundBy::Outside { fee_minor }),
+        (RefundBy::Admin { fee_minor }, _, true) => Ok(RefundBy::AtProvider { fee_minor }),
+        _ => {
+            let field = if paid_outside { "paid_outside" } else { "paid_by_provider" };
+            Err(Problem::invalid_field(field, "is for administrators; leave it out with a buyer_id"))
+        }
     }
 }
 

@@ -68,7 +68,9 @@ impl Ledger {
                 let of_old = (self.form <= Form::V4).then(|| lowest(FeeCap::AllSeats)).flatten();
                 of_old.filter(|fee| fee == fee_minor).or_else(|| lowest(FeeCap::EachSeat))
             }
-            RefundReason::Admin | RefundReason::PaidOutside => Some(*fee_minor),
+            RefundReason::Admin | RefundReason::PaidOutside | RefundReason::PaidByProvider => {
+                Some(*fee_minor)
+            }
             RefundReason::PerformanceCancelled => self.cancelled.then_some(0),
             RefundReason::LateCapture | RefundReason::DepositReverted => Some(0),
         };

@@ -29,7 +29,7 @@ use super::compare::{Difference, DifferenceKind};
 use super::journal::OutOfReach;
 use super::reference::order_reference;
 use super::review::{REVIEW_MAX, ReviewOutcome, review_each};
-use super::{GatewayError, PaymentName, Payments, Window};
+use super::{GatewayError, PaymentName, Payments, Window, paid_outside};
 use crate::sale::shard::read_order_state;
 
 /// Longest window.
@@ -290,7 +290,7 @@ fn is_suspect(row: &OrderRow, tallies: &mut PaymentTallies, seen: &mut HashSet<P
             !tally.lacks_some
                 && tally.currency == row.currency
                 && tally.captured_minor == row.amount_minor
-                && tally.cancelled_minor == row.refunded_minor
+                && tally.cancelled_minor == row.refunded_minor.saturating_sub(paid_outside::sum_in_row(row))
         }),
         // An order that was not paid is worth a call only if its payment had transactions.
         _ => tally.is_some(),

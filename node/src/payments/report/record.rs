@@ -6,7 +6,7 @@ use earlybird_persistence::{OrderRow, StoreError};
 use crate::payments::compare::{Comparison, OrderFacts};
 use crate::payments::reconcile::payment_name;
 use crate::payments::reference::{hold_of, order_reference};
-use crate::payments::{PaymentName, Payments, repeated_key};
+use crate::payments::{PaymentName, Payments, paid_outside, repeated_key};
 use crate::sale::shard::{read_order_state, refund_reason_name};
 
 /// Most orders with one payment key and hold number that are read.
@@ -55,6 +55,7 @@ fn read_facts(row: &OrderRow) -> OrderFacts {
         state: read_order_state(row),
         amount_minor: row.amount_minor,
         refunded_minor: row.refunded_minor,
+        outside_minor: paid_outside::sum_in_row(row),
         fees_minor: row.details.fees_minor,
         currency: row.currency.to_string(),
         is_deposit: row.details.deposit_deadline_ms.is_some(),

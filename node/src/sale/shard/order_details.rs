@@ -70,6 +70,7 @@ pub fn refund_reason_name(reason: RefundReason) -> &'static str {
         RefundReason::LateCapture => "LATE_CAPTURE",
         RefundReason::DepositReverted => "DEPOSIT_REVERTED",
         RefundReason::PaidOutside => "PAID_OUTSIDE",
+        RefundReason::PaidByProvider => "PAID_BY_PROVIDER",
     }
 }
 

@@ -14,7 +14,7 @@ use tonic::Code;
 use super::house::*;
 use crate::support::MapCopy;
 
-async fn cancel(house: &House) -> v1::CancelPerformanceResponse {
+pub(super) async fn cancel(house: &House) -> v1::CancelPerformanceResponse {
     let request = v1::CancelPerformanceRequest { name: NAME.into(), reason: "the tenor is ill".into() };
     house.admin.clone().cancel_performance(request).await.expect("it exists").into_inner()
 }
@@ -35,7 +35,7 @@ async fn order(house: &House, number: u64) -> v1::Order {
 }
 
 /// Waits for the job, and returns it.
-async fn finished(house: &House, job: &str) -> v1::Job {
+pub(super) async fn finished(house: &House, job: &str) -> v1::Job {
     let mut jobs = JobsClient::new(house.server.channel());
     eventually("the job ends", async || {
         let job = jobs.get_job(v1::GetJobRequest { name: job.into() }).await.expect("it exists").into_inner();

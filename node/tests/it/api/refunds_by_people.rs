@@ -7,6 +7,7 @@ use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::refund::{Reason as RefundReason, State as RefundState};
 use tonic::Code;
 
+use super::cancellation::{cancel, finished};
 use super::house::*;
 use super::paying::Shop;
 use super::reconciling::reconcile;
@@ -19,7 +20,19 @@ async fn bought(shop: &Shop, key: &str) -> v1::Order {
     shop.pay(&hold, key).await.expect("it is paid")
 }
 
-/// An administrator books what was paid back already.
+/// An administrator books what was paid back in the provider's console.
+fn by_provider(order: &v1::Order, seats: &[u32]) -> v1::RefundOrderRequest {
+    v1::RefundOrderRequest { buyer_id: String::new(), paid_by_provider: true, ..refund(order, seats) }
+}
+
+/// Why a refund fails.
+async fn refusal(shop: &Shop, request: v1::RefundOrderRequest) -> String {
+    let (status, reason, details) = failure(shop.house.orders.clone().refund_order(request).await);
+    assert_eq!((status.code(), reason), (Code::FailedPrecondition, Reason::RefundFailed));
+    details.error_info().expect("ErrorInfo").metadata["provider_reason"].clone()
+}
+
+/// An administrator books what was paid back in cash.
 fn outside(order: &v1::Order, seats: &[u32]) -> v1::RefundOrderRequest {
     v1::RefundOrderRequest { buyer_id: String::new(), paid_outside: true, ..refund(order, seats) }
 }
@@ -49,22 +62,69 @@ async fn what_was_paid_back_by_hand_is_not_paid_again() {
     for request in
         [refund(&order, &[0]), v1::RefundOrderRequest { buyer_id: String::new(), ..refund(&order, &[0]) }]
     {
-        let (status, reason, details) = failure(orders.refund_order(request).await);
-        assert_eq!((status.code(), reason), (Code::FailedPrecondition, Reason::RefundFailed));
-        let metadata = &details.error_info().expect("ErrorInfo").metadata;
-        assert_eq!(metadata["provider_reason"], "PAID_BACK_BY_HAND");
+        assert_eq!(refusal(&shop, request).await, "PAID_BACK_BY_HAND");
     }
-    let buyer = v1::RefundOrderRequest { paid_outside: true, ..refund(&order, &[0]) };
-    assert_eq!(failure(orders.refund_order(buyer).await).1, Reason::InvalidField);
-    let part = orders.refund_order(outside(&order, &[0])).await.expect("it is booked").into_inner();
+    for wrong in [
+        v1::RefundOrderRequest { paid_outside: true, ..refund(&order, &[0]) },
+        v1::RefundOrderRequest { paid_by_provider: true, ..refund(&order, &[0]) },
+        v1::RefundOrderRequest { paid_by_provider: true, ..outside(&order, &[0]) },
+    ] {
+        assert_eq!(failure(orders.refund_order(wrong).await).1, Reason::InvalidField);
+    }
+    assert_eq!(refusal(&shop, by_provider(&order, &[])).await, "NOT_PAID_BACK", "only one seat was");
+    let part = orders.refund_order(by_provider(&order, &[0])).await.expect("it is booked").into_inner();
     assert_eq!((part.state(), part.refunded_minor), (State::PartiallyRefunded, STALLS_MINOR));
     let last = part.refunds.last().expect("a refund");
-    assert_eq!((last.reason(), last.state()), (RefundReason::PaidOutside, RefundState::Completed));
+    assert_eq!((last.reason(), last.state()), (RefundReason::PaidByProvider, RefundState::Completed));
     assert_eq!(shop.books(), books, "no money moves");
     shop.house.hold("bob", &[0]).await.expect("the seat is free");
     // Both sides agree again, so the rest goes back by itself.
     let rest = orders.refund_order(refund(&order, &[])).await.expect("the rest").into_inner();
     assert_eq!((rest.state(), shop.books().1), (State::Refunded, 2 * STALLS_MINOR));
+}
+
+/// The provider has as much less as the order says was refunded, but for another seat. Whichever of the two comes first.
+#[tokio::test]
+async fn a_seat_paid_back_in_cash_hides_none_that_was_paid_back_in_the_console() {
+    for is_cash_first in [true, false] {
+        let shop = Shop::open().await;
+        let mut orders = shop.house.orders.clone();
+        let order = bought(&shop, "key").await;
+        let by_hand = serde_json::json!({ "cancelReason": "by hand", "cancelAmount": STALLS_MINOR });
+        if !is_cash_first {
+            shop.by_hand("key/cancel", &by_hand).await;
+        }
+        orders.refund_order(outside(&order, &[0])).await.expect("it is booked");
+        if is_cash_first {
+            reconcile(&shop, true).await;
+            assert_eq!(differences(&shop).await, [], "the provider is to keep what went back in cash");
+            assert_eq!(refusal(&shop, by_provider(&order, &[1])).await, "NOT_PAID_BACK");
+            shop.by_hand("key/cancel", &by_hand).await;
+        }
+        let books = shop.books();
+        assert_eq!(refusal(&shop, refund(&order, &[1])).await, "PAID_BACK_BY_HAND");
+        reconcile(&shop, true).await;
+        let open: Vec<_> = differences(&shop).await.iter().map(v1::PaymentDifference::kind).collect();
+        assert_eq!(open, [v1::payment_difference::Kind::RefundUnknownToUs]);
+
+        let booked = orders.refund_order(by_provider(&order, &[1])).await.expect("it is booked");
+        assert_eq!((booked.into_inner().state(), shop.books()), (State::Refunded, books));
+        reconcile(&shop, true).await;
+        assert_eq!(differences(&shop).await, []);
+    }
+}
+
+/// The provider still has as much as the house would send, so it would not refuse.
+#[tokio::test]
+async fn a_cancelled_performance_does_not_pay_again_what_was_paid_back_in_the_console() {
+    let shop = Shop::open().await;
+    let order = bought(&shop, "key").await;
+    shop.house.orders.clone().refund_order(outside(&order, &[0])).await.expect("it is booked");
+    let by_hand = serde_json::json!({ "cancelReason": "by hand", "cancelAmount": STALLS_MINOR });
+    shop.by_hand("key/cancel", &by_hand).await;
+    let books = shop.books();
+    let job = finished(&shop.house, &cancel(&shop.house).await.job).await;
+    assert_eq!((job.state(), shop.books()), (v1::job::State::Failed, books));
 }
 
 /// Support has given back all of the money, and the buyer then returns one of two seats.

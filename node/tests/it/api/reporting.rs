@@ -61,7 +61,7 @@ async fn refunds_that_the_node_did_not_make_agree_as_well() {
     let by_hand = serde_json::json!({ "cancelReason": "by hand", "cancelAmount": STALLS_MINOR });
     shop.by_hand("key/cancel", &by_hand).await;
     let booked =
-        v1::RefundOrderRequest { buyer_id: String::new(), paid_outside: true, ..refund(&order, &[0]) };
+        v1::RefundOrderRequest { buyer_id: String::new(), paid_by_provider: true, ..refund(&order, &[0]) };
     shop.house.orders.clone().refund_order(booked).await.expect("it is booked");
 
     let made = report(&shop, v1::GetReportRequest { compare: true, ..Default::default() }).await;
@@ -80,7 +80,7 @@ async fn a_payment_with_another_sum_in_the_period_is_counted() {
     let ends = from_now(1);
     eventually("the period is over", async || (from_now(0).seconds > ends.seconds).then_some(())).await;
     let booked =
-        v1::RefundOrderRequest { buyer_id: String::new(), paid_outside: true, ..refund(&order, &[0]) };
+        v1::RefundOrderRequest { buyer_id: String::new(), paid_by_provider: true, ..refund(&order, &[0]) };
     shop.house.orders.clone().refund_order(booked).await.expect("it is booked");
 
     let first = v1::GetReportRequest { to_time: Some(ends), compare: true, ..Default::default() };
