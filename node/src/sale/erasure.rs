@@ -181,31 +181,49 @@ impl BuyerErasureJob {
                 "{performance} cannot be read: {what}; mend it, and start the job again"
             )),
         })?;
-        let (performance, buyer, alias) = (performance.clone(), buyer.clone(), new_alias());
-        let mut erasure = Erasure { performance, owner: shard.owner(), buyer, alias, rows: Vec::new() };
-        let last = add_rows(&*self.store, &mut erasure, Sequence::NONE).await?;
-        if erasure.rows.is_empty() {
+        let plan = plan_erasure(&*self.store, &shard, buyer).await?;
+        if plan.erasure.rows.is_empty() {
             return Ok(ErasureOutcome::NotNamed);
         }
         // In a task of its own: a job that is taken away drops its step, and the sale would go on before the outcome is known.
         let store = Arc::clone(&self.store);
-        let erasing = tokio::spawn(async move { erase_suspended(&directory, &*store, erasure, last).await });
+        let erasing = tokio::spawn(async move { erase_suspended(&directory, &*store, plan).await });
         erasing.await.unwrap_or_else(|error| Err(StepError::Retry(error.to_string())))
     }
+}
+
+/// What is to be erased, as far as the journal was read while the sale went on.
+struct ErasurePlan {
+    erasure: Erasure,
+    /// The first entry of the last row that was looked at.
+    last: Sequence,
+    /// How often names had been erased in the performance before.
+    erasures: u64,
+}
+
+async fn plan_erasure(store: &dyn Store, shard: &Shard, buyer: &BuyerId) -> Result<ErasurePlan, StepError> {
+    let (performance, buyer, alias) = (shard.performance().id.clone(), buyer.clone(), new_alias());
+    let erasures = store.erasures(&performance).await?;
+    let mut erasure = Erasure { performance, owner: shard.owner(), buyer, alias, rows: Vec::new() };
+    let last = add_rows(store, &mut erasure, Sequence::NONE).await?;
+    Ok(ErasurePlan { erasure, last, erasures })
 }
 
 /// Erases the name while nothing changes in the performance.
 async fn erase_suspended(
     directory: &Directory,
     store: &dyn Store,
-    mut erasure: Erasure,
-    last: Sequence,
+    ErasurePlan { mut erasure, last, erasures }: ErasurePlan,
 ) -> Result<ErasureOutcome, StepError> {
     // 1. Stop all changes, and wait until the last entries are durable. Callers wait until `suspended` is dropped.
     let busy = || StepError::Retry("its bucket is being handed over, or does not come to rest".to_owned());
     let suspended = directory.suspend_performance(&erasure.performance).ok_or_else(busy)?;
     let settled = tokio::time::timeout(SETTLE_MAX, suspended.settled_shard()).await;
     let shard = settled.ok().flatten().ok_or_else(busy)?;
+    // The plan has copies of old rows: written back, they would undo another erasure. None can come from here on.
+    if store.erasures(&erasure.performance).await? != erasures {
+        return Err(StepError::Retry("another name was erased in the performance meanwhile".to_owned()));
+    }
 
     // 2. Leave the name where the buyer will come back with it.
     if has_business(shard, &erasure.buyer) || is_owed_money(store, shard, &erasure.buyer).await? {

@@ -11,8 +11,9 @@ use earlybird_persistence::testing::execute_on_file;
 use earlybird_persistence::{Fingerprint, JobRow, JobState, RequestId};
 use tokio::time::timeout;
 
+use super::{ErasureOutcome, erase_suspended, plan_erasure};
 use crate::config::{Config, NodeConfig};
-use crate::jobs::Arguments;
+use crate::jobs::{Arguments, StepError};
 use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, provider};
 use crate::payments::PaymentOutcome;
@@ -218,6 +219,29 @@ async fn a_buyer_is_erased_in_what_an_older_release_has_written() {
     node.drain().await;
     drop(node);
     check_forgotten(&house).await;
+}
+
+/// Two jobs have read the same old row. The second would write back what the first has erased, or give the buyer a second alias.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erasure_does_not_write_over_another() {
+    let house = House::new();
+    let mut config = Config::default();
+    config.store.form_max = earlybird_persistence::Form(4);
+    let (node, shard) = house.start(&config).await;
+    release(&shard, 2, held(shard.submit_and_wait(hold(1, GUEST, 2), None).await)).await;
+    node.drain().await;
+    drop((node, shard));
+
+    let (node, shard) = house.start(&Config::default()).await;
+    let plan = async || plan_erasure(&*node.store, &shard, &GUEST.into()).await.expect("the journal is read");
+    let (first, second) = (plan().await, plan().await);
+    let first = erase_suspended(&node.directory, &*node.store, first).await;
+    assert!(matches!(first, Ok(ErasureOutcome::Erased)), "{first:?}");
+    let second = erase_suspended(&node.directory, &*node.store, second).await;
+    assert!(matches!(second, Err(StepError::Retry(_))), "{second:?}");
+    let report = node.audit_performance(&shard.performance().id).await.expect("the journal is read");
+    assert!(report.clean, "{report:?}");
+    node.drain().await;
 }
 
 /// The money came when the seat was gone, and the guest's card was closed: without the name nobody would know whom to pay.
