@@ -35,6 +35,8 @@ use resources::Resources;
 
 /// How long a browser remembers what it may send. Chromium does so for two hours at most.
 const PREFLIGHT_MAX_AGE: Duration = Duration::from_secs(7200);
+/// Streams on one connection: more than a page opens, and a proxy opens further connections. Each takes memory before anybody knows whose it is.
+const STREAMS_MAX: u32 = 256;
 /// What pages send besides `authorization` and `content-type`, and what they may read.
 const REQUEST_HEADERS: [&str; 3] = ["x-grpc-web", "x-user-agent", "grpc-timeout"];
 const RESPONSE_HEADERS: [&str; 3] = ["grpc-status", "grpc-message", "grpc-status-details-bin"];
@@ -89,6 +91,7 @@ fn limit_connections(grpc: &GrpcConfig, browsers: &BrowsersConfig) -> GrpcConfig
     GrpcConfig {
         connections_max: browsers.connections_max,
         connections_per_address_max: browsers.connections_per_address_max,
+        streams_per_connection_max: grpc.streams_per_connection_max.min(STREAMS_MAX),
         ..grpc.clone()
     }
 }

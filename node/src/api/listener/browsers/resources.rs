@@ -22,7 +22,7 @@ use http::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MAT
 use http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
 use quick_cache::sync::Cache;
 use serde::Serialize;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 use tonic::{Code, Status};
 
@@ -41,7 +41,9 @@ const VENUES_MAX: usize = 64;
 const SEAT_MAPS_MAX: usize = 256;
 /// Names that are looked up at a time. The store has a few connections for all that is read.
 const LOOKUPS_MAX: usize = 2;
-/// How long others wait for that.
+/// Readers who wait for a resource that was not written yet, each with some ten kilobytes. Others are refused at once.
+const WAITING_MAX: usize = 512;
+/// How long a name waits to be looked up.
 const LOOKUP_WAIT_MAX: Duration = Duration::from_secs(2);
 /// How long a call to the owner of a performance may take: that of a session which the node opens for itself.
 const CALL_MAX: Duration = Duration::from_secs(60);
@@ -54,6 +56,7 @@ pub(super) struct Resources {
     seat_maps: Cache<String, Found>,
     memory: Arc<ResourceMemory>,
     lookups: Semaphore,
+    waiting: Semaphore,
 }
 
 /// A resource, and the version by which it is known.
@@ -108,6 +111,7 @@ impl Resources {
             seat_maps: Cache::new(SEAT_MAPS_MAX),
             memory,
             lookups: Semaphore::new(LOOKUPS_MAX),
+            waiting: Semaphore::new(WAITING_MAX),
         }
     }
 
@@ -124,6 +128,7 @@ impl Resources {
 
     async fn read_seat_map(&self, performance: &str, calls: Calls) -> Result<Found, Status> {
         let Some(known) = self.seat_maps.get(performance) else {
+            let _place = self.begin_waiting()?;
             let write = async {
                 self.require_performance(&performance.into()).await?;
                 self.write_seat_map(performance, calls, None).await
@@ -135,6 +140,12 @@ impl Resources {
             self.seat_maps.insert(performance.to_owned(), found.clone());
         }
         Ok(found)
+    }
+
+    fn begin_waiting(&self) -> Result<SemaphorePermit<'_>, Problem> {
+        self.waiting
+            .try_acquire()
+            .map_err(|_| Problem::new(Reason::Overloaded, "too many names are looked up"))
     }
 
     /// Writes the seat map, unless it is the `known` one.
@@ -162,6 +173,7 @@ impl Resources {
 
     async fn read_venue(&self, venue: &str, calls: Calls) -> Result<Found, Status> {
         let Some(known) = self.venues.get(venue) else {
+            let _place = self.begin_waiting()?;
             let write = async {
                 self.require_venue(&venue.into()).await?;
                 self.write_venue(venue, calls, None).await
