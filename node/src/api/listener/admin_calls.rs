@@ -1,7 +1,7 @@
 //! Records what administrators change: who, when, from where, and what came of it.
 //!
 //! ```text
-//!  request ──its first bytes are kept──► router.rs ──► services/ ──► response begins ──► a row in the store ──► client
+//!  request ──its message is kept──► router.rs ──► services/ ──► response begins ──► a row in the store ──► client
 //! ```
 //!
 //! So no change is acknowledged before it is recorded. One that cannot be recorded is answered with an error, and whoever repeats it
@@ -10,7 +10,6 @@
 
 use std::collections::HashMap;
 use std::convert::Infallible;
-use std::fmt::Write as _;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -18,20 +17,18 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use earlybird_persistence::{AdminCallRow, Store};
-use earlybird_proto::fields::{Fields, Value};
 use futures::future::{BoxFuture, Either};
 use http::{HeaderMap, Request, Response};
 use http_body_util::BodyExt as _;
 use hyper::body::Frame;
 use parking_lot::Mutex;
-use prost::encoding::decode_varint;
-use prost_types::field_descriptor_proto::Type;
-use prost_types::{DescriptorProto, FieldDescriptorProto, MethodDescriptorProto};
+use prost_types::MethodDescriptorProto;
 use tonic::body::Body;
 use tonic::{Code, Status};
 use tower::{Layer, Service};
 
 use super::methods::{DescribedMethod, all_methods, read_description};
+use super::request_text::{RequestText, find_message};
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason, reason_of};
 use crate::cluster::FORWARDED;
@@ -45,26 +42,6 @@ const REFUND: &str = "Orders/RefundOrder";
 /// How the text of a request tells that it is for a buyer.
 const FOR_BUYER: &str = ", buyer_id: ";
 
-/// Messages within a request of which the first field is written: what is updated, by its name, and which fields of it.
-const DESCRIBED_MESSAGES: [&str; 6] = [
-    ".earlybird.v1.Campaign",
-    ".earlybird.v1.Performance",
-    ".earlybird.v1.Receiver",
-    ".earlybird.v1.Show",
-    ".earlybird.v1.Venue",
-    ".google.protobuf.FieldMask",
-];
-
-/// The argument of a job whose value is left out: who was erased is not to be kept.
-const ERASED_ARGUMENT: &[u8] = b"buyer";
-
-/// How many bytes of a request are looked at: enough for the seats of an arena.
-const REQUEST_BYTES_MAX: usize = 64 * 1024;
-/// The longest text that is stored of a request, but for the field that passes it.
-const TEXT_BYTES_MAX: usize = 1_000;
-/// The longest text of a single field, and how many numbers are written of a list.
-const FIELD_CHARS_MAX: usize = 200;
-const NUMBERS_MAX: usize = 100;
 /// When a client may repeat a change that could not be recorded.
 const RECORD_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
@@ -75,13 +52,12 @@ pub(crate) struct Recorder {
     methods: HashMap<String, RecordedMethod>,
 }
 
-struct RecordedMethod {
+pub(super) struct RecordedMethod {
     /// Such as `Admin/BlockSeats`.
     name: String,
     /// Whether others than administrators may call it. That is no administration.
     is_for_buyers: bool,
-    /// What is written of a request, by the numbers of the fields.
-    fields: HashMap<u32, (String, Shown)>,
+    pub(super) text: RequestText,
 }
 
 /// A call that will be recorded.
@@ -90,7 +66,7 @@ struct RecordedCall {
     path: String,
     caller: Caller,
     address: IpAddr,
-    /// The beginning of the body.
+    /// The body, up to the end of its first message.
     request: Arc<Mutex<Vec<u8>>>,
 }
 
@@ -108,7 +84,7 @@ impl Recorder {
 }
 
 impl RecordedCall {
-    /// Copies the beginning of the body while it is read.
+    /// Copies the first message while it is read. The service reads no further in one that is too long.
     fn begin(recorder: &Arc<Recorder>, address: IpAddr, request: Request<Body>) -> (Self, Request<Body>) {
         let call = Self {
             recorder: Arc::clone(recorder),
@@ -119,10 +95,9 @@ impl RecordedCall {
         };
         let copy = Arc::clone(&call.request);
         let keep_start = move |frame: Frame<Bytes>| {
-            if let Some(data) = frame.data_ref() {
-                let mut copy = copy.lock();
-                let room = REQUEST_BYTES_MAX - copy.len();
-                copy.extend_from_slice(&data[..data.len().min(room)]);
+            let mut copy = copy.lock();
+            if let Some(data) = frame.data_ref().filter(|_| find_message(&copy).is_none()) {
+                copy.extend_from_slice(data);
             }
             frame
         };
@@ -135,13 +110,20 @@ impl RecordedCall {
     /// It has changed something, and cannot be recorded.
     async fn end(self, response_headers: &HeaderMap) -> Result<(), Problem> {
         let Some(method) = self.recorder.methods.get(&self.path) else { return Ok(()) };
-        let request = describe_request(&method.fields, &self.request.lock());
+        // A call that succeeds has its status behind the response.
+        let refusal = Status::from_header_map(response_headers).filter(|status| status.code() != Code::Ok);
+        let body = std::mem::take(&mut *self.request.lock());
+        let request = match find_message(&body) {
+            Some(message) => method.text.describe_request(message),
+            // Nothing was asked for.
+            None if refusal.is_some() => return Ok(()),
+            None => String::new(),
+        };
+        drop(body);
         // While tokens are not checked everybody is an administrator, also a shop that asks for its buyers.
         if method.is_for_buyers && self.caller.subject().is_none() && request.contains(FOR_BUYER) {
             return Ok(());
         }
-        // A call that succeeds has its status behind the response.
-        let refusal = Status::from_header_map(response_headers).filter(|status| status.code() != Code::Ok);
         let outcome =
             refusal.map(|status| reason_of(&status).unwrap_or_else(|| format!("{:?}", status.code())));
         let row = AdminCallRow {
@@ -163,21 +145,14 @@ impl RecordedCall {
     }
 }
 
-fn recorded_methods() -> HashMap<String, RecordedMethod> {
+pub(super) fn recorded_methods() -> HashMap<String, RecordedMethod> {
     let description = read_description();
-    let fields_of = |method: &MethodDescriptorProto| {
+    let text_of = |method: &MethodDescriptorProto| {
         let is_input = |file: &str, message: &str| method.input_type() == format!(".{file}.{message}");
         let mut messages =
             description.file.iter().flat_map(|file| file.message_type.iter().map(move |it| (file, it)));
-        let Some((_, input)) = messages.find(|(file, message)| is_input(file.package(), message.name()))
-        else {
-            return HashMap::new();
-        };
-        let written = input.field.iter().filter_map(|field| {
-            let shown = shown(input, field)?;
-            Some((field.number().unsigned_abs(), (field.name().to_owned(), shown)))
-        });
-        written.collect()
+        let input = messages.find(|(file, message)| is_input(file.package(), message.name()));
+        input.map(|(_, input)| RequestText::new(input)).unwrap_or_default()
     };
     let mut methods = HashMap::new();
     for method in all_methods(&description) {
@@ -185,97 +160,10 @@ fn recorded_methods() -> HashMap<String, RecordedMethod> {
         let DescribedMethod { name, path, access, descriptor } = method;
         let is_for_buyers = name == REFUND;
         if is_for_buyers || (changes && access.role == Role::Admin) {
-            methods.insert(path, RecordedMethod { name, is_for_buyers, fields: fields_of(descriptor) });
+            methods.insert(path, RecordedMethod { name, is_for_buyers, text: text_of(descriptor) });
         }
     }
     methods
-}
-
-/// What of a field is written down.
-#[derive(Clone, Copy)]
-enum Shown {
-    Value(Type),
-    /// An entry of a map of texts: its key and its value.
-    Entry,
-    /// The texts in the first field of a message.
-    FirstField,
-}
-
-/// Other messages and bytes are left out: those are a buyer's bank account, members, or a seating plan.
-fn shown(message: &DescriptorProto, field: &FieldDescriptorProto) -> Option<Shown> {
-    match field.r#type() {
-        Type::Bytes => None,
-        Type::Message if DESCRIBED_MESSAGES.contains(&field.type_name()) => Some(Shown::FirstField),
-        Type::Message => {
-            let is_its_entry = |entry: &&DescriptorProto| {
-                let is_map = entry.options.as_ref().is_some_and(|options| options.map_entry());
-                is_map && field.type_name().rsplit('.').next() == Some(entry.name())
-            };
-            let entry = message.nested_type.iter().find(is_its_entry)?;
-            entry.field.iter().all(|part| part.r#type() == Type::String).then_some(Shown::Entry)
-        }
-        kind => (field.name() != "request_id").then_some(Shown::Value(kind)),
-    }
-}
-
-/// What a request says, as `name: value, name: value`. It may end anywhere.
-fn describe_request(fields: &HashMap<u32, (String, Shown)>, frame: &[u8]) -> String {
-    // A gRPC frame begins with a byte that says whether the message is compressed, and four bytes with its length.
-    let Some((&[0, _, _, _, _], message)) = frame.split_first_chunk::<5>() else { return String::new() };
-    let mut text = String::new();
-    for (number, value) in Fields(message).map_while(Result::ok) {
-        let Some((name, shown)) = fields.get(&number) else { continue };
-        let separator = if text.is_empty() { "" } else { ", " };
-        // Writing to a string cannot fail.
-        let _ = match (value, shown) {
-            (Value::Varint(value), Shown::Value(Type::Bool)) => {
-                write!(text, "{separator}{name}: {}", value != 0)
-            }
-            (Value::Varint(value), _) => write!(text, "{separator}{name}: {}", value.cast_signed()),
-            (Value::Bytes(value), Shown::Value(Type::String)) => {
-                write!(text, "{separator}{name}: {}", shorten_text(value))
-            }
-            // An entry of a map has its key and its value as the fields 1 and 2.
-            (Value::Bytes(entry), Shown::Entry) => {
-                let [key, value] = [1, 2].map(|part| Fields(entry).bytes(part).unwrap_or_default());
-                let value = if key == ERASED_ARGUMENT { "…".to_owned() } else { shorten_text(value) };
-                write!(text, "{separator}{name}.{}: {value}", shorten_text(key))
-            }
-            (Value::Bytes(value), Shown::FirstField) => match describe_message(value) {
-                said if said.is_empty() => Ok(()),
-                said => write!(text, "{separator}{name}: {said}"),
-            },
-            (Value::Bytes(value), _) => write!(text, "{separator}{name}: {}", describe_numbers(value)),
-            (Value::Other, _) => Ok(()),
-        };
-        if text.len() > TEXT_BYTES_MAX {
-            break;
-        }
-    }
-    text
-}
-
-/// The beginning of a text.
-fn shorten_text(text: &[u8]) -> String {
-    String::from_utf8_lossy(text).chars().take(FIELD_CHARS_MAX).collect()
-}
-
-/// The texts in the first field of a message.
-fn describe_message(message: &[u8]) -> String {
-    let texts = Fields(message).map_while(Result::ok).filter_map(|field| match field {
-        (1, Value::Bytes(text)) => Some(String::from_utf8_lossy(text)),
-        _ => None,
-    });
-    texts.collect::<Vec<_>>().join(" ").chars().take(FIELD_CHARS_MAX).collect()
-}
-
-/// Numbers that stand together in one field.
-fn describe_numbers(mut packed: &[u8]) -> String {
-    let numbers =
-        std::iter::from_fn(|| if packed.is_empty() { None } else { decode_varint(&mut packed).ok() });
-    let numbers: Vec<String> = numbers.map(|number| number.cast_signed().to_string()).collect();
-    let shown = numbers.iter().take(NUMBERS_MAX).map(String::as_str).collect::<Vec<_>>().join(" ");
-    if numbers.len() > NUMBERS_MAX { format!("{shown} … ({} in all)", numbers.len()) } else { shown }
 }
 
 /// The layer that puts a [`Recorder`] in front of the services of a connection from `address`.
@@ -333,75 +221,10 @@ where
 mod tests {
     use std::net::Ipv4Addr;
 
-    use earlybird_proto::v1;
-    use prost::Message as _;
     use tokio::sync::Notify;
     use tokio::time::timeout;
 
     use super::*;
-
-    #[track_caller]
-    fn check(method: &str, request: &impl prost::Message, expected: &str) {
-        let methods = recorded_methods();
-        let message = request.encode_to_vec();
-        let frame = [&[0], &(message.len() as u32).to_be_bytes()[..], &message].concat();
-        assert_eq!(describe_request(&methods[&format!("/earlybird.v1.{method}")].fields, &frame), expected);
-    }
-
-    #[test]
-    fn a_request_is_written_without_what_is_private() {
-        let block = v1::BlockSeatsRequest {
-            performance: "performances/carmen".into(),
-            seats: vec![1, 200],
-            request_id: "a secret".into(),
-        };
-        check("Admin/BlockSeats", &block, "performance: performances/carmen, seats: 1 200");
-        let many = v1::BlockSeatsRequest { seats: vec![7; 101], ..Default::default() };
-        check("Admin/BlockSeats", &many, &format!("seats: {}… (101 in all)", "7 ".repeat(100)));
-        let refund = v1::RefundOrderRequest {
-            name: "performances/carmen/orders/7".into(),
-            refund_account: Some(v1::RefundAccount::default()),
-            ..Default::default()
-        };
-        check("Orders/RefundOrder", &refund, "name: performances/carmen/orders/7");
-        let cancel = v1::StartJobRequest {
-            kind: "performance-cancellation".into(),
-            arguments: [("performance".to_owned(), "carmen".to_owned())].into(),
-            request_id: "a secret".into(),
-        };
-        check("Jobs/StartJob", &cancel, "kind: performance-cancellation, arguments.performance: carmen");
-        let erase = v1::StartJobRequest {
-            kind: "buyer-erasure".into(),
-            arguments: [("buyer".to_owned(), "ann".to_owned())].into(),
-            request_id: "a secret".into(),
-        };
-        check("Jobs/StartJob", &erase, "kind: buyer-erasure, arguments.buyer: …");
-        let performance =
-            v1::Performance { name: "performances/carmen".into(), etag: "7".into(), ..Default::default() };
-        let update = v1::UpdatePerformanceRequest {
-            performance: Some(performance),
-            update_mask: Some(prost_types::FieldMask { paths: vec!["phases".into(), "prices".into()] }),
-            request_id: "a secret".into(),
-        };
-        let expected = "performance: performances/carmen, update_mask: phases prices";
-        check("Admin/UpdatePerformance", &update, expected);
-        let rename = v1::UpdateVenueRequest {
-            venue: Some(v1::Venue { name: "venues/club".into(), ..Default::default() }),
-            update_mask: Some(prost_types::FieldMask { paths: vec!["display_name".into()] }),
-            request_id: "a secret".into(),
-        };
-        check("Catalog/UpdateVenue", &rename, "venue: venues/club, update_mask: display_name");
-    }
-
-    #[test]
-    fn a_request_that_is_cut_tells_what_is_whole() {
-        let fields = &recorded_methods()["/earlybird.v1.Catalog/ImportVenue"].fields;
-        let import = v1::ImportVenueRequest { venue_id: "arena".into(), ..Default::default() };
-        let mut frame = [&[0; 5], import.encode_to_vec().as_slice()].concat();
-        frame.extend([0x12, 100, 1, 2]);
-        assert_eq!(describe_request(fields, &frame), "venue_id: arena");
-        assert_eq!(describe_request(fields, &frame[..3]), "");
-    }
 
     async fn open_store() -> (tempfile::TempDir, Arc<dyn Store>) {
         let folder = tempfile::tempdir().expect("a folder");

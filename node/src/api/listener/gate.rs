@@ -20,9 +20,10 @@ use tonic::body::Body;
 
 use super::buyers::BuyerCalls;
 use super::content_type::require_call;
-use super::memory::ClientMemory;
+use super::memory::{CallMemory, ClientMemory};
 use super::methods::{MethodRules, read_methods};
 use super::open_call::{CallRefusals, OpenCall};
+use super::organisers::OrganiserShares;
 use super::oversize;
 use super::places::{Connection, Visitor};
 use super::refusals::{Refusals, out_of_memory, overloaded, refuse};
@@ -64,6 +65,7 @@ pub(crate) struct Gate {
     /// The metric with the same number.
     in_flight_gauge: Gauge,
     buyers: Arc<BuyerCalls>,
+    organisers: OrganiserShares,
     pub(super) memory: Arc<ClientMemory>,
     pub(super) refusals: Arc<Refusals>,
     draining: AtomicBool,
@@ -84,6 +86,7 @@ impl Gate {
             in_flight: AtomicUsize::new(0),
             in_flight_gauge: metrics::gauge!("earlybird_requests_in_flight"),
             buyers: Arc::new(BuyerCalls::new(config.calls_per_buyer_max)),
+            organisers: OrganiserShares::new(config.requests_in_flight_max),
             memory: Arc::new(ClientMemory::new(config.client_memory_bytes_max)),
             refusals: Arc::new(Refusals::new()),
             draining: AtomicBool::new(false),
@@ -149,18 +152,18 @@ impl Gate {
         // 3. Count the request, unless the node drains or has too many.
         let method = self.methods.get(path).copied();
         let is_forwarded = is_node && request.headers().contains_key(FORWARDED);
-        let in_flight = self.begin_request(connection, is_forwarded)?;
+        let mut in_flight = self.begin_request(connection, is_forwarded)?;
 
         // 4. Identify the caller, and compare its role with the one that the method needs. An unknown method is refused later, by
         //    the services.
         let access = method.map_or(Access::ANYBODY, |method| method.access);
         let (caller, address) = self.admit_caller(connection, request, known_caller, access, is_forwarded)?;
 
-        // 5. Reserve a call of the buyer, memory, and a place of the connection until the response was sent. The calls of a buyer are
-        //    counted by the node that its client is connected to.
+        // 5. Reserve a call of the buyer, memory, and a place of the connection until the response was sent. The calls of a buyer or an
+        //    organiser are counted by the node that its client is connected to.
         let buyer = if is_forwarded { Ok(None) } else { self.buyers.begin_call(&caller) };
         let buyer = buyer.map_err(|()| overloaded("the buyer has too many calls under way"))?;
-        let memory = self.memory.begin_call(caller.buyer().is_some());
+        let memory = self.reserve_share(&caller, is_forwarded, &mut in_flight)?;
         if method.is_some_and(|method| method.is_stream) && !memory.try_take(STREAM_BYTES) {
             return Err(out_of_memory());
         }
@@ -191,6 +194,21 @@ impl Gate {
         }
         let must_be_answered = method.is_some_and(|method| method.changes);
         Ok(AdmittedCall { _in_flight: Some(in_flight), is_forwarded, must_be_answered, open })
+    }
+
+    /// Counts a request among those of its organiser, if it has one. Returns the memory that it may take.
+    fn reserve_share(
+        &self,
+        caller: &Caller,
+        is_forwarded: bool,
+        request: &mut RequestInFlight,
+    ) -> Result<CallMemory, Status> {
+        let memory = self.memory.begin_call(caller.buyer().is_some());
+        let Some(organiser) = caller.organiser().filter(|_| !is_forwarded) else { return Ok(memory) };
+        let share = self.organisers.find_share(organiser);
+        let too_many = || overloaded("the organiser has too many calls under way");
+        request._of_organiser = Some(share.begin_request().ok_or_else(too_many)?);
+        Ok(memory.within_share(share))
     }
 
     /// Checks that a request of the console comes from an administrator of all sales: by a token, or else by a name of this machine.
@@ -268,7 +286,8 @@ impl Gate {
         // Counted before `draining` is read: when a drain then finds no calls in flight, no other can be admitted.
         let before = self.in_flight.fetch_add(1, Ordering::AcqRel);
         self.in_flight_gauge.increment(1.0);
-        let mut request = RequestInFlight { gate: Arc::clone(self), _on_connection: None };
+        let mut request =
+            RequestInFlight { gate: Arc::clone(self), _on_connection: None, _of_organiser: None };
         if self.draining.load(Ordering::Acquire) {
             let message = "the node is shutting down; send it to another";
             return Err(refuse(Problem::new(Reason::Draining, message)));
@@ -371,6 +390,7 @@ impl AdmittedCall {
 struct RequestInFlight {
     gate: Arc<Gate>,
     _on_connection: Option<OwnedSemaphorePermit>,
+    _of_organiser: Option<OwnedSemaphorePermit>,
 }
 
 impl Drop for RequestInFlight {

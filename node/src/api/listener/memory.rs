@@ -10,6 +10,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use bytes::Bytes;
 use metrics::Gauge;
 
+use super::organisers::{ORGANISER_PARTS, OrganiserShare};
+
+/// An organiser's share has room for the largest seating plan, however small the budget is.
+const SHARE_BYTES_MIN: usize = 40 << 20;
+
 pub(super) struct ClientMemory {
     bytes_max: usize,
     taken: AtomicUsize,
@@ -29,7 +34,7 @@ impl ClientMemory {
     /// The memory of a call, which has taken nothing yet.
     pub(super) fn begin_call(self: &Arc<Self>, is_of_buyer: bool) -> CallMemory {
         let bytes_max = if is_of_buyer { self.bytes_max / 2 } else { self.bytes_max };
-        CallMemory { memory: Arc::clone(self), bytes_max, taken: AtomicUsize::new(0) }
+        CallMemory { memory: Arc::clone(self), bytes_max, taken: AtomicUsize::new(0), share: None }
     }
 }
 
@@ -39,12 +44,29 @@ pub(super) struct CallMemory {
     /// This call may take more memory while all calls together have taken less than this.
     bytes_max: usize,
     taken: AtomicUsize,
+    /// Of its organiser, if it has one.
+    share: Option<Arc<OrganiserShare>>,
 }
 
 impl CallMemory {
+    /// Has a call that has taken nothing yet count for an organiser, too.
+    pub(super) fn within_share(mut self, share: Arc<OrganiserShare>) -> Self {
+        self.share = Some(share);
+        self
+    }
+
+    /// How many more bytes it may take.
+    fn count_room(&self) -> usize {
+        let room = self.bytes_max.saturating_sub(self.memory.taken.load(Ordering::Relaxed));
+        self.share.as_ref().map_or(room, |share| {
+            let share_max = (self.memory.bytes_max / ORGANISER_PARTS).max(SHARE_BYTES_MIN);
+            room.min(share_max.saturating_sub(share.taken_bytes.load(Ordering::Relaxed)))
+        })
+    }
+
     /// Takes more memory, unless that is too much for the budget.
     pub(super) fn try_take(&self, bytes: usize) -> bool {
-        let is_too_much = self.memory.taken.load(Ordering::Relaxed).saturating_add(bytes) > self.bytes_max;
+        let is_too_much = bytes > self.count_room();
         if !is_too_much {
             self.take(bytes);
         }
@@ -57,6 +79,9 @@ impl CallMemory {
             self.taken.fetch_add(bytes, Ordering::Relaxed);
             self.memory.taken.fetch_add(bytes, Ordering::Relaxed);
             self.memory.gauge.increment(bytes as f64);
+            if let Some(share) = &self.share {
+                share.taken_bytes.fetch_add(bytes, Ordering::Relaxed);
+            }
         }
     }
 
@@ -65,11 +90,14 @@ impl CallMemory {
             self.taken.fetch_sub(bytes, Ordering::Relaxed);
             self.memory.taken.fetch_sub(bytes, Ordering::Relaxed);
             self.memory.gauge.decrement(bytes as f64);
+            if let Some(share) = &self.share {
+                share.taken_bytes.fetch_sub(bytes, Ordering::Relaxed);
+            }
         }
     }
 
     pub(super) fn is_used_up(&self) -> bool {
-        self.memory.taken.load(Ordering::Relaxed) >= self.bytes_max
+        self.count_room() == 0
     }
 }
 
@@ -122,7 +150,18 @@ impl Drop for CountedResource {
 
 #[cfg(test)]
 mod tests {
+    use super::super::organisers::OrganiserShares;
     use super::*;
+
+    #[test]
+    fn an_organiser_has_a_quarter() {
+        let (memory, shares) = (Arc::new(ClientMemory::new(400 << 20)), OrganiserShares::new(1));
+        let [blue, more_blue, red] = ["blue", "blue", "red"]
+            .map(|name| memory.begin_call(false).within_share(shares.find_share(name)));
+        assert!(blue.try_take(100 << 20) && !more_blue.try_take(1) && red.try_take(100 << 20));
+        drop(blue);
+        assert!(more_blue.try_take(100 << 20));
+    }
 
     #[test]
     fn buyers_have_half_and_everything_is_given_back() {

@@ -15,7 +15,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tower::ServiceExt as _;
 
-use super::tokens::{server, token, with};
+use super::tokens::{options_with_tokens, organiser_token, server, token, with};
 use super::{CLUB, catalog, import, reason};
 use crate::chaos::eventually;
 use crate::support::{Options, PATIENCE, Server};
@@ -132,6 +132,21 @@ async fn a_buyer_has_a_share_of_the_calls_and_a_frontend_has_all() {
     assert_eq!(list(&web).await, Ok(()));
     drop(of_alice);
     eventually("her calls are over", async || list(&alice).await.ok()).await;
+}
+
+#[tokio::test]
+async fn an_organiser_has_a_share_of_the_calls() {
+    let (options, _secret) = options_with_tokens();
+    let server = Server::start_with(options.with("EARLYBIRD_GRPC__REQUESTS_IN_FLIGHT_MAX", "40")).await;
+    let list = async |organiser: &str| {
+        let request = with(&organiser_token(organiser, "bff"), v1::ListVenuesRequest::default());
+        catalog(&server).list_venues(request).await.map(drop).map_err(|status| reason(&status))
+    };
+    let of_blue = begin_calls(&server, &server.channel(), Some(&organiser_token("blue", "admin")), 10).await;
+    assert_eq!(list("blue").await, Err((Code::ResourceExhausted, Reason::Overloaded)));
+    assert_eq!(list("red").await, Ok(()));
+    drop(of_blue);
+    eventually("the calls are over", async || list("blue").await.ok()).await;
 }
 
 #[tokio::test]

@@ -1,0 +1,45 @@
+//! What the tokens of each organiser have taken of a node. Organisers share it with their rivals, so none may take all of it.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+
+use hashbrown::HashMap;
+use parking_lot::Mutex;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// An organiser may have one of so many parts of the calls under way, and of the memory for clients.
+pub(super) const ORGANISER_PARTS: usize = 4;
+
+pub(super) struct OrganiserShares {
+    requests_max: usize,
+    /// By the name in the token. There are as many as the identity provider knows.
+    shares: Mutex<HashMap<Box<str>, Arc<OrganiserShare>>>,
+}
+
+pub(super) struct OrganiserShare {
+    requests: Arc<Semaphore>,
+    /// Of the memory for clients.
+    pub(super) taken_bytes: AtomicUsize,
+}
+
+impl OrganiserShares {
+    /// For a node that takes so many requests at a time.
+    pub(super) fn new(requests_in_flight_max: usize) -> Self {
+        Self { requests_max: requests_in_flight_max.div_ceil(ORGANISER_PARTS), shares: Mutex::default() }
+    }
+
+    pub(super) fn find_share(&self, organiser: &str) -> Arc<OrganiserShare> {
+        let new = || {
+            let requests = Arc::new(Semaphore::new(self.requests_max));
+            Arc::new(OrganiserShare { requests, taken_bytes: AtomicUsize::new(0) })
+        };
+        Arc::clone(self.shares.lock().entry_ref(organiser).or_insert_with(new))
+    }
+}
+
+impl OrganiserShare {
+    /// Counts a request until the permit is dropped. None if the organiser has as many as they may.
+    pub(super) fn begin_request(&self) -> Option<OwnedSemaphorePermit> {
+        Arc::clone(&self.requests).try_acquire_owned().ok()
+    }
+}
