@@ -97,7 +97,6 @@ fn change_terms(
     fields: &[String],
     layout: &Layout,
 ) -> Result<Terms, Status> {
-    let is_named = |name: &str| fields.iter().any(|field| field == name);
     let revision = present.etag.parse::<u64>().unwrap_or(0) + 1;
     let mut changed = present.clone();
     for field in fields {
@@ -115,10 +114,11 @@ fn change_terms(
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }
-    // Refunds that end with the beginning go on doing so, and so do those that end on a day before it: then the time was the server's.
+    // Refunds that end with the beginning go on doing so, and so do those that end on a day before it: then the time was the server's,
+    // also where a caller sends back what was shown.
     let by_day = present.refund_policy.as_ref().filter(|policy| policy.close_before_start.is_some());
     if let Some(policy) = &mut changed.refund_policy {
-        let is_by_start = !is_named("refund_policy") && policy.close_time == present.start_time;
+        let is_by_start = policy.close_time == present.start_time;
         let is_servers = policy.close_before_start.is_some()
             && by_day.is_some_and(|shown| shown.close_time == policy.close_time);
         if is_by_start || is_servers {
@@ -200,6 +200,9 @@ mod tests {
         let terms = change(&later, &["start_time"]).expect("good terms");
         let closes_at = Some(Timestamp(0).plus(Millis(10_000_000)));
         assert_eq!((terms.start_time, terms.settings.refunds.closes_at), (closes_at, closes_at));
+        let sent_back = v1::Performance { start_time: later.start_time, ..present() };
+        let terms = change(&sent_back, &["start_time", "refund_policy"]).expect("good terms");
+        assert_eq!(terms.settings.refunds.closes_at, closes_at);
         let policy = Some(v1::RefundPolicy { close_time: at(5_000), ..Default::default() });
         let wanted = v1::Performance { refund_policy: policy, ..later };
         let terms = change(&wanted, &["start_time", "refund_policy"]).expect("good terms");
