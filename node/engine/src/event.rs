@@ -290,6 +290,14 @@ pub enum RefundReason {
     PaidByProvider,
 }
 
+impl RefundReason {
+    /// Whether the money has gone back already, so that none may be sent.
+    #[must_use]
+    pub fn is_only_booked(self) -> bool {
+        matches!(self, Self::PaidOutside | Self::PaidByProvider)
+    }
+}
+
 impl Event {
     /// The buyer whom it names itself.
     pub(crate) fn buyer(&self) -> Option<&BuyerId> {

@@ -133,7 +133,9 @@ impl State {
         let max = self.settings().limits.payment_attempts_max;
         let is_refused = |id| {
             let refund = self.orders.find_refund(id);
-            refund.is_some_and(|refund| matches!(refund.state, RefundState::Failed(_)))
+            refund.is_some_and(|refund| {
+                matches!(refund.state, RefundState::Failed(_)) && !refund.reason.is_only_booked()
+            })
         };
         let refused = order.refunds.iter().filter(|&&id| is_refused(id)).count();
         if refused >= max as usize {

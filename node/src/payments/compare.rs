@@ -150,7 +150,8 @@ impl OrderFacts {
     fn balance_minor(&self) -> i64 {
         match self.state {
             OrderStateName::Paying | OrderStateName::Declined => 0,
-            _ if self.is_reverted => 0,
+            // What was paid back in cash before is lost, unless people get it back.
+            _ if self.is_reverted => self.outside_minor,
             OrderStateName::Paid | OrderStateName::Refunding | OrderStateName::Refunded => {
                 self.amount_minor.saturating_sub(self.refunded_minor).saturating_add(self.outside_minor)
             }
@@ -215,7 +216,7 @@ impl OrderFacts {
                 self.compare_captured(record?, theirs_minor)
             }
             // 3. No money was captured. That is right only where the order says that the bank took it back.
-            _ if self.is_reverted => None,
+            _ if self.is_reverted && self.outside_minor == 0 => None,
             _ => Some(DifferenceKind::OrderWithoutCapture),
         }
     }
@@ -405,6 +406,8 @@ mod tests {
     fn a_reverted_deposit_is_nobodys_money_here() {
         let reverted = OrderFacts { is_reverted: true, ..facts(OrderStateName::Refunded, 0) };
         check(&reverted, Some(awaiting()), None);
+        let with_cash = OrderFacts { refunded_minor: 300, outside_minor: 300, ..reverted.clone() };
+        check(&with_cash, awaiting(), Some(DifferenceKind::OrderWithoutCapture));
         check(&reverted, Some(record(PaymentState::Dead("EXPIRED".into()), 0)), None);
         check(
             &reverted,

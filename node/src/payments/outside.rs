@@ -120,10 +120,22 @@ impl Payments {
                 }
             }
         }
-        let look = |shard: &Arc<Shard>| shard.read_state(|state| read_paid_back(performance, state, refund));
-        if outcome.is_ok()
-            && let Some(payment) = self.read_shard(performance, look).await.map_err(out_of_reach)?
-        {
+        match shard.read_state(|state| state.refund(refund).map(|refund| refund.order)) {
+            Some(order) if outcome.is_ok() => {
+                self.forget_paid_debt(performance, order).await.map_err(out_of_reach)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Forgets that the service has refused a refund of an order, if all of its money is back by now, by whichever way.
+    pub(super) async fn forget_paid_debt(
+        &self,
+        performance: &PerformanceId,
+        order: OrderId,
+    ) -> Result<(), OutOfReach> {
+        let look = |shard: &Arc<Shard>| shard.read_state(|state| read_paid_back(performance, state, order));
+        if let Some(payment) = self.read_shard(performance, look).await? {
             self.forget_difference(&payment).await;
         }
         Ok(())
@@ -150,9 +162,9 @@ fn read_owed(performance: &PerformanceId, state: &State, refund: RefundId) -> Op
     (!owed.is_asked_for || state.cancelled_at().is_some()).then_some(owed)
 }
 
-/// The payment of a refund's order, if all of it is back.
-fn read_paid_back(performance: &PerformanceId, state: &State, refund: RefundId) -> Option<PaymentName> {
-    let order = state.order(state.refund(refund)?.order)?;
+/// The payment of an order that the service settles, if all of it is back.
+fn read_paid_back(performance: &PerformanceId, state: &State, order: OrderId) -> Option<PaymentName> {
+    let order = state.order(order).filter(|order| order.settle_by.is_some())?;
     let is_back = order.state == OrderStateName::Refunded;
     is_back.then(|| name_payment(performance, order.order, order.hold))
 }

@@ -15,7 +15,7 @@
 
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, RefundId, Sequence, Timestamp};
+use earlybird_engine::{OrderId, RefundId, RefundReason, Sequence, Timestamp};
 use earlybird_persistence::HoldToken;
 
 use super::compare::{Difference, DifferenceKind};
@@ -41,6 +41,8 @@ const ACCOUNT_REFUSALS: [&str; 5] = [
 pub(super) const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
 /// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
 const NOT_PAID_BACK: &str = "NOT_PAID_BACK";
+/// Why a refund fails of a deposit that the bank has taken back.
+pub(super) const DEPOSIT_REVERTED: &str = "DEPOSIT_REVERTED";
 /// What the reason of a refund begins with that a person has ended.
 pub(super) const ENDED_BY_HAND: &str = "ENDED_BY_HAND";
 /// How long the provider may refuse a refund with the same code before it is taken for definite.
@@ -118,8 +120,7 @@ pub(super) struct Repayment {
     /// Whether a buyer or an operator asked for the refund. They are told that an account is missing or wrong, and the refund
     /// fails; one that the server began by itself waits for an account instead.
     pub(super) is_asked_for: bool,
-    /// Whether an operator says that the provider has made it already. It is looked for in the record, and never sent.
-    pub(super) is_only_booked: bool,
+    pub(super) reason: RefundReason,
     /// What the provider has left of the payment after it, in minor units.
     pub(super) balance_after_minor: i64,
 }
@@ -135,6 +136,9 @@ impl Payments {
     ) -> Option<RefundAnswer> {
         if repayment.cancellation.amount_minor == Some(0) {
             return Some(RefundAnswer::Done);
+        }
+        if repayment.reason == RefundReason::PaidOutside {
+            return Some(self.check_paid_outside(repayment).await);
         }
         let mut backoff = self.provider_backoff();
         // The provider repeats its answer to a key, so an answer that was not definite calls for a new one.
@@ -164,7 +168,7 @@ impl Payments {
             }) {
                 Ok(Standing::Done) => return Some(RefundAnswer::Done),
                 Ok(Standing::Reverted) => return Some(RefundAnswer::Reverted),
-                Ok(Standing::Open | Standing::PaidByHand) if repayment.is_only_booked => {
+                Ok(Standing::Open | Standing::PaidByHand) if repayment.reason.is_only_booked() => {
                     return Some(RefundAnswer::Refused(NOT_PAID_BACK.to_owned()));
                 }
                 Ok(Standing::PaidByHand) => return Some(RefundAnswer::Refused(PAID_BACK_BY_HAND.to_owned())),
@@ -188,6 +192,22 @@ impl Payments {
                     }
                 }
             }
+        }
+    }
+
+    /// Takes an operator's word that a refund was paid past the provider, unless its record has a refund that nobody has booked: that may be
+    /// this one. A provider that does not tell is no obstacle, since that is when people pay in cash.
+    async fn check_paid_outside(&self, repayment: &Repayment) -> RefundAnswer {
+        let found = self.call_provider(self.gateway.find_payment(&repayment.cancellation.payment)).await;
+        match found.ok().flatten() {
+            Some(PaymentRecord {
+                state: PaymentState::Captured | PaymentState::Cancelled,
+                balance_minor,
+                ..
+            }) if balance_minor < repayment.balance_before_minor() => {
+                RefundAnswer::Refused(PAID_BACK_BY_HAND.to_owned())
+            }
+            _ => RefundAnswer::Done,
         }
     }
 
@@ -246,7 +266,7 @@ impl Payments {
         let difference = Difference {
             kind: DifferenceKind::RefundRefused,
             ours_minor: after_minor,
-            theirs_minor: after_minor.saturating_add(repayment.cancellation.amount_minor.unwrap_or(0)),
+            theirs_minor: repayment.balance_before_minor(),
             provider_code: code.into(),
         };
         let order = Some((repayment.hold.performance.clone(), repayment.order));
@@ -258,6 +278,17 @@ impl Payments {
 }
 
 impl Repayment {
+    /// What the provider should have of the payment until this refund, in minor units.
+    fn balance_before_minor(&self) -> i64 {
+        self.balance_after_minor.saturating_add(self.cancellation.amount_minor.unwrap_or(0))
+    }
+
+    /// Whether it would book money that is not there if the bank has taken the deposit back: a fee, the rest of the order, or what
+    /// the provider is said to have paid.
+    pub(super) fn rests_on_deposit(&self) -> bool {
+        self.is_asked_for && (self.balance_after_minor > 0 || self.reason.is_only_booked())
+    }
+
     /// Reads from the provider's record how far this refund is. Each of our refunds has a reason of its own in the record; what is left of
     /// the payment tells of refunds by hand.
     fn read_standing(&self, record: &PaymentRecord, has_tried: bool) -> Standing {
@@ -274,11 +305,10 @@ impl Repayment {
         let ours = || record.cancels.iter().filter(is_ours);
         let has = |state| ours().any(|cancel| cancel.state == state);
         let is_whole_gone = record.balance_minor <= self.balance_after_minor;
-        let before_minor = self.balance_after_minor.saturating_add(cancellation.amount_minor.unwrap_or(0));
         // If the provider tells no reasons, any refund may be this one.
         let may_be_ours = || {
             has_tried
-                || self.is_only_booked
+                || self.reason == RefundReason::PaidByProvider
                 || ours().next().is_some()
                 || record.cancels.iter().any(|cancel| cancel.reason.is_empty())
         };
@@ -287,11 +317,17 @@ impl Repayment {
                 Standing::UnderWay
             }
             PaymentState::Cancelled | PaymentState::Captured if has(CancelState::Done) => Standing::Done,
-            // All of the money went back, if by another refund than this one.
-            PaymentState::Cancelled => Standing::Done,
+            // All of the money was to go back, and has, if by another refund than this one.
+            PaymentState::Cancelled if self.balance_after_minor == 0 => Standing::Done,
             // Somebody finished by hand what the provider had refused.
-            PaymentState::Captured if is_whole_gone && may_be_ours() => Standing::Done,
-            PaymentState::Captured if record.balance_minor < before_minor => Standing::PaidByHand,
+            PaymentState::Cancelled | PaymentState::Captured if is_whole_gone && may_be_ours() => {
+                Standing::Done
+            }
+            PaymentState::Cancelled | PaymentState::Captured
+                if record.balance_minor < self.balance_before_minor() =>
+            {
+                Standing::PaidByHand
+            }
             _ => Standing::Open,
         }
     }
@@ -331,7 +367,7 @@ mod tests {
             cancellation,
             needs_account: false,
             is_asked_for: true,
-            is_only_booked: false,
+            reason: RefundReason::Buyer,
             balance_after_minor: 400,
         }
     }
@@ -404,7 +440,7 @@ mod tests {
     fn what_was_paid_back_by_hand_before_is_for_people() {
         check_captured(400, &[("refund 1 of 3", Done), ("by hand", Done)], Standing::PaidByHand);
         check_captured(600, &[("refund 1 of 3", Done), ("by hand", Done)], Standing::PaidByHand);
-        check(&record(PaymentState::Cancelled, 0, &[("by hand", Done)]), false, Standing::Done);
+        check(&record(PaymentState::Cancelled, 0, &[("by hand", Done)]), false, Standing::PaidByHand);
     }
 
     #[test]

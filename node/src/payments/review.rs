@@ -80,7 +80,10 @@ impl Payments {
         order: OrderId,
         repairs: bool,
     ) -> Result<ReviewOutcome, GatewayError> {
-        // 1. Compare the order with the provider's record.
+        // 1. Compare the order with the provider's record. One that a service of the business settles has none.
+        if repairs && let Err(why) = self.forget_paid_debt(performance, order).await {
+            return Ok(ReviewOutcome::OutOfReach(why));
+        }
         let mut compared = match self.compare_with_provider(performance, order).await? {
             Ok(compared) => compared,
             Err(why) => return Ok(ReviewOutcome::OutOfReach(why)),

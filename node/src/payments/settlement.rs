@@ -4,14 +4,14 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundReason, RefundState, State};
+use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundState, State};
 use earlybird_persistence::{HoldId, HoldToken, PerformanceId};
 
 use super::bill::{Bill, read_bill};
 use super::journal::JournalOutcome;
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer};
 use super::reference::{REVERSION_MARK, order_reference, refund_mark};
-use super::refund::{RefundAnswer, Repayment};
+use super::refund::{DEPOSIT_REVERTED, RefundAnswer, Repayment};
 use super::tasks::TaskGuard;
 use super::{Cancellation, PaymentName, Payments, paid_outside};
 use crate::runtime::failpoint::crash_here_in_tests;
@@ -118,7 +118,11 @@ impl Payments {
         let answer = self.refund_and_close_account(performance, &mut repayment, asks_first, guard).await?;
         crash_here_in_tests("refund-answered");
         // 3. A refund that lacks an account stays pending, without a task. One that the provider has refused is of no use.
+        let is_reverted = answer == RefundAnswer::Reverted && repayment.rests_on_deposit();
         let action = match answer {
+            RefundAnswer::Reverted if is_reverted => {
+                Action::FailRefund { refund, reason: DEPOSIT_REVERTED.into() }
+            }
             RefundAnswer::Done | RefundAnswer::Reverted => Action::CompleteRefund { refund },
             RefundAnswer::Refused(reason) => {
                 if self.is_owed_by_house(performance, &repayment).await {
@@ -146,11 +150,13 @@ impl Payments {
         let is_done = matches!(action, Action::CompleteRefund { .. });
         self.write_to_journal(performance, action).await;
         drop(hold_lock);
-        // 5. Compare the order again if something was known to differ. It may do so still: somebody gave back more by hand.
+        // 5. Compare the order again if something was known to differ. It may do so still: somebody gave back more by hand. The review
+        //    also frees all seats of a deposit that is gone.
         let payment_key = &repayment.cancellation.payment.payment_key;
-        if is_done
-            && self.has_differences.load(Ordering::Relaxed)
-            && !matches!(self.store.difference(payment_key).await, Ok(None))
+        if is_reverted
+            || (is_done
+                && self.has_differences.load(Ordering::Relaxed)
+                && !matches!(self.store.difference(payment_key).await, Ok(None)))
         {
             drop(self.review_order(performance, order, true).await);
         }
@@ -233,7 +239,7 @@ pub(super) fn read_pending_refund(
         cancellation,
         needs_account: order.deposit_deadline.is_some(),
         is_asked_for: state.refund_without_asker(view.order) != Some(refund),
-        is_only_booked: view.reason == RefundReason::PaidByProvider,
+        reason: view.reason,
         balance_after_minor,
     })
 }

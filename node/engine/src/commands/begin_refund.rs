@@ -6,7 +6,7 @@ use super::refund_account::{self, RefundWish};
 use crate::event::Events;
 use crate::promote::give_back;
 use crate::state::orders::Order;
-use crate::{Chance, Event, OrderId, RefundQuote, RefundReason, Rejection, State, Timestamp};
+use crate::{Chance, Event, Form, OrderId, RefundQuote, RefundReason, Rejection, State, Timestamp};
 
 pub(super) fn decide(
     state: &State,
@@ -24,7 +24,8 @@ pub(super) fn decide(
     Ok(refund(state, now, chance, id, order, quote, wish.note))
 }
 
-/// The events of a refund. One for which no money moves needs nobody's word: it is completed in the same entry.
+/// The events of a refund. One of nothing is completed in the same entry. So is one that was paid outside, where there is no provider's record to
+/// compare it with, or older nodes would send it to the provider.
 pub(super) fn refund(
     state: &State,
     now: Timestamp,
@@ -36,8 +37,9 @@ pub(super) fn refund(
 ) -> Events {
     let RefundQuote { seats, paid_minor: _, fee_minor, amount_minor, reason } = quote;
     let refund = state.next_refund();
-    let moves_money = amount_minor > 0 && reason != RefundReason::PaidOutside;
-    let completion = (!moves_money).then(|| {
+    let is_believed =
+        reason == RefundReason::PaidOutside && (order.settle_by.is_some() || state.next_form() < Form::V5);
+    let completion = (amount_minor == 0 || is_believed).then(|| {
         let refunded = Event::Refunded { refund, order: id };
         give_back(state, now, chance, refunded, &seats, order.buyer)
     });
@@ -292,7 +294,7 @@ mod tests {
         assert_eq!((order.refunded_minor, order.fees_minor), (85, 15));
     }
 
-    /// The money went back by another way: nobody has to be asked, and the seats are free.
+    /// Older nodes would send it to the provider if it stayed pending.
     #[test]
     fn books_what_was_paid_outside_at_once() {
         for (form, reason) in [(Form::V3, RefundReason::Admin), (Form::V4, RefundReason::PaidOutside)] {
@@ -319,6 +321,19 @@ mod tests {
         let view = stage.state.refund(RefundId(1)).expect("it began");
         let expected = (RefundReason::PaidByProvider, 70, &RefundState::Pending);
         assert_eq!((view.reason, view.amount_minor, view.state), expected);
+    }
+
+    #[test]
+    fn bookings_that_fail_use_up_no_attempts_of_the_buyer() {
+        let mut stage = Stage::new(Limits { payment_attempts_max: 1, ..Limits::default() });
+        stage.buy("ann", &[1]);
+        for (number, by) in
+            [(1, RefundBy::AtProvider { fee_minor: 0 }), (2, RefundBy::Outside { fee_minor: 0 })]
+        {
+            stage.must(refund(by, 1, &[]));
+            stage.must(Action::FailRefund { refund: RefundId(number), reason: "the record differs".into() });
+        }
+        stage.must(refund(ann(), 1, &[]));
     }
 
     #[test]

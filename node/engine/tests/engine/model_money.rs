@@ -329,8 +329,11 @@ impl Model {
             RefundBy::Buyer(_) => {}
         }
         let max = self.settings.limits.payment_attempts_max;
-        let is_refused =
-            |refund: &&Refund| matches!(refund.state, RefundState::Failed(_)) && refund.order == id;
+        let is_refused = |refund: &&Refund| {
+            matches!(refund.state, RefundState::Failed(_))
+                && refund.order == id
+                && ![RefundReason::PaidOutside, RefundReason::PaidByProvider].contains(&refund.reason)
+        };
         if self.refunds.iter().filter(is_refused).count() >= max as usize {
             return Err(Rejection::LimitReached { limit: LimitKind::RefundAttempts, max: u64::from(max) });
         }
@@ -445,7 +448,8 @@ impl Model {
             settled_at: None,
         });
         let refund = RefundId(self.refunds.len() as u64);
-        if amount_minor == 0 || is_outside {
+        let has_record = self.form >= Form::V5 && self.orders[id.0 as usize - 1].settle_by.is_none();
+        if amount_minor == 0 || (is_outside && !has_record) {
             self.complete_refund(now, refund)?;
         }
         Ok(Answer::RefundBegun { refund, order: id, amount_minor })

@@ -248,6 +248,27 @@ async fn the_money_of_a_cancelled_performance_is_given_back_by_who_has_it() {
     assert_sound(&house).await;
 }
 
+/// Else somebody would pay it once more.
+#[tokio::test]
+async fn a_debt_that_was_paid_in_cash_is_listed_no_longer() {
+    let house = House::open().await;
+    let order = begin(&house, "alice", &[0]).await;
+    settle(&house, &order, Moved).await.expect("it is awaited");
+    super::cancellation::cancel(&house).await;
+    let refunding = until(&house, &order, State::Refunding).await;
+    settle_refund(&house, &order, refunding.refunds[0].number, Refused).await.expect("it is awaited");
+    assert_eq!(owed(&house).await.len(), 1);
+    let in_cash =
+        v1::RefundOrderRequest { buyer_id: String::new(), paid_outside: true, ..refund(&order, &[]) };
+    house.orders.clone().refund_order(in_cash).await.expect("it is booked");
+    let repair =
+        v1::ReconcileRequest { from_time: Some(from_now(-60)), to_time: Some(from_now(60)), repair: true };
+    let mut run =
+        PaymentsClient::new(house.server.channel()).reconcile(repair).await.expect("a run").into_inner();
+    while run.message().await.expect("it goes on").is_some() {}
+    assert_eq!(owed(&house).await, []);
+}
+
 /// The job has passed bob's order when his money comes, and cannot go back.
 #[tokio::test]
 async fn the_job_of_a_cancelled_performance_tells_of_money_that_came_later() {

@@ -6,8 +6,10 @@ use earlybird_proto::v1::order::State;
 use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::refund::{Reason as RefundReason, State as RefundState};
 use tonic::Code;
+use toss_sim::Behaviour;
 
 use super::cancellation::{cancel, finished};
+use super::depositing;
 use super::house::*;
 use super::paying::Shop;
 use super::reconciling::reconcile;
@@ -59,9 +61,8 @@ async fn what_was_paid_back_by_hand_is_not_paid_again() {
     shop.by_hand("key/cancel", &by_hand).await;
     let books = shop.books();
 
-    for request in
-        [refund(&order, &[0]), v1::RefundOrderRequest { buyer_id: String::new(), ..refund(&order, &[0]) }]
-    {
+    let by_admin = v1::RefundOrderRequest { buyer_id: String::new(), ..refund(&order, &[0]) };
+    for request in [refund(&order, &[0]), by_admin, outside(&order, &[0])] {
         assert_eq!(refusal(&shop, request).await, "PAID_BACK_BY_HAND");
     }
     for wrong in [
@@ -83,35 +84,39 @@ async fn what_was_paid_back_by_hand_is_not_paid_again() {
     assert_eq!((rest.state(), shop.books().1), (State::Refunded, 2 * STALLS_MINOR));
 }
 
-/// The provider has as much less as the order says was refunded, but for another seat. Whichever of the two comes first.
+/// The provider has as much less as the order says was refunded, but for another seat.
 #[tokio::test]
 async fn a_seat_paid_back_in_cash_hides_none_that_was_paid_back_in_the_console() {
-    for is_cash_first in [true, false] {
-        let shop = Shop::open().await;
-        let mut orders = shop.house.orders.clone();
-        let order = bought(&shop, "key").await;
-        let by_hand = serde_json::json!({ "cancelReason": "by hand", "cancelAmount": STALLS_MINOR });
-        if !is_cash_first {
-            shop.by_hand("key/cancel", &by_hand).await;
-        }
-        orders.refund_order(outside(&order, &[0])).await.expect("it is booked");
-        if is_cash_first {
-            reconcile(&shop, true).await;
-            assert_eq!(differences(&shop).await, [], "the provider is to keep what went back in cash");
-            assert_eq!(refusal(&shop, by_provider(&order, &[1])).await, "NOT_PAID_BACK");
-            shop.by_hand("key/cancel", &by_hand).await;
-        }
-        let books = shop.books();
-        assert_eq!(refusal(&shop, refund(&order, &[1])).await, "PAID_BACK_BY_HAND");
-        reconcile(&shop, true).await;
-        let open: Vec<_> = differences(&shop).await.iter().map(v1::PaymentDifference::kind).collect();
-        assert_eq!(open, [v1::payment_difference::Kind::RefundUnknownToUs]);
+    let shop = Shop::open().await;
+    let mut orders = shop.house.orders.clone();
+    let order = bought(&shop, "key").await;
+    orders.refund_order(outside(&order, &[0])).await.expect("it is booked");
+    reconcile(&shop, true).await;
+    assert_eq!(differences(&shop).await, [], "the provider is to keep what went back in cash");
+    assert_eq!(refusal(&shop, by_provider(&order, &[1])).await, "NOT_PAID_BACK");
 
-        let booked = orders.refund_order(by_provider(&order, &[1])).await.expect("it is booked");
-        assert_eq!((booked.into_inner().state(), shop.books()), (State::Refunded, books));
-        reconcile(&shop, true).await;
-        assert_eq!(differences(&shop).await, []);
-    }
+    let by_hand = serde_json::json!({ "cancelReason": "by hand", "cancelAmount": STALLS_MINOR });
+    shop.by_hand("key/cancel", &by_hand).await;
+    let books = shop.books();
+    assert_eq!(refusal(&shop, refund(&order, &[1])).await, "PAID_BACK_BY_HAND");
+    reconcile(&shop, true).await;
+    let open: Vec<_> = differences(&shop).await.iter().map(v1::PaymentDifference::kind).collect();
+    assert_eq!(open, [v1::payment_difference::Kind::RefundUnknownToUs]);
+
+    let booked = orders.refund_order(by_provider(&order, &[1])).await.expect("it is booked");
+    assert_eq!((booked.into_inner().state(), shop.books()), (State::Refunded, books));
+    reconcile(&shop, true).await;
+    assert_eq!(differences(&shop).await, []);
+}
+
+/// The provider has nothing any more: no refund of it is booked, and all seats go free.
+#[tokio::test]
+async fn a_deposit_that_the_bank_took_back_was_not_paid_back() {
+    let shop = depositing::open(Behaviour::default()).await;
+    let order = shop.deposited(&[0, 1], "sim.virtual-account.1").await;
+    shop.simulator.provider().revert(&"sim.virtual-account.1".into()).expect("it was paid");
+    shop.house.orders.clone().refund_order(by_provider(&order, &[0])).await.expect_err("nothing went back");
+    assert_eq!(shop.until_it_is(&order, State::Refunded).await.refunded_minor, 0);
 }
 
 /// The provider still has as much as the house would send, so it would not refuse.
@@ -127,14 +132,15 @@ async fn a_cancelled_performance_does_not_pay_again_what_was_paid_back_in_the_co
     assert_eq!((job.state(), shop.books()), (v1::job::State::Failed, books));
 }
 
-/// Support has given back all of the money, and the buyer then returns one of two seats.
+/// Support has given back all of the money, and books one of two seats.
 #[tokio::test]
 async fn a_refund_leaves_open_what_differs_still() {
     let shop = Shop::open().await;
     let order = bought(&shop, "key").await;
     shop.by_hand("key/cancel", &serde_json::json!({ "cancelReason": "by hand" })).await;
     reconcile(&shop, true).await;
-    let part = shop.house.orders.clone().refund_order(refund(&order, &[0])).await;
+    assert_eq!(refusal(&shop, refund(&order, &[0])).await, "PAID_BACK_BY_HAND", "more went back than that");
+    let part = shop.house.orders.clone().refund_order(by_provider(&order, &[0])).await;
     assert_eq!(part.expect("its money is back").into_inner().state(), State::PartiallyRefunded);
     let open = differences(&shop).await;
     let [left] = open.as_slice() else { panic!("{open:?}") };
