@@ -28,13 +28,15 @@ const TEXTS_MAX: usize = 20;
 pub(super) struct RequestText {
     /// By the numbers of the fields.
     fields: HashMap<u32, (String, Shown)>,
+    /// The `oneof` of each field that is in one, whether it is written or not.
+    choices: HashMap<u32, i32>,
 }
 
 /// What of a field is written down.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shown {
     Value(Type),
-    Numbers,
+    Numbers(Type),
     Texts,
     /// The keys and values of a map of texts.
     Entries,
@@ -59,12 +61,19 @@ impl RequestText {
         let written = request.field.iter().filter_map(|field| {
             Some((field.number().unsigned_abs(), (field.name().to_owned(), shown(request, field)?)))
         });
-        Self { fields: written.collect() }
+        let choices = request
+            .field
+            .iter()
+            .filter_map(|field| Some((field.number().unsigned_abs(), field.oneof_index?)));
+        Self { fields: written.collect(), choices: choices.collect() }
     }
 
     pub(super) fn describe_request(&self, message: &[u8]) -> String {
         let mut said: BTreeMap<u32, SaidValues> = BTreeMap::new();
         for (number, value) in Fields(message).map_while(Result::ok) {
+            if let Some(choice) = self.choices.get(&number) {
+                said.retain(|earlier, _| *earlier == number || self.choices.get(earlier) != Some(choice));
+            }
             if let Some((_, shown)) = self.fields.get(&number) {
                 said.entry(number).or_default().read_value(*shown, value);
             }
@@ -80,13 +89,12 @@ impl RequestText {
 impl SaidValues {
     fn read_value(&mut self, shown: Shown, value: Value<'_>) {
         match (shown, value) {
-            (Shown::Value(Type::Bool), Value::Varint(value)) => self.set_value("", (value != 0).to_string()),
-            (Shown::Value(_), Value::Varint(value)) => self.set_value("", value.cast_signed().to_string()),
+            (Shown::Value(kind), Value::Varint(value)) => self.set_value("", write_number(kind, value)),
             (Shown::Value(_), Value::Bytes(text)) => self.set_value("", shorten_text(text)),
-            (Shown::Numbers, Value::Varint(number)) => self.add_number(number),
-            (Shown::Numbers, Value::Bytes(mut packed)) => {
+            (Shown::Numbers(kind), Value::Varint(number)) => self.add_number(kind, number),
+            (Shown::Numbers(kind), Value::Bytes(mut packed)) => {
                 while let Some(Ok(number)) = (!packed.is_empty()).then(|| decode_varint(&mut packed)) {
-                    self.add_number(number);
+                    self.add_number(kind, number);
                 }
             }
             (Shown::Texts, Value::Bytes(text)) => self.add_text(text),
@@ -126,9 +134,9 @@ impl SaidValues {
         self.set_value(&text, text.clone());
     }
 
-    fn add_number(&mut self, number: u64) {
+    fn add_number(&mut self, kind: Type, number: u64) {
         if self.values.len() < NUMBERS_MAX {
-            self.values.push((String::new(), number.cast_signed().to_string()));
+            self.values.push((String::new(), write_number(kind, number)));
         } else {
             self.left_out += 1;
         }
@@ -179,8 +187,18 @@ fn shown(message: &DescriptorProto, field: &FieldDescriptorProto) -> Option<Show
             entry.field.iter().all(|part| part.r#type() == Type::String).then_some(Shown::Entries)
         }
         (Type::String, _) if is_list => Some(Shown::Texts),
-        _ if is_list => Some(Shown::Numbers),
+        _ if is_list => Some(Shown::Numbers(field.r#type())),
         (kind, _) => (field.name() != "request_id").then_some(Shown::Value(kind)),
+    }
+}
+
+/// A number as a field of this type takes it: what is too large for it is cut off.
+fn write_number(kind: Type, number: u64) -> String {
+    match kind {
+        Type::Bool => (number != 0).to_string(),
+        Type::Uint32 => (number as u32).to_string(),
+        Type::Int32 | Type::Enum => (number as i32).to_string(),
+        _ => number.cast_signed().to_string(),
     }
 }
 
@@ -270,6 +288,18 @@ mod tests {
         let message = [to("innocent").repeat(500), unknown, to("friend")].concat();
         assert_eq!(v1::IssueCouponRequest::decode(&*message).expect("a request").member_id, "friend");
         assert_eq!(describe("Coupons/IssueCoupon", &message), "member_id: friend");
+    }
+
+    #[test]
+    fn of_a_choice_the_last_counts_and_of_a_number_what_fits() {
+        use v1::issue_coupons_request::Audience;
+        let to =
+            |whom| v1::IssueCouponsRequest { audience: Some(whom), ..Default::default() }.encode_to_vec();
+        let message = [to(Audience::Grade("vip".into())), to(Audience::Members(Default::default()))].concat();
+        assert_eq!(describe("Coupons/IssueCoupons", &message), "");
+        let mut seats = Vec::new();
+        prost::encoding::uint64::encode(2, &((1 << 32) + 40), &mut seats);
+        assert_eq!(describe("Admin/BlockSeats", &seats), "seats: 40");
     }
 
     #[test]
