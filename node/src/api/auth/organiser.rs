@@ -17,6 +17,12 @@ impl Caller {
         self.identity.as_ref()?.organiser.as_deref()
     }
 
+    /// The organiser whose share of a node the caller uses: its own, or that of the performance which a browser's session is for.
+    #[must_use]
+    pub(crate) fn charged_organiser(&self) -> Option<&str> {
+        self.organiser().or_else(|| organiser_of(self.identity.as_ref()?.performance.as_deref()?))
+    }
+
     /// Whether something is the caller's to see, by the `{performance}`, `{venue}`, `{show}` or `{campaign}` of its name.
     #[must_use]
     pub(crate) fn sees(&self, id: &str) -> bool {

@@ -136,6 +136,18 @@ mod tests {
         sessions.open_session("ann".into(), "carmen".into(), SHOP.into(), life).0
     }
 
+    /// Else an organiser's frontend could take all of a node, with sessions for buyers that it has made up.
+    #[test]
+    fn a_session_uses_the_share_of_its_organiser() {
+        let sessions = sessions(None);
+        for (performance, organiser) in [("blue--carmen", Some("blue")), ("carmen", None)] {
+            let (token, _) =
+                sessions.open_session("ann".into(), performance.into(), SHOP.into(), Duration::from_secs(60));
+            let caller = sessions.authenticate(&headers(&token, Some(SHOP))).unwrap();
+            assert_eq!(caller.charged_organiser(), organiser);
+        }
+    }
+
     #[test]
     fn a_session_is_for_its_buyer_performance_and_origin() {
         let sessions = sessions(None);

@@ -204,7 +204,7 @@ impl Gate {
         request: &mut RequestInFlight,
     ) -> Result<CallMemory, Status> {
         let memory = self.memory.begin_call(caller.buyer().is_some());
-        let Some(organiser) = caller.organiser().filter(|_| !is_forwarded) else { return Ok(memory) };
+        let Some(organiser) = caller.charged_organiser().filter(|_| !is_forwarded) else { return Ok(memory) };
         let share = self.organisers.find_share(organiser);
         let too_many = || overloaded("the organiser has too many calls under way");
         request._of_organiser = Some(share.begin_request().ok_or_else(too_many)?);

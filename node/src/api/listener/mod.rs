@@ -14,6 +14,7 @@ mod content_type;
 pub(crate) mod gate;
 mod gated;
 mod handshake;
+mod intake;
 mod memory;
 mod methods;
 pub(crate) mod open_call;

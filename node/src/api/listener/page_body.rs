@@ -8,7 +8,7 @@ use std::task::{Context, Poll};
 use bytes::Bytes;
 use hyper::body::{Body as HttpBody, Frame, SizeHint};
 
-use super::places::Connection;
+use super::places::{Connection, PagePlace};
 use super::unread::count_bytes;
 
 /// The longest piece: a frame of HTTP/2.
@@ -18,12 +18,13 @@ const PIECE_BYTES_MAX: usize = 16 * 1024;
 #[derive(Clone)]
 pub(super) struct OpenPage {
     connection: Arc<Connection>,
-    _open: Arc<()>,
+    _place: Arc<PagePlace>,
 }
 
 impl OpenPage {
-    pub(super) fn new(connection: &Arc<Connection>) -> Self {
-        Self { connection: Arc::clone(connection), _open: connection.open_page() }
+    /// None when clients have too many open.
+    pub(super) fn new(connection: &Arc<Connection>) -> Option<Self> {
+        Some(Self { connection: Arc::clone(connection), _place: Arc::new(connection.open_page()?) })
     }
 }
 
@@ -92,11 +93,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn who_reads_no_pages_gets_no_more_and_leaves_others_a_few() {
+        let places = Arc::new(Places::new(2, 0));
+        let [greedy, other] = [(); 2].map(|()| places.take(IpAddr::V4(Ipv4Addr::LOCALHOST), 1).unwrap());
+        let open_all =
+            |connection| std::iter::from_fn(|| OpenPage::new(connection)).take(10_000).collect::<Vec<_>>();
+        let unread = open_all(&greedy.0);
+        assert_eq!((unread.len(), open_all(&other.0).len()), (4_098, 2));
+        drop(unread);
+        assert_eq!(open_all(&other.0).len(), 4_098);
+    }
+
+    #[test]
     fn a_page_arrives_whole_and_keeps_its_connection_until_then() {
         let places = Arc::new(Places::new(1, 0));
         let place = places.take(IpAddr::V4(Ipv4Addr::LOCALHOST), 1).unwrap();
         let content: Bytes = (0..PIECE_BYTES_MAX * 2 + 1).map(|number| number as u8).collect();
-        let body = PageBody::new(content.clone(), OpenPage::new(&place.0));
+        let body = PageBody::new(content.clone(), OpenPage::new(&place.0).unwrap());
         assert_eq!(body.size_hint().exact(), Some(content.len() as u64));
         let unsent = body.collect().now_or_never().unwrap().unwrap();
         assert!(place.0.is_busy());

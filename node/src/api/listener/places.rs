@@ -36,6 +36,10 @@ const UNREAD_ANSWERS_MAX: usize = 20_000;
 const FEW_ANSWERS: usize = 10;
 /// One with more old ones than this is closed even if it reads some of them.
 const MANY_ANSWERS: usize = 1_000;
+/// Pages and resources that a connection may always have open, and further ones of all connections together. Anybody may ask for them, and
+/// each has a task of some ten kilobytes until it was read.
+const OWN_PAGES_MAX: usize = 2;
+const FURTHER_PAGES_MAX: usize = 4_096;
 /// How many clients are looked at to find an idle one.
 const IDLE_TRIES: usize = 32;
 
@@ -53,6 +57,7 @@ pub(super) struct Places {
     taken: Mutex<Taken>,
     /// Answers that no client has read yet.
     unread_answers: Arc<()>,
+    further_pages: Arc<Semaphore>,
 }
 
 #[derive(Default)]
@@ -116,7 +121,8 @@ fn remove(list: &mut Vec<Arc<Connection>>, connection: &Connection) -> bool {
 impl Places {
     /// `max` places, of which connections from one network may have `per_network_max`, or all if that is 0.
     pub(super) fn new(max: usize, per_network_max: usize) -> Self {
-        Self { max, per_network_max, taken: Mutex::default(), unread_answers: Arc::default() }
+        let further_pages = Arc::new(Semaphore::new(FURTHER_PAGES_MAX));
+        Self { max, per_network_max, taken: Mutex::default(), unread_answers: Arc::default(), further_pages }
     }
 
     /// Gives a new connection a place, and `requests_max` requests at once. None when busy clients and nodes have all places,
@@ -258,9 +264,16 @@ impl Connection {
         Arc::clone(&self.open_calls)
     }
 
-    /// Counts a page or a resource as open until this is dropped.
-    pub(super) fn open_page(&self) -> Arc<()> {
-        Arc::clone(&self.open_pages)
+    /// Counts a page or a resource as open until this is dropped; none when there are too many.
+    pub(super) fn open_page(&self) -> Option<PagePlace> {
+        let open = Arc::clone(&self.open_pages);
+        // The connection has one of the clones.
+        let further = if Arc::strong_count(&open) - 1 > OWN_PAGES_MAX {
+            Some(Arc::clone(&self.places.further_pages).try_acquire_owned().ok()?)
+        } else {
+            None
+        };
+        Some(PagePlace { _open: open, _further: further })
     }
 
     /// Counts data as unread until this is dropped.
@@ -361,6 +374,12 @@ impl Connection {
             self.has_unread_answers.notify_one();
         }
     }
+}
+
+/// The place of a page that is open.
+pub(super) struct PagePlace {
+    _open: Arc<()>,
+    _further: Option<OwnedSemaphorePermit>,
 }
 
 /// An answer that the client has not read.

@@ -14,6 +14,7 @@ use std::time::Duration;
 
 use http::{Request, Response};
 use hyper::body::Incoming;
+use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use hyper_util::service::TowerToHyperService;
@@ -24,6 +25,7 @@ use tonic::body::Body;
 use tower::{Service, ServiceExt as _};
 
 use super::handshake::negotiate_tls;
+use super::intake::Intake;
 use super::places::{Connection, Places};
 use super::unread::count_answer;
 use crate::config::GrpcConfig;
@@ -50,6 +52,7 @@ pub(super) struct ConnectionServer {
     tls: Option<Arc<Tls>>,
     visitors: Visitors,
     places: Arc<Places>,
+    intake: Arc<Intake>,
     requests_per_connection_max: usize,
     first_call_timeout: Duration,
     idle_timeout: Duration,
@@ -73,6 +76,7 @@ impl ConnectionServer {
             tls,
             visitors: Visitors::Programs,
             places: Arc::new(Places::new(config.connections_max, config.connections_per_address_max)),
+            intake: Arc::default(),
             requests_per_connection_max: config.requests_per_connection_max,
             first_call_timeout: config.first_call_timeout,
             idle_timeout: config.idle_timeout,
@@ -137,10 +141,14 @@ impl ConnectionServer {
         let service = service
             .map_request(|request: Request<Incoming>| request.map(Body::new))
             .map_response(move |answer| count_answer(answer, &unread));
-        let served = self.http.serve_connection(TokioIo::new(stream), TowerToHyperService::new(service));
+        let (service, intake) = (TowerToHyperService::new(service), Arc::clone(&self.intake));
+        let service = service_fn(move |request: Request<Incoming>| {
+            intake.count_request(request.version(), hyper::service::Service::call(&service, request))
+        });
+        let served = self.http.serve_connection(TokioIo::new(stream), service);
         let mut served = std::pin::pin!(served);
         tokio::select! {
-            ended = served.as_mut() => {
+            ended = self.intake.serve_in_turn(served.as_mut()) => {
                 if let Err(error) = ended {
                     tracing::debug!(%error, "a connection failed");
                 }
@@ -163,7 +171,7 @@ impl ConnectionServer {
             }
         };
         tokio::select! {
-            _ = served.as_mut() => {}
+            _ = self.intake.serve_in_turn(served.as_mut()) => {}
             () = last_call => {}
             () = connection.wait_until_unread(self.idle_timeout) => {}
         }

@@ -1,12 +1,14 @@
 //! What the ports for pages have in common: a GET reads a resource, and everything else is a call by gRPC-Web.
 
 use std::convert::Infallible;
+use std::future::ready;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::FutureExt as _;
 use futures::future::Either;
-use http::{Method, Request, Response};
+use http::header::RETRY_AFTER;
+use http::{HeaderValue, Method, Request, Response, StatusCode};
 use tonic::body::Body;
 use tonic_web::GrpcWebLayer;
 use tower::{Layer as _, Service, ServiceExt as _, service_fn};
@@ -33,8 +35,18 @@ where
         if request.method() != Method::GET {
             return Either::Right(calls.clone().oneshot(request));
         }
-        let page = OpenPage::new(&connection);
+        let Some(page) = OpenPage::new(&connection) else {
+            return Either::Left(Either::Left(ready(Ok(refuse_page()))));
+        };
         let send = |found: Response<Bytes>| found.map(|content| Body::new(PageBody::new(content, page)));
-        Either::Left(read(request.map(drop)).map(send).map(Ok))
+        Either::Left(Either::Right(read(request.map(drop)).map(send).map(Ok)))
     })
+}
+
+/// Without a body, which its client could leave unread.
+fn refuse_page() -> Response<Body> {
+    let mut response = Response::new(Body::empty());
+    *response.status_mut() = StatusCode::SERVICE_UNAVAILABLE;
+    response.headers_mut().insert(RETRY_AFTER, HeaderValue::from_static("1"));
+    response
 }

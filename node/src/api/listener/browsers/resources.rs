@@ -41,7 +41,7 @@ const VENUES_MAX: usize = 64;
 const SEAT_MAPS_MAX: usize = 256;
 /// Names that are looked up at a time. The store has a few connections for all that is read.
 const LOOKUPS_MAX: usize = 2;
-/// Readers who wait for a resource that was not written yet, each with some ten kilobytes. Others are refused at once.
+/// Readers who wait for such a name, each with some ten kilobytes. Others are refused at once.
 const WAITING_MAX: usize = 512;
 /// How long a name waits to be looked up.
 const LOOKUP_WAIT_MAX: Duration = Duration::from_secs(2);
@@ -128,7 +128,7 @@ impl Resources {
 
     async fn read_seat_map(&self, performance: &str, calls: Calls) -> Result<Found, Status> {
         let Some(known) = self.seat_maps.get(performance) else {
-            let _place = self.begin_waiting()?;
+            let _place = self.begin_waiting(self.catalog.knows_performance(&performance.into()))?;
             let write = async {
                 self.require_performance(&performance.into()).await?;
                 self.write_seat_map(performance, calls, None).await
@@ -142,10 +142,10 @@ impl Resources {
         Ok(found)
     }
 
-    fn begin_waiting(&self) -> Result<SemaphorePermit<'_>, Problem> {
-        self.waiting
-            .try_acquire()
-            .map_err(|_| Problem::new(Reason::Overloaded, "too many names are looked up"))
+    /// Only a name that the node does not know needs a place, so that made-up ones keep nobody from the others.
+    fn begin_waiting(&self, is_known: bool) -> Result<Option<SemaphorePermit<'_>>, Problem> {
+        let place = (!is_known).then(|| self.waiting.try_acquire()).transpose();
+        place.map_err(|_| Problem::new(Reason::Overloaded, "too many names are looked up"))
     }
 
     /// Writes the seat map, unless it is the `known` one.
@@ -173,7 +173,7 @@ impl Resources {
 
     async fn read_venue(&self, venue: &str, calls: Calls) -> Result<Found, Status> {
         let Some(known) = self.venues.get(venue) else {
-            let _place = self.begin_waiting()?;
+            let _place = self.begin_waiting(self.catalog.knows_venue(&venue.into()))?;
             let write = async {
                 self.require_venue(&venue.into()).await?;
                 self.write_venue(venue, calls, None).await
