@@ -178,6 +178,11 @@ impl Payments {
         let waits = order.is_some_and(|order| self.awaits_account(&shard.performance().id, order));
         match outcome::refund_outcome(&shard, refund) {
             RefundOutcome::Unknown if waits => RefundOutcome::AccountNeeded,
+            RefundOutcome::Refunded if let Some(order) = order => {
+                // If this node has just lost the performance, the next review of the difference does it.
+                let _ = self.forget_paid_debt(&shard.performance().id, order).await;
+                RefundOutcome::Refunded
+            }
             settled => settled,
         }
     }

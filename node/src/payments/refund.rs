@@ -49,6 +49,8 @@ pub(super) const ENDED_BY_HAND: &str = "ENDED_BY_HAND";
 const REFUSED_MAX: Duration = Duration::from_secs(24 * 3_600);
 /// Refusals with the same code, one after the other, that are reported to people.
 const REFUSALS_REPORTED: u32 = 5;
+/// How often a provider that gives no answer is asked before a refund in cash is booked without it.
+const QUESTIONS_MAX: usize = 3;
 
 /// The provider's definite answer about a refund.
 #[derive(Debug, PartialEq, Eq)]
@@ -138,7 +140,7 @@ impl Payments {
             return Some(RefundAnswer::Done);
         }
         if repayment.reason == RefundReason::PaidOutside {
-            return Some(self.check_paid_outside(repayment).await);
+            return Some(self.check_paid_outside(repayment, guard).await);
         }
         let mut backoff = self.provider_backoff();
         // The provider repeats its answer to a key, so an answer that was not definite calls for a new one.
@@ -195,20 +197,40 @@ impl Payments {
         }
     }
 
-    /// Takes an operator's word that a refund was paid past the provider, unless its record has a refund that nobody has booked: that may be
-    /// this one. A provider that does not tell is no obstacle, since that is when people pay in cash.
-    async fn check_paid_outside(&self, repayment: &Repayment) -> RefundAnswer {
-        let found = self.call_provider(self.gateway.find_payment(&repayment.cancellation.payment)).await;
-        match found.ok().flatten() {
+    /// Takes an operator's word that a refund was paid past the provider, unless the provider has made one that nobody has booked, nor closed as a
+    /// difference: that may be this one. Where the provider does not tell, the last comparison counts, since that is when people pay in cash.
+    async fn check_paid_outside(&self, repayment: &Repayment, guard: &TaskGuard) -> RefundAnswer {
+        let payment = &repayment.cancellation.payment;
+        let (mut backoff, mut found) = (self.provider_backoff(), None);
+        for _ in 0..QUESTIONS_MAX {
+            match self.call_provider(self.gateway.find_payment(payment)).await {
+                Err(GatewayError::Unknown { .. }) if guard.ended_because().is_none() => {
+                    guard.wait_for_news(backoff.next_pause()).await
+                }
+                answer => {
+                    found = answer.ok().flatten();
+                    break;
+                }
+            }
+        }
+        if let Some(reason) = guard.ended_because() {
+            return RefundAnswer::Refused(reason);
+        }
+        let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
+        let known = known.filter(|known| &*known.kind == DifferenceKind::RefundUnknownToUs.as_str());
+        let is_unbooked = match found {
             Some(PaymentRecord {
                 state: PaymentState::Captured | PaymentState::Cancelled,
                 balance_minor,
                 ..
-            }) if balance_minor < repayment.balance_before_minor() => {
-                RefundAnswer::Refused(PAID_BACK_BY_HAND.to_owned())
+            }) => {
+                let is_closed =
+                    known.is_some_and(|known| known.closure.is_some() && known.theirs_minor == balance_minor);
+                balance_minor < repayment.balance_before_minor() && !is_closed
             }
-            _ => RefundAnswer::Done,
-        }
+            _ => known.is_some_and(|known| known.closure.is_none()),
+        };
+        if is_unbooked { RefundAnswer::Refused(PAID_BACK_BY_HAND.to_owned()) } else { RefundAnswer::Done }
     }
 
     /// Sends a refund once. Returns the provider's answer if it is definite; else `answered` counts it, and the next one gets

@@ -261,11 +261,6 @@ async fn a_debt_that_was_paid_in_cash_is_listed_no_longer() {
     let in_cash =
         v1::RefundOrderRequest { buyer_id: String::new(), paid_outside: true, ..refund(&order, &[]) };
     house.orders.clone().refund_order(in_cash).await.expect("it is booked");
-    let repair =
-        v1::ReconcileRequest { from_time: Some(from_now(-60)), to_time: Some(from_now(60)), repair: true };
-    let mut run =
-        PaymentsClient::new(house.server.channel()).reconcile(repair).await.expect("a run").into_inner();
-    while run.message().await.expect("it goes on").is_some() {}
     assert_eq!(owed(&house).await, []);
 }
 

@@ -109,6 +109,21 @@ async fn a_seat_paid_back_in_cash_hides_none_that_was_paid_back_in_the_console()
     assert_eq!(differences(&shop).await, []);
 }
 
+/// Support has given a third of a seat back in the console, and the rest in cash.
+#[tokio::test]
+async fn cash_is_booked_once_people_have_closed_what_the_provider_paid_back() {
+    let shop = Shop::open().await;
+    let order = bought(&shop, "key").await;
+    let by_hand = serde_json::json!({ "cancelReason": "by hand", "cancelAmount": STALLS_MINOR / 3 });
+    shop.by_hand("key/cancel", &by_hand).await;
+    reconcile(&shop, true).await;
+    assert_eq!(refusal(&shop, outside(&order, &[0])).await, "PAID_BACK_BY_HAND");
+    let close =
+        v1::CloseDifferenceRequest { payment_key: "key".into(), reason: "the rest went back in cash".into() };
+    PaymentsClient::new(shop.house.server.channel()).close_difference(close).await.expect("it is open");
+    shop.house.orders.clone().refund_order(outside(&order, &[0])).await.expect("it is booked");
+}
+
 /// The provider has nothing any more: no refund of it is booked, and all seats go free.
 #[tokio::test]
 async fn a_deposit_that_the_bank_took_back_was_not_paid_back() {
