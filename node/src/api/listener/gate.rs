@@ -207,7 +207,7 @@ impl Gate {
         let Some(organiser) = caller.charged_organiser().filter(|_| !is_forwarded) else { return Ok(memory) };
         let share = self.organisers.find_share(organiser);
         let too_many = || overloaded("the organiser has too many calls under way");
-        request._of_organiser = Some(share.begin_request().ok_or_else(too_many)?);
+        request._of_organiser = Some(share.begin_request(caller.buyer().is_some()).ok_or_else(too_many)?);
         Ok(memory.within_share(share))
     }
 

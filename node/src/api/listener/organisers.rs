@@ -18,6 +18,8 @@ pub(super) struct OrganiserShares {
 
 pub(super) struct OrganiserShare {
     requests: Arc<Semaphore>,
+    /// So many of them are left to its frontends and administrators, however many buyers come.
+    kept_from_buyers: usize,
     /// Of the memory for clients.
     pub(super) taken_bytes: AtomicUsize,
 }
@@ -31,7 +33,11 @@ impl OrganiserShares {
     pub(super) fn find_share(&self, organiser: &str) -> Arc<OrganiserShare> {
         let new = || {
             let requests = Arc::new(Semaphore::new(self.requests_max));
-            Arc::new(OrganiserShare { requests, taken_bytes: AtomicUsize::new(0) })
+            Arc::new(OrganiserShare {
+                requests,
+                kept_from_buyers: self.requests_max / 4,
+                taken_bytes: AtomicUsize::new(0),
+            })
         };
         Arc::clone(self.shares.lock().entry_ref(organiser).or_insert_with(new))
     }
@@ -39,7 +45,24 @@ impl OrganiserShares {
 
 impl OrganiserShare {
     /// Counts a request until the permit is dropped. None if the organiser has as many as they may.
-    pub(super) fn begin_request(&self) -> Option<OwnedSemaphorePermit> {
+    pub(super) fn begin_request(&self, is_of_buyer: bool) -> Option<OwnedSemaphorePermit> {
+        if is_of_buyer && self.requests.available_permits() <= self.kept_from_buyers {
+            return None;
+        }
         Arc::clone(&self.requests).try_acquire_owned().ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn buyers_leave_some_calls_to_the_organiser() {
+        let share = OrganiserShares::new(160).find_share("blue");
+        let take_all =
+            |is_of_buyer| std::iter::from_fn(|| share.begin_request(is_of_buyer)).collect::<Vec<_>>();
+        let of_buyers = take_all(true);
+        assert_eq!((of_buyers.len(), take_all(false).len()), (30, 10));
     }
 }

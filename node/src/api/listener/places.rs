@@ -353,7 +353,7 @@ impl Connection {
         }
     }
 
-    /// Waits until all clients together have too many unread answers, and this one has had more than a few for `max` and read nothing
+    /// Waits until all clients together have too many unread answers or open pages, and this one has had more than a few for `max` and read nothing
     /// meanwhile, or has very many. A proxy with slow buyers has old ones, too, but always reads some of them.
     pub(super) async fn wait_until_answers_pile_up(&self, max: Duration) {
         loop {
@@ -367,7 +367,9 @@ impl Connection {
                 continue;
             }
             let reads = self.has_read.load(Ordering::Relaxed) && old <= MANY_ANSWERS;
-            if !reads && Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX {
+            let are_too_many = Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX
+                || self.places.further_pages.available_permits() == 0;
+            if !reads && are_too_many {
                 return;
             }
             // Look again, even if there are no further answers.

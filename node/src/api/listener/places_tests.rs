@@ -45,6 +45,17 @@ fn idle_clients_and_strangers_have_half_of_the_places_each() {
     assert!(!is_displaced(&newcomer) && newcomer.0.admit(Visitor::Client));
 }
 
+/// Else a few connections could keep a proxy from all but two pages at a time.
+#[tokio::test]
+async fn who_keeps_all_pages_unread_is_found() {
+    let places = Arc::new(Places::new(1, 0));
+    let greedy = take(&places).expect("a free place");
+    let open = || Some((greedy.0.open_page()?, greedy.0.begin_answer()));
+    let _unread: Vec<_> = std::iter::from_fn(open).collect();
+    let found = greedy.0.wait_until_answers_pile_up(Duration::from_millis(10));
+    timeout(Duration::from_secs(20), found).await.expect("it is closed");
+}
+
 #[tokio::test]
 async fn who_leaves_many_answers_unread_is_found() {
     const MAX: Duration = Duration::from_millis(10);
