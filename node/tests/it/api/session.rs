@@ -230,7 +230,7 @@ async fn commands_past_their_deadline_change_nothing() {
     let mut session = HouseSession::open(&house).await;
     let mut tag = 0;
     // A burst that cannot be decided in a millisecond: the end of it is past its deadline, and only one can hold.
-    let held = eventually("some are past their deadline", async || {
+    eventually("some are past their deadline", async || {
         let command =
             |tag| SessionRequest { timeout_ms: 1, ..hold_command(tag, &format!("buyer-{tag}"), &[0]) };
         let replies = session.send_all((tag..tag + 4_000).map(command).collect()).await;
@@ -246,8 +246,14 @@ async fn commands_past_their_deadline_change_nothing() {
             _ => false,
         });
         let held = count(&|message| matches!(message, Message::Hold(_)));
-        (late > 0).then_some(held)
+        assert!(held <= 1, "{held} buyers hold one seat");
+        // For the next burst: holds of a seat that is taken are refused without waiting, so none of them would be late.
+        for reply in replies.values() {
+            if let Some(Message::Hold(hold)) = &reply.result {
+                session.send(Command::ReleaseHold(release_request(hold))).await;
+            }
+        }
+        (late > 0).then_some(())
     })
     .await;
-    assert!(held <= 1, "{held} buyers hold one seat");
 }
