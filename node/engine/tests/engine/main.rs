@@ -11,5 +11,6 @@ mod model_act;
 mod model_best;
 mod model_money;
 mod model_over_time;
+mod model_refunds;
 mod model_returns;
 mod observe;
