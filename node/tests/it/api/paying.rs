@@ -94,12 +94,12 @@ async fn every_unknown_outcome_becomes_definite_and_is_captured_once() {
     assert_eq!(shop.books(), (faults.len() as i64 * STALLS_MINOR, 0));
 }
 
-/// The money is captured, nobody hears of it, and the provider has no session of the buyer any more.
+/// After an unclear answer the money is captured, and the provider says that it has no session of the buyer any more.
 #[tokio::test]
 async fn a_decline_after_an_unclear_answer_is_not_believed() {
     let shop = Shop::open().await;
     let hold = shop.house.hold("alice", &[0]).await.expect("a free seat");
-    let key = "sim.done-PROVIDER_ERROR.NOT_FOUND_PAYMENT_SESSION.find-silent.1";
+    let key = "sim.PROVIDER_ERROR.done-NOT_FOUND_PAYMENT_SESSION.1";
     assert_eq!(shop.pay(&hold, key).await.expect("it was captured").state(), State::Paid);
 }
 
