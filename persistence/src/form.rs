@@ -58,7 +58,9 @@ macro_rules! additions {
             "commits",
             "names",
             "receivers",
-            "outbox"
+            "outbox",
+            "organiser_accounts",
+            "venue_summaries"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -79,6 +79,23 @@ macro_rules! payment_queries {
             Ok(query.execute(connection).await.map_err(store_error)?.rows_affected())
         }
 
+        pub(crate) async fn put_organiser_account(
+            connection: &mut $connection,
+            organiser: &str,
+        ) -> Result<(), StoreError> {
+            let query = sqlx::query(include_str!("../sql/shared/put_organiser_account.sql")).bind(organiser);
+            query.execute(connection).await.map_err(store_error).map(drop)
+        }
+
+        pub(crate) async fn organiser_accounts(
+            connection: &mut $connection,
+            first: &str,
+            limit: usize,
+        ) -> Result<Vec<String>, StoreError> {
+            let query = sqlx::query_scalar(include_str!("../sql/shared/organiser_accounts.sql"));
+            query.bind(first).bind(page_limit(limit)).fetch_all(connection).await.map_err(store_error)
+        }
+
         pub(crate) async fn put_deposit_account(
             connection: &mut $connection,
             row: &DepositAccountRow,

@@ -94,6 +94,18 @@ pub trait PaymentStore {
     /// [`StoreError::Unavailable`].
     async fn forget_webhooks(&self) -> Result<u64, StoreError>;
 
+    /// Remembers that an organiser has a merchant account of their own.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]: do it again.
+    async fn put_organiser_account(&self, organiser: &str) -> Result<(), StoreError>;
+
+    /// Up to `limit` organisers who have merchant accounts of their own, by name, from `first` on.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError>;
+
     /// Keeps the account of an order, in place of an earlier one.
     ///
     /// # Errors

@@ -112,6 +112,23 @@ macro_rules! catalog_queries {
             query.fetch_optional(connection).await.map_err(store_error)?.map(rows::venue).transpose()
         }
 
+        pub(crate) async fn put_venue_summary(
+            connection: &mut $connection,
+            id: &VenueId,
+            body: &[u8],
+        ) -> Result<(), StoreError> {
+            let query = sqlx::query(include_str!("../sql/shared/put_venue_summary.sql"));
+            query.bind(id.as_str()).bind(body).execute(connection).await.map_err(store_error).map(drop)
+        }
+
+        pub(crate) async fn venue_summary(
+            connection: &mut $connection,
+            id: &VenueId,
+        ) -> Result<Option<Vec<u8>>, StoreError> {
+            let query = sqlx::query_scalar(include_str!("../sql/shared/venue_summary.sql"));
+            query.bind(id.as_str()).fetch_optional(connection).await.map_err(store_error)
+        }
+
         pub(crate) async fn list_venues(
             connection: &mut $connection,
             after: Option<&VenueId>,

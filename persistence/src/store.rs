@@ -71,6 +71,18 @@ pub trait Store:
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn venue(&self, id: &VenueId) -> Result<Option<VenueRow>, StoreError>;
 
+    /// Keeps what lists tell of a venue, in place of an earlier summary. It is opaque to the store.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]. [`StoreError::Invalid`] when the venue does not exist.
+    async fn put_venue_summary(&self, id: &VenueId, body: &[u8]) -> Result<(), StoreError>;
+
+    /// The summary of a venue, if one was kept.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn venue_summary(&self, id: &VenueId) -> Result<Option<Vec<u8>>, StoreError>;
+
     /// Up to `limit` venues by id, those after the given one (exclusive).
     ///
     /// # Errors

@@ -17,7 +17,7 @@ use super::areas::VenueArea;
 use super::changes::PerformanceChanges;
 use super::info::PerformanceInfo;
 use super::spec::PerformanceSpec;
-use super::venue::{BodyError, Venue};
+use super::venue::{BodyError, Venue, decode_body, encode_body};
 
 /// About a kilobyte each. Active performances hold their data themselves, so thousands at rest need no place here.
 const PERFORMANCES_CACHED_MAX: usize = 1_000;
@@ -27,6 +27,9 @@ const VENUE_SEATS_CACHED_MAX: u64 = 2_000_000;
 
 /// Summaries of venues: some hundred bytes each, and up to 20 kilobytes for what is drawn beside the seats.
 const SUMMARIES_CACHED_MAX: usize = 10_000;
+
+/// The first byte of a summary in the store.
+const SUMMARY_VERSION: u8 = 1;
 
 /// Changes of venues: some hundred bytes each.
 const VENUE_CHANGES_CACHED_MAX: usize = 10_000;
@@ -60,10 +63,10 @@ pub struct VenueSummary {
 
 impl VenueSummary {
     #[must_use]
-    pub fn new(id: VenueId, venue: &Venue, created_at: UnixMillis) -> Self {
+    pub fn new(id: &VenueId, venue: &Venue, created_at: UnixMillis) -> Self {
         let layout = &venue.layout.0;
         Self {
-            id,
+            id: id.clone(),
             created_at,
             display_name: venue.display_name.clone(),
             capacity: venue.capacity(),
@@ -71,6 +74,18 @@ impl VenueSummary {
             zones: layout.zones.clone(),
             areas: venue.areas.clone(),
         }
+    }
+
+    fn encode(&self) -> Result<Vec<u8>, BodyError> {
+        let Self { id: _, created_at, display_name, capacity, categories, zones, areas } = self;
+        encode_body(SUMMARY_VERSION, &(created_at.0, display_name, capacity, categories, zones, areas))
+    }
+
+    fn decode(id: &VenueId, body: &[u8]) -> Result<Self, BodyError> {
+        let (created_at_ms, display_name, capacity, categories, zones, areas) =
+            decode_body(SUMMARY_VERSION, body)?;
+        let (id, created_at) = (id.clone(), UnixMillis(created_at_ms));
+        Ok(Self { id, created_at, display_name, capacity, categories, zones, areas })
     }
 }
 
@@ -91,7 +106,7 @@ pub struct Catalog {
     venues: Cache<VenueId, Arc<StoredVenue>, BySeats>,
     summaries: Cache<VenueId, Arc<VenueSummary>>,
     venue_changes: Cache<VenueId, ReadChanges>,
-    /// Held while a venue is read for a listing, so that many listings at once take the memory of one venue.
+    /// Held while a venue that has no summary is read for a listing, so that many listings at once take the memory of one venue.
     summarizing: tokio::sync::Mutex<()>,
 }
 
@@ -181,7 +196,7 @@ impl Catalog {
         Ok(venues)
     }
 
-    /// The summary of a venue, which is read once; none when there is none of that id.
+    /// The summary of a venue, from a row of its own; none when there is none of that id.
     ///
     /// # Errors
     /// As [`Catalog::performance`].
@@ -189,15 +204,37 @@ impl Catalog {
         if let Some(known) = self.summaries.get(id) {
             return Ok(Some(known));
         }
+        // One that cannot be read is made again.
+        let stored = self.store.venue_summary(id).await?;
+        if let Some(summary) = stored.and_then(|body| VenueSummary::decode(id, &body).ok()) {
+            let summary = Arc::new(summary);
+            self.summaries.insert(id.clone(), Arc::clone(&summary));
+            return Ok(Some(summary));
+        }
         let _one_at_a_time = self.summarizing.lock().await;
         if let Some(known) = self.summaries.get(id) {
             return Ok(Some(known));
         }
         let Some(row) = self.store.venue(id).await? else { return Ok(None) };
         let read = decode_venue(row).await?;
-        let summary = Arc::new(VenueSummary::new(read.id, &read.venue, read.created_at));
+        Ok(Some(self.keep_summary(id, &read.venue, read.created_at).await))
+    }
+
+    /// Makes the summary of a venue that is in the store, and keeps it beside it.
+    pub async fn keep_summary(
+        &self,
+        id: &VenueId,
+        venue: &Venue,
+        created_at: UnixMillis,
+    ) -> Arc<VenueSummary> {
+        let summary = Arc::new(VenueSummary::new(id, venue, created_at));
+        if let Ok(body) = summary.encode()
+            && let Err(error) = self.store.put_venue_summary(id, &body).await
+        {
+            tracing::debug!(%error, venue = %id, "cannot keep a summary; the next node that lists the venue does it");
+        }
         self.summaries.insert(id.clone(), Arc::clone(&summary));
-        Ok(Some(summary))
+        summary
     }
 
     /// What has changed of a venue since it was imported; none if nothing has. Another node may have changed it a moment ago.
@@ -367,9 +404,18 @@ mod tests {
         assert_eq!(told, [("attic", club.capacity()), ("cellar", club.capacity())]);
         assert!(catalog.venues.is_empty());
 
+        // Another node lists what the summary rows say, and reads the seats only where one is damaged.
+        let [attic, cellar] = ["attic", "cellar"].map(VenueId::from);
+        let row = store.venue_summary(&attic).await.expect("it answers").expect("the list has kept it");
+        let smaller = VenueSummary { capacity: 7, ..VenueSummary::decode(&attic, &row).expect("a summary") };
+        store.put_venue_summary(&attic, &smaller.encode().expect("a summary")).await.expect("it is stored");
+        store.put_venue_summary(&cellar, b"damaged").await.expect("it is stored");
+        let other = Catalog::new(Arc::clone(&store)).list_venues(None, 10).await.expect("a list");
+        assert_eq!(other.iter().map(|venue| venue.capacity).collect::<Vec<_>>(), [7, club.capacity()]);
+
         store.close().await;
-        let again = catalog.summarize_venue(&listed[0].id).await.expect("it is known").expect("the attic");
+        let again = catalog.summarize_venue(&attic).await.expect("it is known").expect("the attic");
         assert!(Arc::ptr_eq(&again, &listed[0]));
-        assert!(catalog.venue(&listed[0].id).await.is_err(), "its seats would have to be read");
+        assert!(catalog.venue(&attic).await.is_err(), "its seats would have to be read");
     }
 }

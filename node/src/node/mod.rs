@@ -87,7 +87,7 @@ impl Node {
         tls: Option<Arc<Tls>>,
         store: Arc<dyn Store>,
     ) -> anyhow::Result<Arc<Self>> {
-        let (gateway, settings) = (open_gateway(&config.payments)?, config.payments.clone());
+        let (gateway, settings) = (open_gateway(&config.payments, &store).await?, config.payments.clone());
         let first_coupon = CouponId(config.shard.first_number);
         store.number_coupons_from(first_coupon).await.context("cannot number the coupons")?;
 

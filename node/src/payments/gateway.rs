@@ -148,7 +148,7 @@ pub struct TransactionPage {
     pub unreadable: Vec<UnreadableTransaction>,
     /// The key behind which the next page begins; none after the last page.
     pub next_after: Option<String>,
-    /// The organiser whose merchant account comes here and is not listed, since the provider does not accept its secret key.
+    /// The organiser whose merchant account comes here and is not listed, since its secret key is missing or not accepted.
     pub refused_account: Option<String>,
 }
 
@@ -182,7 +182,7 @@ pub enum GatewayError {
         /// The code of the provider's refusal; empty if it gave none.
         code: String,
     },
-    /// The provider does not accept our secret key. Until an operator corrects it, no payment can be settled.
+    /// The provider does not accept our secret key, or this node has none for the account. Until an operator corrects it, no payment can be settled.
     #[error("the provider does not accept our key: {0}")]
     Misconfigured(String),
 }

@@ -5,12 +5,16 @@
 //! ```
 //!
 //! An organiser may get an account later on. So a payment that its own does not have is looked for in the house's.
+//!
+//! A node may have been started without a key that other nodes have. The house's account then knows nothing of that organiser's payments,
+//! which must not be taken for "nothing was captured". So the store remembers who has an account, and such a node decides nothing.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use earlybird_persistence::{Store, StoreError};
 use earlybird_proto::names::organiser_of;
 
 use super::gateway::{
@@ -25,16 +29,56 @@ pub struct MerchantAccounts {
     house: Arc<dyn PaymentGateway>,
     /// By the organiser's name.
     of_organisers: BTreeMap<String, Arc<dyn PaymentGateway>>,
+    store: Arc<dyn Store>,
 }
 
 impl MerchantAccounts {
-    /// No two accounts may be the same one: what is listed of both would count twice.
-    #[must_use]
-    pub fn new(
+    /// Tells the store of these accounts. No two of them may be the same one: what is listed of both would count twice.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn open(
         house: Arc<dyn PaymentGateway>,
         of_organisers: BTreeMap<String, Arc<dyn PaymentGateway>>,
-    ) -> Self {
-        Self { house, of_organisers }
+        store: Arc<dyn Store>,
+    ) -> Result<Self, StoreError> {
+        for organiser in of_organisers.keys() {
+            store.put_organiser_account(organiser).await?;
+        }
+        for organiser in store.organiser_accounts("", usize::MAX).await? {
+            if !of_organisers.contains_key(&organiser) {
+                tracing::error!(
+                    organiser,
+                    "this node settles no payment of the organiser: it lacks their key in payments.toss.organiser_key_files"
+                );
+            }
+        }
+        Ok(Self { house, of_organisers, store })
+    }
+
+    /// Fails if the organiser that a payment is for has an account to which this node has no key. The store is asked each time: another
+    /// node may have got the key a moment ago.
+    async fn require_key(&self, payment: &PaymentName) -> Result<(), GatewayError> {
+        let organiser = organiser_of(&payment.order_reference);
+        let Some(organiser) = organiser.filter(|name| !self.of_organisers.contains_key(*name)) else {
+            return Ok(());
+        };
+        if self.list_accounts(organiser, 1).await? == [organiser] {
+            return Err(missing_key(organiser));
+        }
+        Ok(())
+    }
+
+    async fn list_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, GatewayError> {
+        let listed = self.store.organiser_accounts(first, limit).await;
+        listed.map_err(|error| GatewayError::silence(format!("whose account it is cannot be read: {error}")))
+    }
+
+    /// The organiser whose account is listed after this one's.
+    async fn next_organiser(&self, organiser: &str) -> Result<Option<String>, GatewayError> {
+        let stored = self.list_accounts(organiser, 2).await?.into_iter().filter(|next| next != organiser);
+        let own = self.of_organisers.range::<str, _>((Bound::Excluded(organiser), Bound::Unbounded));
+        Ok(stored.chain(own.take(1).map(|(next, _)| next.clone())).min())
     }
 
     /// The account of the organiser that a payment is for, if it has one. The payment's reference begins with as much of the performance's id
@@ -44,9 +88,15 @@ impl MerchantAccounts {
     }
 }
 
+fn missing_key(organiser: &str) -> GatewayError {
+    metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
+    GatewayError::Misconfigured(format!("payments.toss.organiser_key_files.{organiser} is not set"))
+}
+
 #[async_trait]
 impl PaymentGateway for MerchantAccounts {
     async fn confirm_charge(&self, charge: &Charge) -> Result<Confirmation, GatewayError> {
+        self.require_key(&charge.payment).await?;
         self.own(&charge.payment).unwrap_or(&self.house).confirm_charge(charge).await
     }
 
@@ -56,7 +106,11 @@ impl PaymentGateway for MerchantAccounts {
         {
             return Ok(Some(record));
         }
-        self.house.find_payment(payment).await
+        let record = self.house.find_payment(payment).await?;
+        if record.is_none() {
+            self.require_key(payment).await?;
+        }
+        Ok(record)
     }
 
     async fn cancel_payment(&self, cancellation: &Cancellation) -> Result<(), GatewayError> {
@@ -66,7 +120,11 @@ impl PaymentGateway for MerchantAccounts {
                 outcome => return outcome,
             }
         }
-        self.house.cancel_payment(cancellation).await
+        let outcome = self.house.cancel_payment(cancellation).await;
+        if matches!(&outcome, Err(GatewayError::Unknown { code, .. }) if code == NO_SUCH_PAYMENT) {
+            self.require_key(&cancellation.payment).await?;
+        }
+        outcome
     }
 
     /// Lists one account after the other, the house's first. A key is that of the account, behind the organiser's name and a slash.
@@ -79,9 +137,12 @@ impl PaymentGateway for MerchantAccounts {
         let (organiser, key) = after.and_then(|after| after.split_once('/')).unwrap_or_default();
         let account =
             if organiser.is_empty() { Some(&self.house) } else { self.of_organisers.get(organiser) };
-        let account = account.ok_or_else(|| GatewayError::indefinite("the merchant account is gone"))?;
         let key = Some(key).filter(|key| !key.is_empty());
-        let mut page = match account.list_transactions(window, key, limit).await {
+        let listed = match account {
+            Some(account) => account.list_transactions(window, key, limit).await,
+            None => Err(missing_key(organiser)),
+        };
+        let mut page = match listed {
             // The accounts of the others are listed all the same.
             Err(GatewayError::Misconfigured(_)) if !organiser.is_empty() => {
                 TransactionPage { refused_account: Some(organiser.to_owned()), ..TransactionPage::default() }
@@ -90,10 +151,7 @@ impl PaymentGateway for MerchantAccounts {
         };
         page.next_after = match page.next_after.take() {
             Some(next) if key != Some(next.as_str()) => Some(format!("{organiser}/{next}")),
-            _ => {
-                let others = (Bound::Excluded(organiser), Bound::Unbounded);
-                self.of_organisers.range::<str, _>(others).next().map(|(next, _)| format!("{next}/"))
-            }
+            _ => self.next_organiser(organiser).await?.map(|next| format!("{next}/")),
         };
         Ok(page)
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
+use earlybird_persistence::Store;
 
 use super::{MerchantAccounts, OffGateway, PaymentGateway, TossGateway};
 use crate::config::{Gateway, PaymentsConfig, TossConfig, mask_url};
@@ -11,8 +12,11 @@ use crate::config::{Gateway, PaymentsConfig, TossConfig, mask_url};
 /// Sets up the provider that `payments.gateway` names, without sending anything.
 ///
 /// # Errors
-/// Its settings cannot work, or a secret key cannot be read.
-pub(crate) fn open_gateway(config: &PaymentsConfig) -> anyhow::Result<Arc<dyn PaymentGateway>> {
+/// Its settings cannot work, a secret key cannot be read, or the store does not answer.
+pub(crate) async fn open_gateway(
+    config: &PaymentsConfig,
+    store: &Arc<dyn Store>,
+) -> anyhow::Result<Arc<dyn PaymentGateway>> {
     Ok(match config.gateway {
         Gateway::Off => {
             tracing::warn!(
@@ -23,11 +27,9 @@ pub(crate) fn open_gateway(config: &PaymentsConfig) -> anyhow::Result<Arc<dyn Pa
         Gateway::Toss => {
             tracing::info!(base_url = %mask_url(&config.toss.base_url), "payments go through Toss Payments");
             let house = TossGateway::new(config)?;
-            if config.toss.organiser_key_files.is_empty() {
-                return Ok(Arc::new(house));
-            }
             let of_organisers = open_accounts(config, &house)?;
-            Arc::new(MerchantAccounts::new(Arc::new(house), of_organisers))
+            let accounts = MerchantAccounts::open(Arc::new(house), of_organisers, Arc::clone(store)).await;
+            Arc::new(accounts.context("cannot tell the store of the merchant accounts")?)
         }
     })
 }
@@ -60,6 +62,12 @@ mod tests {
 
     use super::*;
 
+    fn open_all(toss: TossConfig) -> Result<(), String> {
+        let config = PaymentsConfig { gateway: Gateway::Toss, toss, ..PaymentsConfig::default() };
+        let house = TossGateway::new(&config).expect("the house has a key");
+        open_accounts(&config, &house).map(drop).map_err(|error| format!("{error:#}"))
+    }
+
     fn key_file(key: &str) -> NamedTempFile {
         let mut file = NamedTempFile::new().expect("a file");
         file.write_all(key.as_bytes()).expect("a file");
@@ -79,8 +87,7 @@ mod tests {
                     .collect(),
                 ..TossConfig::default()
             };
-            let config = PaymentsConfig { gateway: Gateway::Toss, toss, ..PaymentsConfig::default() };
-            open_gateway(&config).map(drop).map_err(|error| format!("{error:#}"))
+            open_all(toss)
         };
         open(&[]).expect("the house's account alone");
         open(&[("blue", &blue), ("red", &red)]).expect("three accounts");
@@ -99,8 +106,7 @@ mod tests {
             organiser_key_files,
             ..TossConfig::default()
         };
-        let config = PaymentsConfig { gateway: Gateway::Toss, toss, ..PaymentsConfig::default() };
-        let error = format!("{:#}", open_gateway(&config).map(drop).unwrap_err());
+        let error = open_all(toss).unwrap_err();
         assert!(error.contains("organiser_key_files.blue") && error.contains("no/such/file"), "{error}");
     }
 }

@@ -166,6 +166,14 @@ impl Store for PostgresStore {
         on!(self.readers, |connection| queries::venue(connection, id))
     }
 
+    async fn put_venue_summary(&self, id: &VenueId, body: &[u8]) -> Result<(), StoreError> {
+        on!(self.workers, |connection| queries::put_venue_summary(connection, id, body))
+    }
+
+    async fn venue_summary(&self, id: &VenueId) -> Result<Option<Vec<u8>>, StoreError> {
+        on!(self.readers, |connection| queries::venue_summary(connection, id))
+    }
+
     async fn list_venues(&self, after: Option<&VenueId>, limit: usize) -> Result<Vec<VenueId>, StoreError> {
         on!(self.readers, |connection| queries::list_venues(connection, after, limit))
     }

@@ -31,6 +31,14 @@ impl PaymentStore for PostgresStore {
         on!(self.workers, |connection| queries::forget_webhooks(connection))
     }
 
+    async fn put_organiser_account(&self, organiser: &str) -> Result<(), StoreError> {
+        on!(self.workers, |connection| queries::put_organiser_account(connection, organiser))
+    }
+
+    async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError> {
+        on!(self.readers, |connection| queries::organiser_accounts(connection, first, limit))
+    }
+
     async fn put_deposit_account(&self, account: &DepositAccountRow) -> Result<(), StoreError> {
         on!(self.workers, |connection| queries::put_deposit_account(connection, account))
     }

@@ -112,6 +112,16 @@ impl Store for SqliteStore {
         self.answer(queries::venue(&mut connection, id)).await
     }
 
+    async fn put_venue_summary(&self, id: &VenueId, body: &[u8]) -> Result<(), StoreError> {
+        let mut connection = self.reader().await?;
+        self.answer(queries::put_venue_summary(&mut connection, id, body)).await
+    }
+
+    async fn venue_summary(&self, id: &VenueId) -> Result<Option<Vec<u8>>, StoreError> {
+        let mut connection = self.reader().await?;
+        self.answer(queries::venue_summary(&mut connection, id)).await
+    }
+
     async fn list_venues(&self, after: Option<&VenueId>, limit: usize) -> Result<Vec<VenueId>, StoreError> {
         let mut connection = self.reader().await?;
         self.answer(queries::list_venues(&mut connection, after, limit)).await

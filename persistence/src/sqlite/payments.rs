@@ -34,6 +34,16 @@ impl PaymentStore for SqliteStore {
         self.answer(queries::forget_webhooks(&mut connection)).await
     }
 
+    async fn put_organiser_account(&self, organiser: &str) -> Result<(), StoreError> {
+        let mut connection = self.reader().await?;
+        self.answer(queries::put_organiser_account(&mut connection, organiser)).await
+    }
+
+    async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError> {
+        let mut connection = self.reader().await?;
+        self.answer(queries::organiser_accounts(&mut connection, first, limit)).await
+    }
+
     async fn put_deposit_account(&self, account: &DepositAccountRow) -> Result<(), StoreError> {
         let mut connection = self.reader().await?;
         self.answer(queries::put_deposit_account(&mut connection, account)).await

@@ -58,6 +58,17 @@ pub(crate) async fn venues_are_listed_by_id(fixture: &Fixture) {
     assert_eq!(seen, ["B", "a", "a-2", "b", "가"].map(Into::into));
 }
 
+pub(crate) async fn a_venue_has_one_summary(fixture: &Fixture) {
+    let (store, hall) = (&fixture.store, "hall".into());
+    assert!(store.put_venue_summary(&hall, b"early").await.is_err(), "there is no such venue");
+    store.create_venue(&venue("hall", 1, 1)).await.unwrap();
+    assert_eq!(store.venue_summary(&hall).await.unwrap(), None);
+    for body in [&b"first"[..], b"second\0"] {
+        store.put_venue_summary(&hall, body).await.unwrap();
+        assert_eq!(store.venue_summary(&hall).await.unwrap().as_deref(), Some(body));
+    }
+}
+
 pub(crate) async fn performances_are_listed_by_id(fixture: &Fixture) {
     let store = &fixture.store;
     store.create_venue(&venue("hall", 1, 1)).await.unwrap();

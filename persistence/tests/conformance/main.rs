@@ -76,6 +76,7 @@ conformance! {
     },
     catalog::{
         a_venue_is_created_once,
+        a_venue_has_one_summary,
         a_performance_is_created_once,
         a_performance_needs_its_venue,
         venues_are_listed_by_id,
@@ -213,6 +214,7 @@ conformance! {
     },
     payments::{
         a_webhook_is_taken_once,
+        organisers_with_accounts_are_listed_by_name,
         two_webhooks_of_an_order_wait_at_most,
         a_damaged_webhook_hides_no_other,
         webhooks_that_were_looked_at_are_forgotten,

@@ -45,6 +45,16 @@ pub(crate) async fn a_webhook_is_taken_once(fixture: &Fixture) {
     assert!(store.take_webhook(&webhook("t-1", 40)).await.unwrap(), "it is looked at once more");
 }
 
+pub(crate) async fn organisers_with_accounts_are_listed_by_name(fixture: &Fixture) {
+    let store = &fixture.store;
+    for organiser in ["red", "blue-square", "bluebird", "blue", "red"] {
+        store.put_organiser_account(organiser).await.unwrap();
+    }
+    assert_eq!(store.organiser_accounts("", 10).await.unwrap(), ["blue", "blue-square", "bluebird", "red"]);
+    assert_eq!(store.organiser_accounts("blue-square", 1).await.unwrap(), ["blue-square"]);
+    assert_eq!(store.organiser_accounts("white", 1).await.unwrap(), [""; 0]);
+}
+
 pub(crate) async fn a_damaged_webhook_hides_no_other(fixture: &Fixture) {
     for (name, at) in [("t-1", 10), ("t-2", 20)] {
         assert!(fixture.store.take_webhook(&webhook(name, at)).await.unwrap());

@@ -7,6 +7,8 @@ use earlybird::payments::{
     Charge, GatewayError, MerchantAccounts, PaymentGateway, PaymentName, Window, order_reference,
 };
 use earlybird_engine::{HoldId, Timestamp};
+use earlybird_persistence::Store;
+use tempfile::TempDir;
 
 use super::gateway::{GatewayShop, charge, refund};
 
@@ -15,6 +17,26 @@ fn charge_for(performance: &str) -> Charge {
     let order_reference = order_reference(&performance.into(), HoldId(7));
     let charge = charge(performance);
     Charge { payment: PaymentName { order_reference, ..charge.payment }, ..charge }
+}
+
+async fn open_store(folder: &TempDir) -> Arc<dyn Store> {
+    let url = format!("sqlite://{}", folder.path().join("test.db").display());
+    earlybird_persistence::open(&url).await.expect("the store opens")
+}
+
+/// The organisers whose accounts are not listed, and the payment keys of all other transactions.
+async fn list_all(accounts: &MerchantAccounts, limit: usize) -> (Vec<String>, Vec<String>) {
+    let window = Window { from: Timestamp(1_600_000_000_000), to: Timestamp(4_000_000_000_000) };
+    let (mut refused, mut listed, mut after) = (Vec::new(), Vec::new(), None::<String>);
+    loop {
+        let page = accounts.list_transactions(window, after.as_deref(), limit).await.expect("it answers");
+        refused.extend(page.refused_account);
+        listed.extend(page.transactions.into_iter().map(|movement| movement.payment.payment_key));
+        after = page.next_after;
+        if after.is_none() {
+            return (refused, listed);
+        }
+    }
 }
 
 #[tokio::test]
@@ -30,7 +52,10 @@ async fn organisers_are_paid_into_their_own_accounts() {
     let early = charge_for("blue--aida");
     house.gateway.confirm_charge(&early).await.expect("the organiser has no account yet");
     let own: Arc<dyn PaymentGateway> = Arc::new(blue.gateway);
-    let accounts = MerchantAccounts::new(Arc::new(house.gateway), BTreeMap::from([("blue".to_owned(), own)]));
+    let (own, folder) = (BTreeMap::from([("blue".to_owned(), own)]), TempDir::new().expect("a folder"));
+    let accounts = MerchantAccounts::open(Arc::new(house.gateway), own, open_store(&folder).await)
+        .await
+        .expect("the store answers");
 
     for (performance, expected) in [
         ("blue--carmen", [[150_000, 0], [150_000, 0]]),
@@ -54,20 +79,9 @@ async fn organisers_are_paid_into_their_own_accounts() {
     let unknown = accounts.cancel_payment(&refund(&charge_for("blue--tosca"), 1, 1)).await;
     assert!(matches!(unknown, Err(GatewayError::Unknown { is_answered: true, .. })), "{unknown:?}");
 
-    let window = Window { from: Timestamp(1_600_000_000_000), to: Timestamp(4_000_000_000_000) };
-    let (mut listed, mut after) = (Vec::new(), None::<String>);
-    loop {
-        let page = accounts.list_transactions(window, after.as_deref(), 1).await.expect("it answers");
-        listed.extend(page.transactions.into_iter().map(|movement| movement.payment.payment_key));
-        after = page.next_after;
-        if after.is_none() {
-            break;
-        }
-    }
+    let (_, listed) = list_all(&accounts, 1).await;
     let house = ["blue--aida", "carmen", "blue-square--carmen", "blue--aida"];
     assert_eq!(listed, [&house[..], &["blue--carmen"; 2]].concat());
-    let gone = accounts.list_transactions(window, Some("red/x"), 1).await;
-    assert!(gone.is_err(), "the rest would be left out unnoticed");
 }
 
 #[tokio::test]
@@ -76,19 +90,37 @@ async fn an_account_with_a_wrong_key_hides_no_other() {
     let blue = GatewayShop::with_key("test_sk_another").await;
     let own = [("blue", blue.gateway), ("red", red.gateway)];
     let own = own.map(|(name, gateway)| (name.to_owned(), Arc::new(gateway) as Arc<dyn PaymentGateway>));
-    let accounts = MerchantAccounts::new(Arc::new(house.gateway), own.into());
+    let folder = TempDir::new().expect("a folder");
+    let accounts = MerchantAccounts::open(Arc::new(house.gateway), own.into(), open_store(&folder).await)
+        .await
+        .expect("the store answers");
     accounts.confirm_charge(&charge_for("red--aida")).await.expect("it is captured");
 
-    let window = Window { from: Timestamp(1_600_000_000_000), to: Timestamp(4_000_000_000_000) };
-    let (mut refused, mut listed, mut after) = (Vec::new(), Vec::new(), None::<String>);
-    loop {
-        let page = accounts.list_transactions(window, after.as_deref(), 100).await.expect("it answers");
-        refused.extend(page.refused_account);
-        listed.extend(page.transactions.into_iter().map(|movement| movement.payment.payment_key));
-        after = page.next_after;
-        if after.is_none() {
-            break;
-        }
-    }
-    assert_eq!((refused, listed), (vec!["blue".to_owned()], vec!["red--aida".to_owned()]));
+    assert_eq!(list_all(&accounts, 100).await, (vec!["blue".to_owned()], vec!["red--aida".to_owned()]));
+}
+
+#[tokio::test]
+async fn a_node_without_an_organisers_key_decides_nothing_of_their_payments() {
+    let (house, blue) = (GatewayShop::open().await, GatewayShop::open().await);
+    let folder = TempDir::new().expect("a folder");
+    let store = open_store(&folder).await;
+    let house: Arc<dyn PaymentGateway> = Arc::new(house.gateway);
+    let open = async |own| {
+        MerchantAccounts::open(Arc::clone(&house), own, Arc::clone(&store)).await.expect("the store answers")
+    };
+    let without = open(BTreeMap::new()).await;
+    let (early, late) = (charge_for("blue--aida"), charge_for("blue--carmen"));
+    without.confirm_charge(&early).await.expect("the organiser has no account yet");
+    let own: Arc<dyn PaymentGateway> = Arc::new(blue.gateway);
+    let with = open(BTreeMap::from([("blue".to_owned(), own)])).await;
+    with.confirm_charge(&late).await.expect("it is captured");
+
+    let missing = GatewayError::Misconfigured("payments.toss.organiser_key_files.blue is not set".into());
+    assert_eq!(without.confirm_charge(&late).await, Err(missing.clone()));
+    assert_eq!(without.find_payment(&late.payment).await, Err(missing.clone()));
+    assert_eq!(without.cancel_payment(&refund(&late, 1, 1)).await, Err(missing));
+    assert_eq!(list_all(&without, 100).await, (vec!["blue".to_owned()], vec!["blue--aida".to_owned()]));
+
+    without.cancel_payment(&refund(&early, 1, 1)).await.expect("that is the house's");
+    without.confirm_charge(&charge_for("black--aida")).await.expect("and so is that of other organisers");
 }

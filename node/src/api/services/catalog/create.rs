@@ -17,7 +17,7 @@ use super::{CatalogService, venue_not_found};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
-use crate::catalog::{BodyError, PerformanceSpec, PlanError, Venue, VenueSummary, import_venue};
+use crate::catalog::{BodyError, PerformanceSpec, PlanError, Venue, import_venue};
 use crate::runtime::time::{from_store, to_store};
 
 impl CatalogService {
@@ -39,10 +39,12 @@ impl CatalogService {
             areas: areas.into(),
             created_at: to_store(self.node.clock.now()),
         };
+        let summarize =
+            async |created_at| wire_venue(&*self.node.catalog.keep_summary(&id, &venue, created_at).await);
         match self.node.catalog.create_venue(&new).await.map_err(Problem::from)? {
-            CreateOutcome::Created => Ok(wire_venue(&VenueSummary::new(id, &venue, new.created_at))),
+            CreateOutcome::Created => Ok(summarize(new.created_at).await),
             // The same plan under the same id: only the time differs.
-            CreateOutcome::Replayed(row) => Ok(wire_venue(&VenueSummary::new(id, &venue, row.created_at))),
+            CreateOutcome::Replayed(row) => Ok(summarize(row.created_at).await),
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
             CreateOutcome::AlreadyExists => {
                 let message = format!("there is a venue named venues/{id} already");

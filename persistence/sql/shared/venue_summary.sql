@@ -1,0 +1,1 @@
+SELECT body FROM venue_summary WHERE venue_id = $1
