@@ -21,6 +21,7 @@ mod seat_map;
 pub(super) use offers::KnownOffers;
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use earlybird_persistence::PerformanceId;
@@ -82,8 +83,8 @@ trait Watch: Send + 'static {
 enum Source<W: Watch> {
     Closed,
     Shard(W::Feed),
-    /// This node has put the performance to rest.
-    AtRest,
+    /// This node has put the performance to rest. The flag is cleared when it is loaded again.
+    AtRest(Arc<AtomicBool>),
     Peer {
         address: Arc<str>,
         news: Box<Streaming<W::News>>,
@@ -146,15 +147,15 @@ impl<W: Watch> Watcher<W> {
 
     async fn next(&mut self) -> Result<W::News, Status> {
         loop {
-            let is_here = matches!(self.source, Source::Shard(_) | Source::AtRest);
+            let is_here = matches!(self.source, Source::Shard(_) | Source::AtRest(_));
             let news = tokio::select! {
                 biased;
                 problem = &mut self.end => return Err(problem.into()),
                 // A node that is cut off from the store does not learn that the performance has a new owner. Its lease
                 // ends by itself.
                 _ = self.lease_checks.tick(), if is_here => {
-                    let has_woken = matches!(self.source, Source::AtRest)
-                        && !self.api.node.directory.is_at_rest(&self.performance);
+                    let has_woken = matches!(&self.source, Source::AtRest(flag)
+                        if !flag.load(Ordering::Acquire) || !self.api.node.directory.is_at_rest(&self.performance));
                     if self.lease.is_valid() && !has_woken {
                         continue;
                     }
@@ -162,12 +163,14 @@ impl<W: Watch> Watcher<W> {
                 }
                 news = self.source.next(&mut self.watch, &self.performance) => news,
             };
-            match news {
-                Some(news) => return Ok(news),
-                None if matches!(&self.source, Source::Shard(feed) if W::shard_of(feed).is_at_rest()) => {
-                    self.source = Source::AtRest;
+            if let Some(news) = news {
+                return Ok(news);
+            }
+            match &self.source {
+                Source::Shard(feed) if W::shard_of(feed).is_at_rest() => {
+                    self.source = Source::AtRest(Arc::clone(W::shard_of(feed).rest_flag()));
                 }
-                None => self.find_source(OWNER_SEARCH_MAX).await?,
+                _ => self.find_source(OWNER_SEARCH_MAX).await?,
             }
         }
     }
@@ -243,7 +246,7 @@ impl<W: Watch> Source<W> {
         match self {
             Self::Closed => None,
             Self::Shard(feed) => watch.next(feed).await,
-            Self::AtRest => std::future::pending().await,
+            Self::AtRest(_) => std::future::pending().await,
             Self::Peer { address, news, views } => loop {
                 let moved = views.wait_for(|view| {
                     let owner = view.owner_of(performance.as_str()).and_then(|owner| owner.node.as_ref());

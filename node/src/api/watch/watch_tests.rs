@@ -117,6 +117,30 @@ async fn a_watch_does_not_wake_a_performance_and_sees_when_others_do() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_watch_that_does_not_read_misses_no_activation() {
+    let house = House::new();
+    let (api, node, shard) = start(&house).await;
+    let mut stream = watch_seat_map(&api, &shard).await;
+    next(&mut stream).await;
+    let rest = async |shard: &Shard| {
+        until("it rests", || {
+            shard.send_to_actor(ShardMessage::Rest);
+            shard.is_at_rest()
+        })
+        .await;
+    };
+    rest(&shard).await;
+    let shard = node.directory.shard(&shard.performance().id).await.expect("it wakes");
+    let block = Action::Block { seats: [SeatIndex(7)].into_iter().collect() };
+    shard.submit_and_wait(command(1, block), None).await.expect("it is free");
+    rest(&shard).await;
+    let Some(Update::Snapshot(map)) = next(&mut stream).await.update else {
+        panic!("it is another generation")
+    };
+    assert_eq!(map.states[7], v1::SeatState::Blocked as u8);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_offer_watch_tells_nothing_twice_and_misses_no_lapse() {
     let mut house = House::new();
     house.limits.offer_ttl_ms = Millis(1_000);

@@ -203,7 +203,10 @@ impl Directory {
         self.unreadable.record_activation(&id, &activation, is_owned, Instant::now());
         let mut slots = self.slots.write();
         match &activation {
-            Ok(shard) => drop(slots.insert(id, PerformanceSlot::Active(Arc::clone(shard)))),
+            Ok(shard) => {
+                self.end_rest(&id, shard);
+                slots.insert(id, PerformanceSlot::Active(Arc::clone(shard)));
+            }
             Err(error) => {
                 let is_usual = [
                     ActivateError::NotFound,

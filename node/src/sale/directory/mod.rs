@@ -94,6 +94,8 @@ pub(crate) struct DirectoryParts {
 pub struct Directory {
     parts: DirectoryParts,
     slots: RwLock<HashMap<PerformanceId, PerformanceSlot>>,
+    /// The flag of the last activation of each performance, while a shard or a watch has it: the next activation clears it.
+    rest_flags: Mutex<HashMap<PerformanceId, Weak<AtomicBool>>>,
     /// Taken by activations that somebody asked for.
     turns: Arc<Semaphore>,
     supervisors: Mutex<HashMap<Bucket, ActorRef<SupervisorMessage>>>,
@@ -127,6 +129,7 @@ impl Directory {
         Arc::new_cyclic(|itself| Self {
             parts,
             slots: RwLock::default(),
+            rest_flags: Mutex::default(),
             turns: Arc::new(Semaphore::new(TURNS)),
             supervisors: Mutex::default(),
             epochs: RwLock::default(),
@@ -164,6 +167,14 @@ impl Directory {
             && bucket_of(id).is_some_and(|bucket| self.serves_bucket(bucket))
     }
 
+    /// Lets the watches of the activation before know that it is no longer the last one, however late they look.
+    fn end_rest(&self, id: &PerformanceId, shard: &Shard) {
+        let before = self.rest_flags.lock().insert(id.clone(), Arc::downgrade(shard.rest_flag()));
+        if let Some(flag) = before.as_ref().and_then(Weak::upgrade) {
+            flag.store(false, Ordering::Release);
+        }
+    }
+
     fn lane(&self, bucket: Bucket) -> &Arc<Lane> {
         let lanes = &self.parts.lanes;
         &lanes[usize::from(bucket.number()) % lanes.len()]
@@ -191,6 +202,7 @@ impl Directory {
     /// states that were read ahead for a bucket that never came.
     pub(crate) fn passivate_idle_shards(&self, now: Timestamp) {
         self.ahead.drop_outdated();
+        self.rest_flags.lock().retain(|_, flag| flag.strong_count() > 0);
         let since = Timestamp(now.0.saturating_sub(millis(self.parts.config.passivate_after)));
         let is_closed =
             |slot: &PerformanceSlot| matches!(slot, PerformanceSlot::Active(shard) if shard.is_closed());

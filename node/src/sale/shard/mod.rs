@@ -106,8 +106,8 @@ pub struct Shard {
     invalidated: AtomicBool,
     /// The actor must not change the state: the bucket is being handed over, or a name is being erased.
     sealed: AtomicBool,
-    /// This activation ended because nothing is due, and nothing changes until somebody asks for the performance again.
-    at_rest: AtomicBool,
+    /// This activation ended because nothing is due, and nothing changes until somebody asks for the performance again. Watches keep it when the shard is gone.
+    at_rest: Arc<AtomicBool>,
     /// Number of all commands so far, from which `rate` is measured.
     commands: AtomicU64,
     rate: Mutex<CommandRate>,
@@ -145,7 +145,7 @@ impl Shard {
             clock,
             invalidated: AtomicBool::new(false),
             sealed: AtomicBool::new(false),
-            at_rest: AtomicBool::new(false),
+            at_rest: Arc::default(),
             commands: AtomicU64::new(0),
             rate: Mutex::new(CommandRate::new()),
         }
@@ -465,9 +465,14 @@ impl Shard {
         self.close_feeds();
     }
 
-    /// Whether this activation has ended because the performance rests.
+    /// Whether this activation has ended because the performance rests, and no other one has followed.
     pub(crate) fn is_at_rest(&self) -> bool {
         self.at_rest.load(Ordering::Acquire)
+    }
+
+    /// The same, for those who outlive the shard.
+    pub(crate) fn rest_flag(&self) -> &Arc<AtomicBool> {
+        &self.at_rest
     }
 
     /// Ends this activation because its entries cannot be written any more: another node owns the bucket, or the journal has
