@@ -55,7 +55,16 @@ pub(crate) async fn recover_beside_sales(
 ) -> Result<RecoveredState, RecoveryError> {
     let snapshot = store.latest_snapshot(&info.id).await?;
     let mut recovered = decode_in_thread(info, snapshot).await?;
-    recovered.replay_journal(store, info).await?;
+    let mut page = recovered.read_next_entries(store, info, JOURNAL_PAGE_ENTRIES).await?;
+    // Reading and checking a page takes about as long as replaying one, so a long journal has both done at once.
+    while let Some(last) = page.last().filter(|_| page.len() >= JOURNAL_PAGE_ENTRIES) {
+        let next = store.journal(&info.id, last.sequence, JOURNAL_PAGE_ENTRIES);
+        let replaying = spawn_blocking(move || recovered.replay_entries(&page).map(|()| recovered));
+        let (next, replayed) = tokio::join!(next, replaying);
+        recovered = replayed.map_err(|stopped| RecoveryError::Corrupt(format!("journal: {stopped}")))??;
+        page = next?;
+    }
+    recovered.replay_page(&page).await?;
     Ok(recovered)
 }
 
@@ -126,7 +135,7 @@ impl RecoveredState {
     }
 
     /// Replays every entry that the state does not have yet.
-    pub(crate) async fn replay_journal(
+    async fn replay_journal(
         &mut self,
         store: &dyn Store,
         info: &PerformanceInfo,
