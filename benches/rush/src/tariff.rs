@@ -14,6 +14,9 @@ const BOOKING_FEE_MINOR: i64 = 1_000;
 /// What is kept of the price of a seat that its buyer gives back, where rush makes the performance.
 const KEPT_BASIS_POINTS: u32 = 1_000;
 
+/// What each ticket costs more once prices have gone up.
+pub(crate) const RISE_MINOR: i64 = 1_000;
+
 #[derive(Clone, Debug, Default)]
 pub struct Tariff {
     /// The first ticket type beside the ordinary one; empty if there is none.
@@ -85,6 +88,20 @@ pub(crate) fn performance_with_tariff(prices: &[Price]) -> Performance {
         refund_policy: Some(policy),
         ..Performance::default()
     }
+}
+
+/// The same performance after its prices have gone up.
+pub(crate) fn raise_prices(mut performance: Performance) -> Performance {
+    let of_types = performance.ticket_types.iter_mut().flat_map(|ticket_type| &mut ticket_type.prices);
+    for price in performance.prices.iter_mut().chain(of_types) {
+        price.amount_minor += RISE_MINOR;
+    }
+    for own in &mut performance.seat_prices {
+        if let Some(OwnPrice::AmountMinor(amount_minor)) = &mut own.price {
+            *amount_minor += RISE_MINOR;
+        }
+    }
+    performance
 }
 
 #[cfg(test)]

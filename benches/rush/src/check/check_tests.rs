@@ -57,6 +57,7 @@ struct History {
     state: FinalState,
     prices: Vec<i64>,
     tariff: Tariff,
+    rise_minor: i64,
     return_policy: ReturnPolicy,
     memory_ack: bool,
     taken_before: HashSet<Seat>,
@@ -88,7 +89,16 @@ impl History {
         };
         let (tariff, return_policy) = (Tariff::default(), ReturnPolicy::default());
         let (prices, taken_before) = (vec![PRICE; 4], HashSet::new());
-        History { ledger, state, prices, tariff, return_policy, memory_ack: false, taken_before }
+        History {
+            ledger,
+            state,
+            prices,
+            tariff,
+            rise_minor: 0,
+            return_policy,
+            memory_ack: false,
+            taken_before,
+        }
     }
 
     fn findings(&self) -> Findings {
@@ -96,6 +106,7 @@ impl History {
             prices: self.prices.clone(),
             categories: vec![0; 4],
             tariff: self.tariff.clone(),
+            rise_minor: self.rise_minor,
             return_policy: self.return_policy,
             memory_ack: self.memory_ack,
             seats_per_buyer_max: SEATS_MAX,
@@ -260,6 +271,20 @@ fn refunds_free_the_seats() {
     expect("I3", "is due back", |h| {
         refund(h);
         h.state.orders[0].refunded_minor = PRICE;
+    });
+}
+
+#[test]
+fn prices_go_up_once() {
+    let raise = |h: &mut History| {
+        h.rise_minor = 5;
+        let later = OrderView { amount_minor: PRICE + 5, ..view(9, 99, 1, &[3]) };
+        h.state.orders.push(OrderView { state: OrderState::Declined, seats_left: vec![], ..later });
+    };
+    expect("", "", raise);
+    expect("I3", "has the old prices", |h| {
+        raise(h);
+        h.state.orders[0].amount_minor += 10;
     });
 }
 

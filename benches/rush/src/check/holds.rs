@@ -102,7 +102,8 @@ fn check_whole_holds(evidence: &Evidence<'_>, findings: &mut Findings) {
         let seats = ack.seats.as_slice();
         let distinct: HashSet<&u32> = seats.iter().collect();
         let price: i64 = seats.iter().filter_map(|seat| evidence.rules.prices.get(*seat as usize)).sum();
-        if distinct.len() != ack.seat_count as usize || price != ack.amount_minor {
+        let dearer = price + evidence.rules.rise_minor * seats.len() as i64;
+        if distinct.len() != ack.seat_count as usize || ![price, dearer].contains(&ack.amount_minor) {
             wrong.push(format!(
                 "hold {} of {}: {} seats {seats:?} at {} instead of {price}",
                 ack.hold.0,

@@ -183,6 +183,7 @@ mod tests {
         let ledgers = Ledgers::of(orders, Some(&others)).expect("there are others");
         let state = FinalState { orders: orders.to_vec(), others: Some(others), ..FinalState::default() };
         let rules = Rules {
+            rise_minor: 0,
             prices: vec![100; 4],
             categories: vec![0; 4],
             tariff: Tariff::default(),

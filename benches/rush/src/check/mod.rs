@@ -124,6 +124,8 @@ pub struct Rules {
     /// The category of each seat, by index.
     pub categories: Vec<usize>,
     pub tariff: Tariff,
+    /// What each ticket costs more from some hold on; 0 if prices stay as they are.
+    pub rise_minor: i64,
     pub return_policy: ReturnPolicy,
     /// Whether a crash may lose acknowledged holds.
     pub memory_ack: bool,

@@ -125,13 +125,17 @@ fn check_unknown_orders(evidence: &Evidence<'_>, findings: &mut Findings) {
 }
 
 fn check_amounts(evidence: &Evidence<'_>, findings: &mut Findings) {
-    let Rules { prices, tariff, .. } = evidence.rules;
+    let Rules { prices, tariff, rise_minor, .. } = evidence.rules;
     let mut wrong = Vec::new();
+    let mut dearer = Vec::new();
     for order in &evidence.state.orders {
-        let price_of = |seat: &u32| {
+        let first_price_of = |seat: &u32| {
             let is_reduced = order.reduced.contains(seat);
             if is_reduced { tariff.reduced_price(Seat(*seat)) } else { prices.get(*seat as usize).copied() }
         };
+        let is_dearer = order.amount_minor > order.seats.iter().filter_map(first_price_of).sum();
+        dearer.extend(order.hold.map(|hold| (hold.0, is_dearer)));
+        let price_of = |seat: &u32| Some(first_price_of(seat)? + if is_dearer { *rise_minor } else { 0 });
         let price = |seats: &[u32]| -> i64 { seats.iter().filter_map(price_of).sum() };
         let kept: i64 = order.returned.iter().filter_map(price_of).map(|price| tariff.kept(price)).sum();
         let back = match order.state {
@@ -149,6 +153,30 @@ fn check_amounts(evidence: &Evidence<'_>, findings: &mut Findings) {
         "I3",
         "orders cost what their tickets cost, and refunds bring that back but for the fee",
         evidence.state.orders.len() as u64,
+        wrong,
+    );
+    if *rise_minor != 0 {
+        check_rise(evidence, dearer, findings);
+    }
+}
+
+/// Takes the number of each order's hold, and whether it has the higher prices.
+fn check_rise(evidence: &Evidence<'_>, mut dearer: Vec<(u64, bool)>, findings: &mut Findings) {
+    for record in &evidence.ledger.records {
+        let Entry::Held(_, ack) = record.entry else { continue };
+        let prices = ack.seats.as_slice().iter().filter_map(|seat| evidence.rules.prices.get(*seat as usize));
+        dearer.push((ack.hold.0, ack.amount_minor > prices.sum()));
+    }
+    dearer.sort_unstable();
+    let since: Vec<_> = dearer.into_iter().skip_while(|(_, is_dearer)| !is_dearer).collect();
+    let cheap = since.iter().filter(|(_, is_dearer)| !is_dearer);
+    let wrong = cheap
+        .map(|(hold, _)| format!("hold {hold} has the old prices, and it or an earlier one the new"))
+        .collect();
+    findings.add(
+        "I3",
+        "holds keep their prices: from one hold on, all have the new ones",
+        since.len() as u64,
         wrong,
     );
 }

@@ -73,6 +73,9 @@ struct Sold {
     /// Let seats that come back rest for a moment, and then draw one of those who wait, where the performance is made.
     #[arg(long)]
     draw: bool,
+    /// Raise all prices by 1,000 minor units so long after the opening, and check that each hold keeps its price. Needs the role `admin`.
+    #[arg(long, value_parser = super::duration, value_name = "DURATION")]
+    dearer_after: Option<Duration>,
     /// Acknowledge holds before they are on disk, where the performance is made.
     #[arg(long)]
     memory_ack: bool,
@@ -219,6 +222,7 @@ impl OnsaleFlags {
             think_time: people.think_time,
             hold_ttl: sold.hold_ttl,
             draw: sold.draw,
+            dearer_after: sold.dearer_after,
             memory_ack: sold.memory_ack,
             price_minor: sold.price,
             mode: server.mode,

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1::watch_offers_response::News as OfferNews;
-use earlybird_proto::v1::{GetSeatMapRequest, ListHoldsRequest, Offer, WatchOffersRequest};
+use earlybird_proto::v1::{GetHoldRequest, GetSeatMapRequest, ListHoldsRequest, Offer, WatchOffersRequest};
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
@@ -19,6 +19,7 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
+use super::house::until_reachable;
 use crate::answer::{Cause, HoldAck, hold_ack};
 use crate::command::{Kind, trailing_number};
 use crate::connect::{Wire, seating, timed, waitlist};
@@ -257,7 +258,11 @@ async fn watch(shared: Arc<Shared>, wire: Wire, buyer: Buyer, lane: mpsc::Sender
             let mut stream = stream.into_inner();
             while let Ok(Some(message)) = stream.message().await {
                 let Some(OfferNews::Offer(offer)) = message.news else { continue };
-                let Some(ack) = offer_ack(&shared, &offer) else { continue };
+                let Some(mut ack) = offer_ack(&shared, &offer) else { continue };
+                if shared.options.dearer_after.is_some() {
+                    ack.amount_minor =
+                        read_amount(&shared, &wire, buyer, &offer).await.unwrap_or(ack.amount_minor);
+                }
                 let _ = shared.desk.try_send(News::Left(Seat(offer.seat), buyer));
                 // How long the message was under way is not known, so its remaining time proves nothing to the check.
                 let input = Input::Offer { buyer, ack, sent: Moment::default() };
@@ -268,6 +273,13 @@ async fn watch(shared: Arc<Shared>, wire: Wire, buyer: Buyer, lane: mpsc::Sender
         }
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
+}
+
+/// What an offer costs where prices change. None if it is gone, and cannot be paid anyway.
+async fn read_amount(shared: &Shared, wire: &Wire, buyer: Buyer, offer: &Offer) -> Option<i64> {
+    let request = GetHoldRequest { name: offer.hold.clone(), buyer_id: shared.names.buyer(buyer) };
+    let get = || async { seating(wire).get_hold(request.clone()).await };
+    Some(until_reachable(shared.options.patience, get).await.ok()?.into_inner().amount_minor)
 }
 
 fn offer_ack(shared: &Shared, offer: &Offer) -> Option<HoldAck> {

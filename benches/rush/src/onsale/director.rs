@@ -6,9 +6,11 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use earlybird_proto::v1::SeatState;
+use earlybird_proto::v1::{Performance, SeatState, UpdatePerformanceRequest};
+use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
+use prost_types::FieldMask;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
@@ -23,7 +25,7 @@ use super::{OnsaleOptions, OnsaleOutcome, house};
 use crate::check::{Evidence, Findings, Ledgers, Reader, Rules, check, orders_now, seat_map_now};
 use crate::clock::{Clock, unix_ms};
 use crate::command::Names;
-use crate::connect::{Dialer, Wire};
+use crate::connect::{Dialer, Wire, admin};
 use crate::ids::{Moment, OrderId, Seat};
 use crate::ledger::Ledger;
 use crate::limits::{BUYERS_MAX, DESK_INBOX_MAX, LANE_INBOX_MAX, OPENING_WAIT_MAX, REQUESTS_MAX, TICK};
@@ -31,6 +33,7 @@ use crate::pacing::Curve;
 use crate::progress::{Progress, Stage, Update};
 use crate::report::{Inputs, build};
 use crate::stats::{Interval, Outcome, Stats};
+use crate::tariff::{RISE_MINOR, raise_prices};
 use crate::transport::{Connections, Transport};
 
 /// Buyers for each seat, where their number is not given.
@@ -123,8 +126,9 @@ impl<'a> Director<'a> {
     }
 
     pub(super) async fn run(mut self, mut stop: BoxFuture<'_, ()>) -> anyhow::Result<OnsaleOutcome> {
+        let (shared, wire) = (Arc::clone(&self.shared), self.wire.clone());
         let stopped = tokio::select! {
-            () = self.follow_curve() => false,
+            followed = async { tokio::try_join!(make_dearer(&shared, &wire), self.follow_curve().map(Ok)) } => followed.map(|_| false)?,
             () = &mut stop => true,
         };
         self.shared.stop.store(stopped, Ordering::Relaxed);
@@ -277,6 +281,7 @@ impl<'a> Director<'a> {
                     prices: shared.facts.prices.clone(),
                     categories: shared.facts.categories.clone(),
                     tariff: shared.facts.tariff.clone(),
+                    rise_minor: shared.options.dearer_after.map_or(0, |_| RISE_MINOR),
                     return_policy: shared.facts.return_policy(),
                     memory_ack: shared.facts.memory_ack(),
                     seats_per_buyer_max: shared.facts.seats_per_buyer_max(),
@@ -330,6 +335,27 @@ impl<'a> Director<'a> {
             self.series.add(elapsed, &mut interval, seats);
         }
     }
+}
+
+/// Raises the prices in the middle of the sale, if that is asked for.
+async fn make_dearer(shared: &Shared, wire: &Wire) -> anyhow::Result<()> {
+    let Some(after) = shared.options.dearer_after else { return Ok(()) };
+    tokio::time::sleep(shared.opening.after(shared.options.compressed(after)).since(shared.clock.now()))
+        .await;
+    // Without an etag: somebody may have changed its name meanwhile.
+    let performance = Performance { etag: String::new(), ..raise_prices(shared.facts.performance.clone()) };
+    let request = UpdatePerformanceRequest {
+        performance: Some(performance),
+        update_mask: Some(FieldMask {
+            paths: ["prices", "ticket_types", "seat_prices"].map(Into::into).into(),
+        }),
+        request_id: uuid::Uuid::new_v4().to_string(),
+    };
+    let update = || async { admin(wire).update_performance(request.clone()).await };
+    house::until_reachable(shared.options.patience, update)
+        .await
+        .context("--dearer-after: the prices cannot be changed")?;
+    Ok(())
 }
 
 /// What the check from outside came to.

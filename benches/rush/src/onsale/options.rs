@@ -74,6 +74,8 @@ pub struct OnsaleOptions {
     pub hold_ttl: Duration,
     /// Whether seats that come back rest for a moment and are then drawn for, where rush makes the performance.
     pub draw: bool,
+    /// When all prices go up, counted from the opening; never if it is not given. Divided by `compress`.
+    pub dearer_after: Option<Duration>,
     /// Whether holds are acknowledged from memory, where rush makes the performance.
     pub memory_ack: bool,
     /// Price of the cheapest category in minor units, where rush makes the performance; each dearer one adds half of it.
@@ -131,6 +133,7 @@ impl OnsaleOptions {
             think_time: Duration::from_secs(2),
             hold_ttl: Duration::from_secs(5),
             draw: false,
+            dearer_after: None,
             memory_ack: false,
             price_minor: 50_000,
             mode: Mode::Session,
@@ -192,6 +195,7 @@ impl OnsaleOptions {
             "--dearest-first: {:?} is longer than --duration",
             self.dearest_first
         );
+        ensure!(self.dearer_after <= Some(self.duration), "--dearer-after: that is later than --duration");
         ensure!(
             self.compress >= 1.0 && self.compress.is_finite(),
             "--compress: {} is below 1",
@@ -255,6 +259,7 @@ mod tests {
         check(|o| o.hold_ttl = Duration::from_millis(10), "--hold-ttl");
         check(|o| o.burst = Duration::from_secs(900), "--burst");
         check(|o| o.dearest_first = Duration::from_secs(900), "--dearest-first");
+        check(|o| o.dearer_after = Some(Duration::from_secs(900)), "--dearer-after");
         check(|o| o.multi = vec![0.0], "--multi");
         check(|o| o.buyers = Some(3), "--buyers");
         check(|o| o.endpoints.clear(), "--endpoint");

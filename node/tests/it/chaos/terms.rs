@@ -9,6 +9,7 @@ use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use rand::Rng;
 use rand::rngs::StdRng;
+use rush::onsale::OnsaleOptions;
 use tonic::Status;
 use tonic::transport::Channel;
 
@@ -66,6 +67,7 @@ async fn what_is_changed_in_the_burst_is_changed_once() {
     let site = Site::on_sqlite().paying_through(&provider);
     let mut server = site.start().await;
     let options = sale::options(&site, &provider, 4.0, Duration::from_secs(10), 3_907);
+    let options = OnsaleOptions { dearer_after: Some(options.duration / 10), ..options };
     let channel = connect(&site.endpoint());
     let (admin, catalog) = (AdminClient::new(channel.clone()), CatalogClient::new(channel));
     let (outcome, server) = sale::run(options, async |mut marks| {
@@ -95,6 +97,9 @@ async fn what_is_changed_in_the_burst_is_changed_once() {
     .await;
     let shown = find_performance(&catalog).await;
     assert_eq!((shown.display_name.as_str(), shown.pause), ("The first tenor", None));
-    assert_eq!(shown.etag, "2", "each update has one effect");
+    assert_eq!(shown.etag, "3", "each update has one effect, that of the prices too");
+    let rise =
+        outcome.report.checks.iter().find(|line| line.description.starts_with("holds keep their prices"));
+    assert!(rise.is_some_and(|line| line.checked > 0), "some seats are sold at the new prices: {rise:?}");
     sale::conclude(&outcome, server, &site).await;
 }
