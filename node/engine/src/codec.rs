@@ -53,7 +53,7 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
         // The form of today first: a recovery reads millions of them.
-        [5, ..] => decode::<ReadEntry>(bytes)?.into_entry().ok_or(CodecError::Buyers),
+        [5 | 6, ..] => decode::<ReadEntry>(bytes)?.into_entry().ok_or(CodecError::Buyers),
         [4, ..] => decode::<EntryV4>(bytes).map(Into::into),
         [3, ..] => decode::<EntryV3>(bytes).map(EntryV4::from).map(Into::into),
         [2, ..] => decode::<EntryV2>(bytes).map(EntryV3::from).map(EntryV4::from).map(Into::into),
@@ -100,7 +100,7 @@ pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
 pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
-        [5, ..] => decode(bytes),
+        [5 | 6, ..] => decode(bytes),
         [4, ..] => decode::<SnapshotV4>(bytes).map(Into::into),
         [3, ..] => decode::<SnapshotV3>(bytes).map(SnapshotV4::from).map(Into::into),
         [2, ..] => decode::<SnapshotV2>(bytes).map(SnapshotV3::from).map(SnapshotV4::from).map(Into::into),

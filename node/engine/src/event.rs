@@ -222,6 +222,8 @@ pub enum Event {
         /// By when; after that the payment counts as declined.
         deadline: Timestamp,
     },
+    /// Orders that were declined long ago leave the memory, by number. From form 6 on.
+    OrdersForgotten { orders: Box<[OrderId]> },
 }
 
 /// How it came that a waiter was drawn.
@@ -351,6 +353,7 @@ impl Event {
             Self::Rested { .. } => "rested",
             Self::RestEnded { .. } => "rest_ended",
             Self::SettlementAwaited { .. } => "settlement_awaited",
+            Self::OrdersForgotten { .. } => "orders_forgotten",
         }
     }
 }

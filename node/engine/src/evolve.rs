@@ -129,6 +129,7 @@ impl Application<'_> {
             }
             // The entry's time says which are outdated.
             Event::RequestsForgotten => Answer::Done,
+            Event::OrdersForgotten { orders } => self.forget_orders(orders),
             Event::PerformanceDeleted => {
                 self.state.is_deleted = true;
                 Answer::Done

@@ -16,11 +16,12 @@ impl Form {
     pub const V3: Self = Self(3);
     pub const V4: Self = Self(4);
     pub const V5: Self = Self(5);
+    pub const V6: Self = Self(6);
 
     /// The oldest that can still be written.
     pub const OLDEST: Self = Self::V2;
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self::V5;
+    pub const NEWEST: Self = Self::V6;
 
     /// The form of this number, if it can be written.
     #[must_use]

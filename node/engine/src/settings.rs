@@ -248,7 +248,7 @@ impl LimitsOverTime {
 }
 
 impl Limits {
-    /// Orders of one buyer, declined and refunded ones included, since each leaves a record. As many as payments of all the holds
+    /// Orders of one buyer, refunded ones and those declined lately included, since each takes memory. As many as payments of all the holds
     /// that the buyer may have at once.
     pub(crate) fn orders_per_buyer_max(&self) -> u32 {
         self.payment_attempts_max.saturating_mul(self.seats_per_buyer_max)

@@ -35,7 +35,7 @@ pub struct Snapshot {
     holds: Vec<SnapshotHold>,
     /// By id, from 1.
     orders: Vec<SnapshotOrder>,
-    /// The orders before which numbers were left out, with their places.
+    /// The orders before which numbers are missing, with their places.
     order_jumps: Vec<(OrderId, u64)>,
     /// By id.
     refunds: Vec<(RefundId, Refund)>,
@@ -145,7 +145,7 @@ impl State {
             holds_accepted: self.holds.accepted(),
             holds,
             orders,
-            order_jumps: self.orders.jumps().iter().map(|&(id, place)| (id, place as u64)).collect(),
+            order_jumps: self.orders.jumps().collect(),
             refunds: self.orders.refunds().map(|(id, refund)| (id, refund.clone())).collect(),
             blocked: blocked.map(|(seat, _)| seat).collect(),
             waitlists,

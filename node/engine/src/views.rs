@@ -255,7 +255,7 @@ impl State {
 
     /// The orders from this number on, by number.
     pub fn orders_from(&self, first: OrderId) -> impl Iterator<Item = OrderView<'_>> {
-        (self.orders.place_from(first)..).map_while(|place| self.order(self.orders.id_at(place)))
+        self.orders.iter_from(first).map(|(id, order)| self.order_view(id, order))
     }
 
     /// The orders of a hold, by number, also when the hold is gone.

@@ -93,6 +93,7 @@ impl CommandKind {
             | Action::RevertDeposit { .. }
             | Action::CancelPerformance
             | Action::ForgetRequests
+            | Action::ForgetOrders { .. }
             | Action::ChangeTerms { .. } => Self::Invalid,
         }
     }

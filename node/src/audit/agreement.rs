@@ -64,11 +64,12 @@ fn hold_record<'s>(view: &HoldView<'s>) -> HoldRecord<'s> {
 }
 
 fn compare_orders(ledger: &Ledger, engine: &State, findings: &mut Findings) {
-    let (known, live) = (ledger.orders().len(), engine.orders().count());
+    let remembered = || ledger.orders().filter(|record| !ledger.has_forgotten(record.order));
+    let (known, live) = (remembered().count(), engine.orders().count());
     findings.require(Rule::Agreement, known == live, || {
         format!("there are {known} orders by the ledger, {live} by the engine")
     });
-    for (record, view) in ledger.orders().zip(engine.orders()) {
+    for (record, view) in remembered().zip(engine.orders()) {
         findings.require(Rule::Agreement, order_record(&view) == record, || {
             format!("order {} is {record:?} by the ledger, {view:?} by the engine", view.order)
         });

@@ -213,7 +213,9 @@ fn describe_event(performance: &str, event: &Event) -> Option<Change> {
         Event::TermsChanged { .. } => of_type(Type::Updated),
         Event::PerformanceDeleted => of_type(Type::Deleted),
         // An order that waits for this has been told as PAYING.
-        Event::SettlementAwaited { .. } | Event::RequestsForgotten => return None,
+        Event::SettlementAwaited { .. } | Event::RequestsForgotten | Event::OrdersForgotten { .. } => {
+            return None;
+        }
     };
     Some(change)
 }

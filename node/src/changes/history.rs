@@ -142,6 +142,7 @@ impl HistorySearch {
             }
             Event::PerformanceCancelled => return Some(Owner::default()),
             Event::RequestsForgotten
+            | Event::OrdersForgotten { .. }
             | Event::SalePaused { .. }
             | Event::SaleResumed
             | Event::TermsChanged { .. }

@@ -34,6 +34,7 @@ use crate::sale::directory::snapshots;
 use crate::sale::directory::{Directory, DirectoryParts};
 use crate::sale::erasure::BuyerErasureJob;
 use crate::sale::lane::{Committer, CommitterHooks, Lane};
+use crate::sale::old_orders::keep_forgetting_orders;
 use crate::sale::ownership::JournalForm;
 use crate::sale::shard::{Shard, SnapshotRequest};
 use crate::shows::Shows;
@@ -249,7 +250,7 @@ fn spawn_tasks(
     directory: &Arc<Directory>,
     payments: &Arc<Payments>,
     lanes: &[Arc<Lane>],
-) -> [AbortOnDropHandle<()>; 4] {
+) -> [AbortOnDropHandle<()>; 5] {
     let passivate = {
         let (clock, directory) = (Arc::clone(clock), Arc::clone(directory));
         move || directory.passivate_idle_shards(clock.now())
@@ -267,6 +268,7 @@ fn spawn_tasks(
         spawn_vital(run_every(MEASURE_EVERY, measure)),
         spawn_vital(resynchronise_clock(Arc::clone(clock), Arc::clone(store))),
         spawn_vital(run_every(SLEW_EVERY, slew)),
+        spawn_vital(keep_forgetting_orders(Arc::clone(directory))),
     ]
 }
 

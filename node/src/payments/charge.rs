@@ -109,7 +109,9 @@ impl Payments {
             Task::Payment(_, order) => is_in(state, *order, OrderStateName::Paying),
             Task::LateCapture(_, order) => is_in(state, *order, OrderStateName::Declined),
             Task::Reversion(_, order) => is_in(state, *order, OrderStateName::Paid),
-            Task::WrongAmount(_, order) => is_unclaimed_for_good(state, *order),
+            Task::WrongAmount(_, order) => {
+                is_unclaimed_for_good(state, *order) || state.has_forgotten(*order)
+            }
             Task::Refund(_, refund) => {
                 state.refund(*refund).is_some_and(|refund| *refund.state == RefundState::Pending)
             }

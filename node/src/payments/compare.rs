@@ -66,7 +66,7 @@ pub enum DifferenceKind {
     Unsettled,
     /// Captured after the order was declined: it gets its seats after all, or a refund.
     CapturedLate,
-    /// Captured for a declined order, but not what it costs, or partly refunded since: the rest is refunded.
+    /// Captured for a declined order, but not what it costs, or partly refunded since, or found after more than a day: the rest is refunded.
     CapturedOtherwise,
     /// The bank took back the deposit of a paid order: its seats are freed.
     DepositReverted,

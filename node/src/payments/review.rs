@@ -139,8 +139,15 @@ impl Payments {
     ) -> Result<Result<ComparedOrder, OutOfReach>, GatewayError> {
         // The state may be ahead of the journal. That does no harm: a repair is journalled behind the entries that it read.
         let look = |shard: &Arc<Shard>| shard.read_state(|state| read_order_facts(performance, state, order));
-        let orders = match self.read_shard(performance, look).await {
-            Ok(orders) => orders.unwrap_or_default(),
+        let (orders, is_forgotten) = match self.read_shard(performance, look).await {
+            Ok(Some(orders)) => (orders, false),
+            Ok(None) => match self.read_forgotten_bill(performance, order).await {
+                Ok(Some(bill)) => {
+                    (self.retry_store(|| self.read_orders_of(&bill.charge.payment)).await, true)
+                }
+                Ok(None) => (Vec::new(), false),
+                Err(why) => return Ok(Err(why)),
+            },
             Err(why) => return Ok(Err(why)),
         };
         let without_payment =
@@ -150,7 +157,13 @@ impl Payments {
         let Some((order, facts)) = repeated_key::find_owner(orders, record.as_ref()) else {
             return Ok(Ok(without_payment));
         };
-        let comparison = facts.compare_with_record(record.as_ref());
+        let comparison = match facts.compare_with_record(record.as_ref()) {
+            // It buys no seats any more.
+            Comparison::Differ(late) if is_forgotten && late.kind == DifferenceKind::CapturedLate => {
+                Comparison::Differ(Difference { kind: DifferenceKind::CapturedOtherwise, ..late })
+            }
+            comparison => comparison,
+        };
         Ok(Ok(ComparedOrder { order, facts: Some(facts), comparison, is_found: record.is_some() }))
     }
 

@@ -50,7 +50,7 @@ impl Payments {
             // the journal says nothing of the captured money.
             self.retry_store(|| self.leave_to_owner(performance, bill.order)).await;
         } else {
-            self.return_money(bill, guard).await?;
+            self.return_money(bill, is_other_amount, guard).await?;
         }
         crash_here_in_tests("return-answered");
         Some(ChargeAnswer::Declined(ANOTHER_AMOUNT.to_owned()))
@@ -70,13 +70,23 @@ impl Payments {
             })
         };
         if let Ok(Some(bill)) = self.read_shard(performance, look).await {
-            self.return_money(&bill, guard).await;
+            self.return_money(&bill, is_other_amount, guard).await;
+        } else if let Ok(Some(bill)) = self.read_forgotten_bill(performance, order).await {
+            let is_captured = |answer: &ChargeAnswer| {
+                matches!(answer, ChargeAnswer::Captured(_)) || is_other_amount(answer)
+            };
+            self.return_money(&bill, is_captured, guard).await;
         }
     }
 
-    /// Cancels the whole payment, until the provider's answer is definite. Returns none when that is no longer this node's
-    /// task.
-    async fn return_money(&self, bill: &Bill, guard: &TaskGuard) -> Option<()> {
+    /// Cancels the whole payment for as long as the provider's record says something that `goes_back`. Returns none when that is no longer
+    /// this node's task.
+    async fn return_money(
+        &self,
+        bill: &Bill,
+        goes_back: fn(&ChargeAnswer) -> bool,
+        guard: &TaskGuard,
+    ) -> Option<()> {
         let payment = &bill.charge.payment;
         let (began_at, mut attempt) = (self.clock.now(), 1);
         let mut refusal = RepeatedRefusal::default();
@@ -84,7 +94,7 @@ impl Payments {
         loop {
             // The record is read before every attempt: only money that is still captured is sent back.
             match self.ask_about_charge(&bill.charge).await {
-                Ok(ProviderAnswer::Definite(ChargeAnswer::CapturedOtherwise(_))) => {
+                Ok(ProviderAnswer::Definite(answer)) if goes_back(&answer) => {
                     let cancellation = Cancellation {
                         payment: payment.clone(),
                         amount_minor: None,
@@ -128,6 +138,10 @@ impl Payments {
             }
         }
     }
+}
+
+fn is_other_amount(answer: &ChargeAnswer) -> bool {
+    matches!(answer, ChargeAnswer::CapturedOtherwise(_))
 }
 
 /// Whether the captured money belongs to another order: one that was paid with it, or a declined one that costs just that.

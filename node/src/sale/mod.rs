@@ -14,6 +14,7 @@ pub mod directory;
 mod due;
 pub(crate) mod erasure;
 pub(crate) mod lane;
+pub(crate) mod old_orders;
 pub(crate) mod ownership;
 pub mod reply;
 pub mod shard;

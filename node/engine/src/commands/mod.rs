@@ -15,6 +15,7 @@ mod delete_performance;
 mod expire_hold;
 mod extend_hold;
 mod fail_refund;
+mod forget_orders;
 mod forget_requests;
 mod hold;
 mod hold_best_available;
@@ -29,6 +30,8 @@ mod resume_sale;
 mod revert_deposit;
 pub(crate) mod shape;
 mod unblock;
+
+pub use forget_orders::OldOrders;
 
 use crate::event::Events;
 use crate::{
@@ -139,6 +142,7 @@ fn decide_events(state: &State, now: Timestamp, command: &Command) -> Result<Eve
         Action::Block { seats } => block::decide(state, seats),
         Action::Unblock { seats } => unblock::decide(state, now, chance, seats),
         Action::CancelPerformance => cancel_performance::decide(state),
+        Action::ForgetOrders { first } => forget_orders::decide(state, now, *first),
         Action::ForgetRequests => forget_requests::decide(state, now),
         Action::DeletePerformance => delete_performance::decide(state),
         Action::PauseSale { reason, holds_wait } => pause_sale::decide(state, reason, *holds_wait),
@@ -309,6 +313,8 @@ pub enum Action {
     CancelPerformance,
     /// The node's wish: nobody asks for anything any more, and the performance is to rest without its many outdated requests.
     ForgetRequests,
+    /// The node's wish: orders that were declined long ago leave the memory, those that [`State::find_old_orders`] finds from this one on.
+    ForgetOrders { first: OrderId },
     /// Let a performance vanish of which nobody has ever held a seat.
     DeletePerformance,
     /// Interrupt the sale: nobody can hold seats or join a waitlist until it is resumed. What is held can be paid.

@@ -49,6 +49,7 @@ pub(super) fn check(state: &State, action: &Action) -> Result<(), Rejection> {
         | Action::FailRefund { .. }
         | Action::CancelPerformance
         | Action::ForgetRequests
+        | Action::ForgetOrders { .. }
         | Action::DeletePerformance
         | Action::PauseSale { .. }
         | Action::ResumeSale

@@ -1,11 +1,13 @@
 //! Payments and refunds into state.
 
+use std::collections::BTreeSet;
+
 use super::Application;
 use crate::state::orders::{Order, Refund};
 use crate::state::seats::Claim;
 use crate::{
     Answer, CouponUse, Form, HoldId, OrderId, OrderStateName, Receipt, RefundId, RefundReason, RefundState,
-    SeatCharge, Seats, Timestamp,
+    SeatCharge, Seats, State, Timestamp,
 };
 
 impl Application<'_> {
@@ -175,6 +177,27 @@ impl Application<'_> {
         let outcome = RefundState::Failed(reason.into());
         let late = self.state.orders.settle_refund(id, self.at, outcome).reason == RefundReason::LateCapture;
         self.change_order(order).state = if late { OrderStateName::Declined } else { OrderStateName::Paid };
+        Answer::Done
+    }
+
+    /// The orders go, and with them buyers who have nothing else.
+    pub(super) fn forget_orders(&mut self, ids: &[OrderId]) -> Answer {
+        let State { orders, buyers, .. } = self.state;
+        let buyer_of = |id: &OrderId| orders.find(*id).expect("events name orders that began").buyer;
+        let owners: BTreeSet<_> = ids.iter().map(buyer_of).collect();
+        for slot in owners {
+            let buyer = buyers.get_mut(slot);
+            let all: Vec<_> = orders.of_buyer(buyer.last_order).map(|(id, _)| id).collect();
+            (buyer.orders, buyer.last_order) = (0, None);
+            for id in all.into_iter().rev() {
+                if ids.binary_search(&id).is_ok() {
+                    orders.remove(id);
+                } else {
+                    orders.get_mut(id).previous_of_buyer = buyer.add_order(id);
+                }
+            }
+            buyers.forget_unused(slot);
+        }
         Answer::Done
     }
 

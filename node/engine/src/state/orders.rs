@@ -1,19 +1,23 @@
-//! Orders and refunds. Both are numbered in their order and kept for the life of the performance.
+//! Orders and refunds. Both are numbered in their order and kept for the life of the performance, but for orders that were declined long ago.
 //!
-//! There is a gap in their numbers where a database was restored from a backup: it has forgotten orders and refunds that others know.
+//! There is also a gap in their numbers where a database was restored from a backup: it has forgotten orders and refunds that others know.
 
 use std::cmp::Ordering;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
 use super::key_index::KeyIndex;
 use super::paged_list::PagedList;
+use super::shareable::Shareable;
 use super::slots::{BuyerSlot, OrderSlot};
 use crate::{
     CouponUse, HoldId, OrderId, OrderStateName, Receipt, RefundId, RefundReason, SeatCharge, SeatIndex,
     Seats, Sequence, Timestamp,
 };
+
+/// Numbers of orders on a page. To copy so many orders takes microseconds.
+const PAGE_NUMBERS: u64 = 256;
 
 /// A hold that is or was paid.
 #[derive(Clone, Debug)]
@@ -103,9 +107,9 @@ pub enum RefundState {
 
 #[derive(Clone, Debug)]
 pub(crate) struct Orders {
-    orders: PagedList<Order>,
-    /// The orders before which numbers were left out, with their places in the list.
-    jumps: Vec<(OrderId, usize)>,
+    /// By number, on pages of which none is empty.
+    pages: BTreeMap<u64, Shareable<Vec<(OrderId, Order)>>>,
+    count: usize,
     /// Numbers up to here are not given any more. As in [`super::holds::Holds`].
     burnt: u64,
     /// By number.
@@ -125,17 +129,21 @@ impl Order {
     }
 }
 
+fn place_on(page: &[(OrderId, Order)], id: OrderId) -> Option<usize> {
+    page.binary_search_by_key(&id, |(id, _)| *id).ok()
+}
+
 impl Orders {
     pub(crate) fn new(seed: u64) -> Self {
-        let (orders, refunds, by_hold) = (PagedList::new(), PagedList::new(), KeyIndex::new(seed));
+        let (pages, refunds, by_hold) = (BTreeMap::new(), PagedList::new(), KeyIndex::new(seed));
         let (paying, pending_refunds) = (BTreeSet::new(), BTreeSet::new());
-        let (jumps, burnt, refunds_burnt) = (Vec::new(), 0, 0);
-        Self { orders, jumps, burnt, refunds, refunds_burnt, by_hold, paying, pending_refunds }
+        let (count, burnt, refunds_burnt) = (0, 0, 0);
+        Self { pages, count, burnt, refunds, refunds_burnt, by_hold, paying, pending_refunds }
     }
 
     /// The number of the last order; 0 if there is none.
     pub(crate) fn last_id(&self) -> OrderId {
-        self.orders.len().checked_sub(1).map_or(OrderId(0), |last| self.id_at(last))
+        self.pages.values().next_back().and_then(|page| page.last()).map_or(OrderId(0), |(id, _)| *id)
     }
 
     /// The number of the next order. Older releases know no gaps, so `may_skip` says whether they are gone.
@@ -149,34 +157,11 @@ impl Orders {
         self.burnt = self.burnt.max(first.0.saturating_sub(1));
     }
 
-    /// The orders before which numbers were left out, with their places among all.
-    pub(crate) fn jumps(&self) -> &[(OrderId, usize)] {
-        &self.jumps
-    }
-
-    /// The number of the order at this place among all.
-    pub(crate) fn id_at(&self, place: usize) -> OrderId {
-        let jump = self.jumps.iter().rev().find(|(_, from)| *from <= place);
-        let (first, from) = jump.copied().unwrap_or((OrderId(1), 0));
-        OrderId(first.0 + (place - from) as u64)
-    }
-
-    /// The place of the first order that has this number or a higher one.
-    pub(crate) fn place_from(&self, id: OrderId) -> usize {
-        let mut end = self.orders.len();
-        for (first, from) in self.jumps.iter().rev().copied().chain([(OrderId(1), 0)]) {
-            if first <= id {
-                let behind = usize::try_from(id.0 - first.0).unwrap_or(usize::MAX);
-                return from.saturating_add(behind).min(end);
-            }
-            end = from;
-        }
-        end
-    }
-
-    fn place_of(&self, id: OrderId) -> Option<usize> {
-        let place = self.place_from(id);
-        (place < self.orders.len() && self.id_at(place) == id).then_some(place)
+    /// The orders before which numbers are missing, with their places among all.
+    pub(crate) fn jumps(&self) -> impl Iterator<Item = (OrderId, u64)> {
+        let mut before = 0;
+        let ids = self.iter().map(|(id, _)| id).zip(0..);
+        ids.filter(move |(id, _)| id.0 > std::mem::replace(&mut before, id.0) + 1)
     }
 
     /// The number of the last refund; 0 if there is none.
@@ -211,12 +196,17 @@ impl Orders {
     }
 
     pub(crate) fn find(&self, id: OrderId) -> Option<&Order> {
-        self.orders.get(self.place_of(id)?)
+        let page = self.pages.get(&(id.0 / PAGE_NUMBERS))?;
+        place_on(page, id).map(|place| &page[place].1)
+    }
+
+    fn find_mut(&mut self, id: OrderId) -> Option<&mut Order> {
+        let page = self.pages.get_mut(&(id.0 / PAGE_NUMBERS))?.get_mut();
+        place_on(page, id).map(|place| &mut page[place].1)
     }
 
     pub(crate) fn get_mut(&mut self, id: OrderId) -> &mut Order {
-        let order = self.place_of(id).and_then(|place| self.orders.get_mut(place));
-        order.expect("events name orders that began")
+        self.find_mut(id).expect("events name orders that began")
     }
 
     pub(crate) fn find_refund(&self, id: RefundId) -> Option<&Refund> {
@@ -225,19 +215,33 @@ impl Orders {
 
     /// Adds the next order.
     pub(crate) fn push(&mut self, id: OrderId, order: Order) {
-        let last = self.last_id();
-        assert!(id > last, "orders are numbered in the order in which payments began");
-        if id.0 > last.0 + 1 {
-            self.jumps.push((id, self.orders.len()));
-        }
+        assert!(id > self.last_id(), "orders are numbered in the order in which payments began");
         if order.state == OrderStateName::Paying {
             self.paying.insert(id);
         }
         let (hold, last) = (order.hold, self.of_hold(order.hold).last().map(|(last, _)| last));
-        self.orders.push(order);
+        self.pages.entry(id.0 / PAGE_NUMBERS).or_default().get_mut().push((id, order));
+        self.count += 1;
         match last {
             Some(last) => self.get_mut(last).next_of_hold = Some(id.into()),
             None => self.by_hold.insert(&hold, OrderSlot::from(id).number()),
+        }
+    }
+
+    /// Removes a declined order. The others of its hold must follow.
+    pub(crate) fn remove(&mut self, id: OrderId) {
+        let number = id.0 / PAGE_NUMBERS;
+        let page = self.pages.get_mut(&number).expect("events name orders that began").get_mut();
+        let (_, order) = page.remove(place_on(page, id).expect("events name orders that began"));
+        if page.is_empty() {
+            self.pages.remove(&number);
+        } else if page.len() <= page.capacity() / 2 {
+            page.shrink_to_fit();
+        }
+        self.count -= 1;
+        let slot = OrderSlot::from(id).number();
+        if self.by_hold.find(&order.hold, |other| other == slot).is_some() {
+            self.by_hold.remove(&order.hold, slot);
         }
     }
 
@@ -259,8 +263,7 @@ impl Orders {
     /// Stores the next refund. Its order is there, or the refund is one of a snapshot that `check_invariants` will refuse.
     pub(crate) fn push_refund(&mut self, id: RefundId, refund: Refund) {
         assert!(id > self.last_refund_id(), "refunds are numbered in the order in which they began");
-        let order = self.place_of(refund.order).and_then(|place| self.orders.get_mut(place));
-        if let Some(order) = order {
+        if let Some(order) = self.find_mut(refund.order) {
             order.refunds.push(id);
         }
         if refund.state == RefundState::Pending {
@@ -289,17 +292,23 @@ impl Orders {
 
     /// Lets the next clone share all that is large.
     pub(crate) fn share(&mut self) {
-        self.orders.share();
+        self.pages.values_mut().for_each(Shareable::share);
         self.refunds.share();
         self.by_hold.share();
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.orders.len()
+        self.count
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (OrderId, &Order)> {
-        self.orders.iter().enumerate().map(|(place, order)| (self.id_at(place), order))
+        self.iter_from(OrderId(0))
+    }
+
+    /// The orders that have this number or a higher one.
+    pub(crate) fn iter_from(&self, first: OrderId) -> impl Iterator<Item = (OrderId, &Order)> {
+        let orders = self.pages.range(first.0 / PAGE_NUMBERS..).flat_map(|(_, page)| page.iter());
+        orders.map(|(id, order)| (*id, order)).skip_while(move |(id, _)| *id < first)
     }
 
     pub(crate) fn refunds(&self) -> impl Iterator<Item = (RefundId, &Refund)> {

@@ -59,8 +59,8 @@ impl Model {
             Action::CompleteRefund { refund } => self.complete_refund(now, *refund),
             Action::FailRefund { refund, reason } => self.fail_refund(now, *refund, reason),
             Action::CancelPerformance => self.cancel(now),
-            // The model remembers few. The command has tests of its own.
-            Action::ForgetRequests => Err(Rejection::NotDue),
+            // The model remembers few. These commands have tests of their own.
+            Action::ForgetRequests | Action::ForgetOrders { .. } => Err(Rejection::NotDue),
             Action::PauseSale { .. } | Action::ChangeTerms { .. } | Action::DeletePerformance
                 if self.form < Form::V4 =>
             {

@@ -68,10 +68,19 @@ async fn without_account(node: &Node, shard: &Shard, order: OrderId) -> Result<v
         let view = state.order(order)?;
         Some((from_view(shard, state, &view), view.last_sequence))
     });
-    let (message, last_sequence) = seen.ok_or_else(not_found)?;
+    let Some((message, last_sequence)) = seen else { return read_forgotten(node, shard, order).await };
     // The row of the store is no proof: it can be read before a synchronous standby has it, and a failover would lose it.
     shard.wait_until_durable(last_sequence, node.ack_timeout).await?;
     Ok(message)
+}
+
+/// An order that was declined long ago, and has left the memory.
+async fn read_forgotten(node: &Node, shard: &Shard, order: OrderId) -> Result<v1::Order, Problem> {
+    if !shard.read_state(|state| state.has_forgotten(order)) {
+        return Err(not_found());
+    }
+    let row = node.store.order(&shard.performance().id, store::OrderId(order.0)).await?;
+    row.as_ref().map(from_row).ok_or_else(not_found)
 }
 
 fn not_found() -> Problem {

@@ -205,6 +205,7 @@ impl Ledger {
             Event::PerformanceCancelled => self.cancel_performance(findings),
             // The book of requests goes by their times.
             Event::RequestsForgotten => {}
+            Event::OrdersForgotten { orders } => self.forget_orders(orders, findings),
             Event::SalePaused { reason, holds_wait } => {
                 self.require_open(findings);
                 self.require_no_pause(findings);

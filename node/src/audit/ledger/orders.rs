@@ -33,6 +33,8 @@ pub(super) struct Order {
     pub(super) deposit_deadline: Option<Timestamp>,
     pub(super) settle_by: Option<Timestamp>,
     pub(super) captured_late: bool,
+    /// Whether the engine has it no more. Nothing can become of it then, and its row stays.
+    pub(super) is_forgotten: bool,
     pub(super) began_at: Timestamp,
     pub(super) paid_at: Option<Timestamp>,
     pub(super) changed_at: Timestamp,
@@ -128,7 +130,29 @@ impl Ledger {
 
     pub(super) fn order_mut(&mut self, id: OrderId) -> Option<&mut Order> {
         let place = self.orders.binary_search_by_key(&id, |order| order.id).ok()?;
-        self.orders.get_mut(place)
+        self.orders.get_mut(place).filter(|order| !order.is_forgotten)
+    }
+
+    /// Only orders may go that have never had money, and whose hold is gone.
+    pub(super) fn forget_orders(&mut self, ids: &[OrderId], findings: &mut Findings) {
+        for &id in ids {
+            let is_over = self.order(id).is_some_and(|order| {
+                order.state == OrderStateName::Declined
+                    && !order.captured_late
+                    && !self.holds.contains_key(&order.hold)
+            });
+            let order = self.order_mut(id).filter(|_| is_over);
+            findings.require(Rule::Money, order.is_some(), || {
+                format!("order {id} is forgotten before it is over")
+            });
+            if let Some(order) = order {
+                order.is_forgotten = true;
+            }
+        }
+    }
+
+    pub(in crate::audit) fn has_forgotten(&self, id: OrderId) -> bool {
+        self.order(id).is_some_and(|order| order.is_forgotten)
     }
 
     pub(super) fn order(&self, id: OrderId) -> Option<&Order> {

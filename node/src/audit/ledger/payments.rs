@@ -56,6 +56,7 @@ impl Ledger {
             deposit_deadline: None,
             settle_by: None,
             captured_late: false,
+            is_forgotten: false,
             began_at: self.at,
             paid_at: None,
             changed_at: self.at,

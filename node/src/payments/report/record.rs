@@ -28,7 +28,10 @@ impl Payments {
     }
 
     /// Reads the orders of a payment, the oldest first.
-    async fn read_orders_of(&self, payment: &PaymentName) -> Result<Vec<(OrderId, OrderFacts)>, StoreError> {
+    pub(in crate::payments) async fn read_orders_of(
+        &self,
+        payment: &PaymentName,
+    ) -> Result<Vec<(OrderId, OrderFacts)>, StoreError> {
         let Some(hold) = hold_of(&payment.order_reference) else { return Ok(Vec::new()) };
         let number = earlybird_persistence::HoldId(hold.0);
         let mut orders = self.store.orders_of_payment(&payment.payment_key, number, ORDERS_MAX).await?;

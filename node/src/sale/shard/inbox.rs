@@ -58,6 +58,7 @@ fn urgency_of(action: &Action) -> Urgency {
         | Action::CancelPerformance
         | Action::ExpireHold { .. }
         | Action::RenewOffer { .. }
+        | Action::ForgetOrders { .. }
         | Action::ForgetRequests => Urgency::Internal,
         Action::BeginPayment { .. }
         | Action::BeginOutsidePayment { .. }

@@ -1,0 +1,93 @@
+//! Orders that were declined long ago are no longer in memory. They are compared with the provider's record by their rows, and money that
+//! is found for one goes back as a wrong amount does: nobody expects its seats any more.
+
+use std::sync::Arc;
+
+use earlybird_engine::OrderId;
+use earlybird_persistence::{self as store, PerformanceId};
+
+use super::bill::Bill;
+use super::journal::OutOfReach;
+use super::reconcile::payment_name;
+use super::{Charge, Payments};
+use crate::sale::shard::Shard;
+
+impl Payments {
+    /// What a forgotten order was to be charged; none for any other.
+    pub(super) async fn read_forgotten_bill(
+        &self,
+        performance: &PerformanceId,
+        order: OrderId,
+    ) -> Result<Option<Bill>, OutOfReach> {
+        let look = |shard: &Arc<Shard>| shard.read_state(|state| state.has_forgotten(order)).then_some(());
+        if self.read_shard(performance, look).await?.is_none() {
+            return Ok(None);
+        }
+        let row = self.retry_store(|| self.store.order(performance, store::OrderId(order.0))).await;
+        Ok(row.map(|row| {
+            let (amount_minor, currency) = (row.amount_minor, row.currency.to_string());
+            let charge = Charge {
+                payment: payment_name(&row),
+                amount_minor,
+                currency,
+                idempotency_key: String::new(),
+            };
+            Bill { order, charge }
+        }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use earlybird_engine::{Action, Millis, Timestamp};
+
+    use super::*;
+    use crate::node::node_tests::{House, command, held, hold, provider};
+    use crate::payments::compare::DifferenceKind;
+    use crate::payments::{PaymentOutcome, Window};
+    use crate::sale::old_orders::forget_old_orders;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn money_that_is_found_for_a_forgotten_order_goes_back() {
+        let (simulator, config) = provider().await;
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        let began_at = node.clock.now();
+        let pay = async |number: u8, buyer: &str, key: &str| {
+            let hold = held(shard.submit_and_wait(hold(number, buyer, number.into()), None).await);
+            let (buyer, tickets, payment_key) = (buyer.into(), Box::default(), key.into());
+            let payment =
+                Action::BeginPayment { buyer, hold, tickets, amount_minor: 1_000, payment_key, coupon: None };
+            shard.submit_and_wait(command(number + 10, payment), None).await.expect("the payment begins");
+            (hold, node.payments.settle_payment(&shard, OrderId(number.into())).await)
+        };
+        // The provider says no, and takes the money all the same.
+        let (hold, outcome) = pay(1, "ann", "sim.done-REJECT_CARD_PAYMENT.1").await;
+        assert!(matches!(outcome, PaymentOutcome::Declined { .. }), "{outcome:?}");
+        let release = Action::ReleaseHold { buyer: "ann".into(), hold };
+        shard.submit_and_wait(command(20, release), None).await.expect("it lives");
+        assert_eq!(pay(2, "ben", "key").await.1, PaymentOutcome::Paid);
+
+        node.clock.advance(Duration::from_secs(25 * 3_600));
+        forget_old_orders(&shard).await;
+        assert!(shard.read_state(|state| state.has_forgotten(OrderId(1))));
+
+        let window = Window { from: Timestamp(began_at.0 - 60_000), to: began_at.plus(Millis(3_600_000)) };
+        let summary = node.payments.reconcile(window, false, &|_| {}).await.expect("it is compared");
+        let kinds: Vec<_> = summary.findings.iter().map(|finding| finding.difference.kind).collect();
+        assert_eq!(kinds, [DifferenceKind::CapturedOtherwise]);
+        let summary = node.payments.reconcile(window, true, &|_| {}).await.expect("it is compared");
+        assert_eq!((summary.repaired, summary.left), (1, 0), "{summary:?}");
+        assert_eq!(simulator.provider().read(toss_sim::ledger::Ledger::totals).refunded_amount, 1_000);
+
+        let report = node.audit_performance(&shard.performance().id).await.expect("it is audited");
+        assert!(report.clean, "{report:?}");
+        let before = shard.read_state(|state| state.snapshot());
+        node.drain().await;
+        let (node, shard) = house.start(&config).await;
+        assert!(before == shard.read_state(|state| state.snapshot()), "I12");
+        node.drain().await;
+    }
+}

@@ -1,0 +1,41 @@
+//! Looks through the performances in memory for orders that were declined long ago, and has them forgotten.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use earlybird_engine::{Action, OrderId};
+
+use super::directory::Directory;
+use super::shard::Shard;
+
+/// Shorter than a performance usually stays in memory, so that one which is only looked at also gets rid of them.
+const LOOK_EVERY: Duration = Duration::from_secs(60);
+const COMMIT_WAIT_MAX: Duration = Duration::from_secs(1);
+
+pub(crate) async fn keep_forgetting_orders(directory: Arc<Directory>) {
+    loop {
+        tokio::time::sleep(LOOK_EVERY).await;
+        for shard in directory.active_shards() {
+            forget_old_orders(&shard).await;
+        }
+    }
+}
+
+/// Goes in steps, between which the sale goes on. What is refused is tried again the next time.
+pub(crate) async fn forget_old_orders(shard: &Arc<Shard>) {
+    // Who misses an order in memory reads its row, which must say by then that it was declined.
+    let (now, last) = (shard.now(), shard.read_state(|state| state.sequence()));
+    if shard.wait_until_durable(last, COMMIT_WAIT_MAX).await.is_err() {
+        return;
+    }
+    let mut next = Some(OrderId(0));
+    while let Some(first) = next {
+        let old = shard.read_state(|state| state.find_old_orders(now, first));
+        if old.orders.is_empty() {
+            tokio::task::yield_now().await;
+        } else if shard.submit_and_wait(Action::ForgetOrders { first }.into(), None).await.is_err() {
+            return;
+        }
+        next = old.next;
+    }
+}
