@@ -158,6 +158,11 @@ impl OrderFacts {
         }
     }
 
+    /// Whether the provider has paid back more than the order has booked.
+    pub(super) fn has_less(&self, record: &PaymentRecord) -> bool {
+        record.payment == self.payment && record.balance_minor < self.balance_minor()
+    }
+
     /// Compares the order with the provider's record, which is none when the provider has no such payment.
     pub(super) fn compare_with_record(&self, record: Option<&PaymentRecord>) -> Comparison {
         let record = record.filter(|record| record.payment == self.payment);

@@ -46,6 +46,8 @@ pub(super) struct ComparedOrder {
     pub(super) comparison: Comparison,
     /// Whether the provider has the payment.
     pub(super) is_found: bool,
+    /// Whether it has paid back more than the order has booked.
+    has_less: bool,
 }
 
 /// Reviews some of these at a time, each for `limit` at most. One that takes longer counts as silence of the provider.
@@ -88,6 +90,14 @@ impl Payments {
             Ok(compared) => compared,
             Err(why) => return Ok(ReviewOutcome::OutOfReach(why)),
         };
+        // A refund that waits for an account has no task, which would see that somebody has made it in the provider's console.
+        if repairs && compared.has_less && self.awaits_account(performance, compared.order) {
+            drop(timeout(REPAIR_MAX, self.wait_for_refund_of(performance, compared.order)).await);
+            compared = match self.compare_with_provider(performance, order).await? {
+                Ok(compared) => compared,
+                Err(why) => return Ok(ReviewOutcome::OutOfReach(why)),
+            };
+        }
         // 2. Set it right, if that is wanted and there is only one way, and compare once more.
         let repaired = match &compared.comparison {
             Comparison::Differ(found) if repairs && found.kind.is_repairable() => Some(found.clone()),
@@ -150,8 +160,13 @@ impl Payments {
             },
             Err(why) => return Ok(Err(why)),
         };
-        let without_payment =
-            ComparedOrder { order, facts: None, comparison: Comparison::Agree, is_found: false };
+        let without_payment = ComparedOrder {
+            order,
+            facts: None,
+            comparison: Comparison::Agree,
+            is_found: false,
+            has_less: false,
+        };
         let Some((_, any)) = orders.first() else { return Ok(Ok(without_payment)) };
         let record = self.call_provider(self.gateway.find_payment(&any.payment)).await?;
         let Some((order, facts)) = repeated_key::find_owner(orders, record.as_ref()) else {
@@ -164,7 +179,8 @@ impl Payments {
             }
             comparison => comparison,
         };
-        Ok(Ok(ComparedOrder { order, facts: Some(facts), comparison, is_found: record.is_some() }))
+        let has_less = record.as_ref().is_some_and(|record| facts.has_less(record));
+        Ok(Ok(ComparedOrder { order, facts: Some(facts), comparison, is_found: record.is_some(), has_less }))
     }
 
     async fn repair_order(

@@ -171,6 +171,9 @@ impl Webhooks {
         if self.payments.tasks.wake_task(&Task::Payment(performance.clone(), order)) {
             return true;
         }
+        if self.payments.awaits_account(performance, order) {
+            return false;
+        }
         let committed = shard.durable_sequence();
         let state = shard.read_state(|state| {
             let order = state.order(order).filter(|order| order.last_sequence <= committed)?;

@@ -14,6 +14,7 @@ use toss_sim::Behaviour;
 use super::depositing::{WITH_DEPOSITS, open};
 use super::house::*;
 use super::paying::Shop;
+use super::reconciling::reconcile;
 use super::session::HouseSession;
 
 const ACCOUNT_NUMBER: &str = "98765432109";
@@ -137,6 +138,20 @@ async fn an_account_that_the_provider_refuses_leaves_the_seats_sold() {
 }
 
 /// Whatever is open to be paid into is closed, and what was paid waits for somebody to say where it goes.
+#[tokio::test]
+async fn a_refund_that_waits_for_an_account_may_be_made_in_the_console() {
+    let shop = open(Behaviour::default()).await;
+    let order = shop.deposited(&[1], "sim.virtual-account.1").await;
+    shop.cancel().await;
+    shop.until_account_is_awaited(&order).await;
+    let account = serde_json::json!({ "bank": "20", "accountNumber": ACCOUNT_NUMBER, "holderName": HOLDER });
+    let by_hand = serde_json::json!({ "cancelReason": "by hand", "refundReceiveAccount": account });
+    shop.by_hand("sim.virtual-account.1/cancel", &by_hand).await;
+    reconcile(&shop, true).await;
+    assert_eq!(shop.until_it_is(&order, State::Refunded).await.refunded_minor, STALLS_MINOR);
+    assert_eq!(shop.books(), (STALLS_MINOR, STALLS_MINOR));
+}
+
 #[tokio::test]
 async fn a_cancelled_performance_closes_accounts_and_asks_for_others() {
     let mut shop = open(Behaviour::default()).await;

@@ -124,6 +124,15 @@ async fn cash_is_booked_once_people_have_closed_what_the_provider_paid_back() {
     shop.house.orders.clone().refund_order(outside(&order, &[0])).await.expect("it is booked");
 }
 
+/// That is when people pay in cash.
+#[tokio::test]
+async fn cash_is_booked_while_the_provider_does_not_answer() {
+    let shop = Shop::open().await;
+    let order = bought(&shop, "sim.find-COMMON_ERROR-always.1").await;
+    let booked = shop.house.orders.clone().refund_order(outside(&order, &[])).await.expect("it is booked");
+    assert_eq!((booked.into_inner().state(), shop.books().1), (State::Refunded, 0));
+}
+
 /// The provider has nothing any more: no refund of it is booked, and all seats go free.
 #[tokio::test]
 async fn a_deposit_that_the_bank_took_back_was_not_paid_back() {
