@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdir, readFile, rm } from "node:fs/promises";
-import { basename, dirname, extname, join } from "node:path";
+import { basename, extname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { fromJson } from "@bufbuild/protobuf";
@@ -79,7 +79,7 @@ export const payThrough = provider => ({
 });
 
 /** Starts node, provider and shop, with a folder for their files and another one for their programs. */
-export async function openHouse({ folder, programs, port, plans, tossClientKey }) {
+export async function openHouse({ folder, programs, port, tossClientKey }) {
   const provider = await start(join(programs, "toss-sim"), ["--listen", "127.0.0.1:0"], join(folder, "provider.json"), { RUST_LOG: "error" });
   const args = ["serve", "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`];
   const node = await start(join(programs, "earlybird"), args, join(folder, "node.json"), {
@@ -89,7 +89,7 @@ export async function openHouse({ folder, programs, port, plans, tossClientKey }
     EARLYBIRD_CONSOLE__LISTEN: "127.0.0.1:0",
     ...payThrough(provider),
   });
-  const shop = await openShop({ node: `http://${node.grpc}`, browsers: `http://${node.browsers}`, plans, tossClientKey, port });
+  const shop = await openShop({ node: `http://${node.grpc}`, browsers: `http://${node.browsers}`, tossClientKey, port });
   return {
     url: shop.url,
     console: `http://${node.console}`,
@@ -108,7 +108,7 @@ async function main(plans) {
   const folder = join(ROOT, "target/shop");
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  const house = await openHouse({ folder, programs: process.env.PROGRAMS ?? join(ROOT, "target/quick"), port: Number(process.env.PORT ?? 8000), plans: plans.length ? dirname(plans[0]) : join(ROOT, "venues") });
+  const house = await openHouse({ folder, programs: process.env.PROGRAMS ?? join(ROOT, "target/quick"), port: Number(process.env.PORT ?? 8000) });
   if (plans.length) await Promise.all(plans.map((plan, index) => sell(house.api, plan, `show-${index + 1}`, "Opening night", drawnConcert)));
   else {
     const arena = join(ROOT, "venues/arena.json");

@@ -25,7 +25,7 @@ const FILES = {
   "/earlybird-seat-map.js": ["text/javascript", here("../dist/element/earlybird-seat-map.js")],
 };
 const FORM_BYTES_MAX = 10_000;
-/** Longer answers are packed: the script of the seat map shrinks to a third, a seating plan to a tenth. */
+/** Longer answers are packed: the script of the seat map shrinks to a third. */
 const PACKED_FROM = 1_000;
 /** To count its seats, a node loads a performance, so only those that come next are counted. */
 const COUNTED_MAX = 50;
@@ -55,12 +55,12 @@ const ROUTES = [
 
 /**
  * Serves the shop. `node` and `browsers` are the addresses of the node's ports for programs and for browsers, `token` is for a node that
- * asks for one, `plans` a folder with seating plans by the id of their venue, and `tossClientKey` opens the provider's own window.
+ * asks for one, and `tossClientKey` opens the provider's own window.
  * `url` is where buyers reach the shop: the node has to know it among `browsers.origins`. Pages may show pictures from `pictures`, hosts
  * with a space between them. Times are those of `timeZone` where a venue has no time zone of its own.
  */
-export async function openShop({ node, browsers, token, plans, tossClientKey, pictures = "", timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, host = "127.0.0.1", port, url = `http://127.0.0.1:${port}` }) {
-  const shop = { api: connect(node, token), browsers, plans, tossClientKey, pictures, timeZone, url, seats: new Map() };
+export async function openShop({ node, browsers, token, tossClientKey, pictures = "", timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, host = "127.0.0.1", port, url = `http://127.0.0.1:${port}` }) {
+  const shop = { api: connect(node, token), browsers, tossClientKey, pictures, timeZone, url, seats: new Map() };
   const server = createServer((request, response) => {
     // What is no path is no page, and must not end the shop.
     const url = new URL(shop.url + (request.url.startsWith("/") ? request.url : "/none"));
@@ -90,7 +90,6 @@ async function answer(shop, request, url) {
   if (request.headers.host === `localhost:${url.port}` && url.hostname !== "localhost") return goTo(url.href);
   const [type, file] = FILES[url.pathname] ?? [];
   if (file) return { type, headers: { "cache-control": "no-cache" }, body: await readFile(file, "utf8") };
-  if (url.pathname.startsWith("/plans/")) return { type: "application/json", headers: { "cache-control": "max-age=60" }, body: await readPlan(shop, url.pathname.slice(7)) };
   for (const [method, pattern, handle] of ROUTES) {
     const found = pattern.exec(url.pathname);
     if (!found || method !== request.method) continue;
@@ -199,15 +198,7 @@ async function listPerformances({ shop, words }) {
 
 async function showSeats({ shop, words, buyer }, name) {
   const performance = await shop.api.catalog.getPerformance({ name });
-  const venue = performance.venue.replace("venues/", "");
-  const hasPlan = await readPlan(shop, venue).then(() => true, () => false);
-  return { body: pages.seats({ words }, { performance, buyer, server: shop.browsers, plan: hasPlan && `/plans/${venue}` }) };
-}
-
-/** The file that the venue was imported from. Without it the map reads the hall from the node. */
-async function readPlan({ plans }, venue) {
-  if (!plans || !/^[\w-]+$/.test(venue)) throw new ConnectError("no such plan", Code.NotFound);
-  return readFile(`${plans}/${venue}.json`, "utf8").catch(() => Promise.reject(new ConnectError("no such plan", Code.NotFound)));
+  return { body: pages.seats({ words }, { performance, buyer, server: shop.browsers }) };
 }
 
 /** With this token the page acts for its buyer, in this performance, for some minutes. */

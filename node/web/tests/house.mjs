@@ -69,7 +69,7 @@ export async function findFreePort() {
 export async function openShopHouse(settings = {}) {
   const folder = await mkdtemp(join(tmpdir(), "earlybird-shop-"));
   // The node has to know the address of the shop before there is one.
-  const house = await openWithShop({ folder, programs: PROGRAMS, port: await findFreePort(), plans: PLANS, ...settings });
+  const house = await openWithShop({ folder, programs: PROGRAMS, port: await findFreePort(), ...settings });
   await sell(house.api, join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
   await giveCoupons(house.api);
   return {
@@ -91,7 +91,7 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
   change(seatingPlan);
   const planFile = join(folder, `${plan}.json`);
   await writeFile(planFile, JSON.stringify(seatingPlan));
-  const shop = await openShop(planFile);
+  const shop = await openShop();
   const provider = payments && (await start(join(PROGRAMS, "toss-sim"), ["--listen", "127.0.0.1:0", "--median", "1ms", "--sigma", "0"], join(folder, "provider.json"), { RUST_LOG: "error" }));
   const gateway = provider && { EARLYBIRD_PAYMENTS__GATEWAY: "toss", EARLYBIRD_PAYMENTS__TOSS__BASE_URL: provider.url, EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY: "test_sk_simulator" };
   const startNode = (ports = { grpc: "127.0.0.1:0", browsers: "127.0.0.1:0" }) => {
@@ -113,7 +113,7 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
     catalog: client(Catalog),
     orders: client(Orders),
     readMetrics: async () => (await fetch(`http://${node.http}/metrics`)).text(),
-    page: (attributes = {}) => `${shop.url}/?${new URLSearchParams({ performance, buyer: "ann", plan: "/plan.json", server: shop.node, ...attributes })}`,
+    page: (attributes = {}) => `${shop.url}/?${new URLSearchParams({ performance, buyer: "ann", server: shop.node, ...attributes })}`,
     /** Serves a page of the test's own. It has to come from a server: Chromium lets no other page call a node on this machine. */
     serve(html) {
       shop.ownPage = html;
@@ -133,7 +133,7 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
 }
 
 /** The shop's own server. It knows who buys, and asks the node for their sessions. */
-async function openShop(planFile) {
+async function openShop() {
   const scripts = { "/page.js": async () => SCRIPT, "/earlybird-seat-map.js": () => readFile(new URL("../dist/element/earlybird-seat-map.js", import.meta.url)) };
   const shop = { node: "", ownPage: "", openSession: async () => "" };
   const server = createServer(async (incoming, response) => {
@@ -143,7 +143,6 @@ async function openShop(planFile) {
     if (pathname === "/session") return send("text/plain", await shop.openSession(searchParams.get("buyer")).catch(() => ""));
     if (pathname === "/own") return response.writeHead(200, { "content-type": "text/html" }).end(shop.ownPage);
     if (scripts[pathname]) return send("text/javascript", await scripts[pathname]());
-    if (pathname === "/plan.json") return send("application/json", await readFile(planFile));
     response.writeHead(404).end();
   });
   await new Promise(resolve => server.listen(0, "127.0.0.1", resolve));

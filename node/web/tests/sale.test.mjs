@@ -36,14 +36,10 @@ beforeEach(() => {
   seatsRead = 0;
 });
 
-/** Loads the sale with a plan that the shop serves: the venue's own after `change`, or none. */
-async function open(change) {
-  const served = JSON.parse(PLAN);
-  change?.(served);
-  const respond = async () => (change ? Response.json(served) : new Response("", { status: 404 }));
-  mock.method(globalThis, "fetch", respond);
-  mock.method(console, "warn", () => {});
-  return Sale.load(api, performance.name, "/plan.json", new AbortController().signal);
+/** Loads the sale from a node that has these rows as a resource, or none. */
+async function open(rows) {
+  mock.method(globalThis, "fetch", async url => (rows && url === "https://node/v1/venues/club" ? Response.json({ rows }) : new Response("", { status: 404 })));
+  return Sale.load(api, performance.name, "https://node/", new AbortController().signal);
 }
 
 const nameFirstSeat = ({ hall }) => [hall.count, hall.blocks[0].name, hall.row[0], hall.number[0]];
@@ -54,25 +50,16 @@ test("the states of a seat have the numbers of the API", async () => {
   assert.deepEqual({ ...states }, { ...SeatState });
 });
 
-test("the hall is that of the plan, where it is the venue's", async () => {
-  assert.deepEqual(nameFirstSeat(await open(() => {})), firstSeat);
+test("the hall is read as a plain resource", async () => {
+  const rows = [["A", ["1", "2"]], ["B", ["7"]]].map(([row, numbers], y) =>
+    ({ zone: "Floor", row, seats: numbers, categories: numbers.map(() => y), x: numbers.map(Number), y: numbers.map(() => y) }));
+  const { hall } = await open(rows);
+  assert.deepEqual([hall.row, hall.number, [...hall.category], [...hall.x]], [["A", "A", "B"], ["1", "2", "7"], [0, 0, 1], [1, 2, 7]]);
+  assert.deepEqual(hall.blocks[0].rows, [{ label: "A", first: 0, end: 2 }, { label: "B", first: 2, end: 3 }]);
   assert.equal(seatsRead, 0);
 });
 
-test("another plan than the venue's is not believed", async () => {
-  const changes = {
-    "without its first row": served => served.zones.find(zone => zone.rows.length).rows.shift(),
-    "with another category": served => served.categories.push({ name: "New" }),
-    "with its zones in another order": served => served.zones.reverse(),
-  };
-  for (const [name, change] of Object.entries(changes)) {
-    seatsRead = 0;
-    assert.deepEqual(nameFirstSeat(await open(change)), firstSeat, name);
-    assert.equal(seatsRead, 1, name);
-  }
-});
-
-test("without its plan the hall is read from the node", async () => {
+test("without it the seats are listed", async () => {
   assert.deepEqual(nameFirstSeat(await open()), firstSeat);
 });
 

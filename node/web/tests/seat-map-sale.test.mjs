@@ -64,12 +64,10 @@ test("a hall of one's own has a colour for each price, and its round stage", asy
     plan.zones.flatMap(zone => zone.rows.flatMap(row => row.seats)).forEach((seat, index) => (seat.category = names[index % 6]));
     plan.zones[0].areas = [{ shape: "circle", position: { x: 100, y: 0 }, circle: { radius: 40 } }];
   };
-  for (const plan of ["/plan.json", "/none.json"]) {
-    await open({ change }, { plan });
-    const colors = await element().locator(".price").evaluateAll(prices => prices.map(price => price.style.getPropertyValue("--color")));
-    assert.equal(new Set(colors).size, 6, plan);
-    assert.equal(await page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.hall.areas[0].corners.length), 48, plan);
-  }
+  await open({ change });
+  const colors = await element().locator(".price").evaluateAll(prices => prices.map(price => price.style.getPropertyValue("--color")));
+  assert.equal(new Set(colors).size, 6);
+  assert.equal(await page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.hall.areas[0].corners.length), 48);
 });
 
 test("the map goes on after the node was restarted", async () => {

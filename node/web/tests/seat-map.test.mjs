@@ -19,6 +19,9 @@ test("two seats are chosen, held and given back by mouse", async () => {
   await press(/^Pay ₩396,000$/);
   const told = await page.evaluate(() => window.told.find(([name]) => name === "pay")[1]);
   assert.deepEqual(told, { hold: holds[0].name, seats: [0, 1], amountMinor: 396000, currency: "KRW" });
+  const changes = await page.evaluate(() => window.told.filter(([name]) => name === "change").map(([, detail]) => detail));
+  assert.ok(changes.some(({ seats, hold }) => seats.join() === "0,1" && hold === null));
+  assert.equal(changes.at(-1).hold, holds[0].name);
   await press("Give the seats back");
   await press(/^Find the best 2/);
   await shows("to pay");

@@ -172,10 +172,10 @@ export class Buyer {
   }
 
   /** Looks at seats that have changed: a chosen one may be gone, and a bought one given back. */
-  checkSeats(seats: Iterable<number>) {
+  checkSeats(seats: number[] | null) {
     const { states } = this.sale;
     for (const seat of this.bought) if (states[seat] !== SeatState.SOLD) this.bought.delete(seat);
-    const lost = [...seats].filter(seat => this.chosen.has(seat) && states[seat] !== SeatState.FREE);
+    const lost = (seats ?? [...this.chosen]).filter(seat => this.chosen.has(seat) && states[seat] !== SeatState.FREE);
     if (lost.length > 0 && !this.isBusy) this.lose(lost);
   }
 

@@ -12,7 +12,7 @@ import { Buyer } from "./buyer";
 import { money, nameSeat, nameState, type PanelState } from "./describe";
 import { h, update } from "./dom";
 import { describeList } from "./list";
-import { createSkin, lookOf } from "./looks";
+import { createSkin, lookOf, setLooks } from "./looks";
 import { pressKey } from "./keyboard";
 import { drawMarks, type Spot } from "./marks";
 import { Overview } from "./overview";
@@ -41,7 +41,7 @@ const RENEWED_AT = 0.8;
 const NOWHERE: Spot = { seat: -1, block: -1 };
 
 export class EarlybirdSeatMap extends HTMLElement {
-  static readonly observedAttributes = ["server", "performance", "buyer", "plan", "lang", "theme", "time-zone", "token"];
+  static readonly observedAttributes = ["server", "performance", "buyer", "lang", "theme", "time-zone", "token"];
 
   private readonly root = this.attachShadow({ mode: "open" });
   private readonly bar = h("div", { class: "bar", part: "bar" });
@@ -97,7 +97,8 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (name === "token") this.tokenAt = performance.now();
     if (!this.isConnected) return;
     if (name === "theme" || name === "lang") this.restyle();
-    else if (name !== "token" || this.hasFailed) this.restart();
+    // The first token does not wait for the next try.
+    else if (name !== "token" || this.hasFailed || (before === null && !this.state)) this.restart();
     // What is open goes on with the new token, before the old one is over.
     else this.streams?.open();
   }
@@ -144,12 +145,13 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (!performance) return;
     update(this.host, [this.message]);
     this.message.textContent = words.loading;
-    const api = connect(createTransport(this.getAttribute("server") ?? location.origin, {
+    const server = this.getAttribute("server") ?? location.origin;
+    const api = connect(createTransport(server, {
       read: () => this.getAttribute("token"),
       refused: token => this.askForToken(token),
     }, CALL_MS_MAX));
     try {
-      const sale = await Sale.load(api, performance, this.getAttribute("plan"), signal);
+      const sale = await Sale.load(api, performance, server, signal);
       if (signal.aborted) return;
       const id = this.getAttribute("buyer");
       const buyer = id ? new Buyer(api, sale, id, () => this.changed()) : null;
@@ -190,7 +192,8 @@ export class EarlybirdSeatMap extends HTMLElement {
 
   private open(state: PanelState) {
     const { sale } = state;
-    this.looks = Uint8Array.from(sale.states, (_, seat) => lookOf(sale, seat, -1));
+    this.looks = new Uint8Array(sale.hall.count);
+    setLooks(this.looks, sale, -1);
     update(this.host, []);
     this.map = new SeatMap(this.host, {
       hall: sale.hall,
@@ -235,9 +238,10 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (!state || !map) return;
     const { sale, category } = state;
     if (sale.colors > state.colors.length) map.skin = this.createSkin(state);
-    for (const seat of seats ?? this.looks.keys()) this.looks[seat] = lookOf(sale, seat, category);
+    if (seats) for (const seat of seats) this.looks[seat] = lookOf(sale, seat, category);
+    else setLooks(this.looks, sale, category);
     map.update(seats);
-    state.buyer?.checkSeats(seats ?? this.looks.keys());
+    state.buyer?.checkSeats(seats);
     this.isStale = true;
   }
 

@@ -28,3 +28,7 @@ export function lookOf({ states, hall, prices }: Sale, seat: number, onlyCategor
   const isDimmed = onlyCategory >= 0 && onlyCategory !== category;
   return 2 + 2 * prices[category].color + Number(isDimmed);
 }
+
+export function setLooks(looks: Uint8Array, sale: Sale, onlyCategory: number) {
+  for (let seat = 0; seat < looks.length; seat++) looks[seat] = lookOf(sale, seat, onlyCategory);
+}

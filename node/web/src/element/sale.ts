@@ -3,8 +3,7 @@
 import type { SeatMap as SeatMapMessage, SeatMapDelta } from "../api/earlybird/v1/seating_pb";
 import type { Performance, SalePause, Venue, VenueArea } from "../api/earlybird/v1/catalog_pb";
 import { boxAround } from "../hall/geometry";
-import { buildHall, type Area, type Hall } from "../hall/hall";
-import { readPlan, type SeatingPlan } from "../hall/plan";
+import { buildHall, type Area, type Hall, type RowPlaces } from "../hall/hall";
 import { SeatState } from "../seat-state";
 import { explain, readPages, sleep, type Api, type Failure } from "./api";
 
@@ -22,8 +21,8 @@ const COLORS_MAX = 32;
 /** The largest page of seats that a node sends, and how long it may take. */
 const PAGE = 10_000;
 const PAGE_MS_MAX = 60_000;
-/** The node has the hall as well, if a plan takes longer. */
-const PLAN_MS_MAX = 20_000;
+/** The seats are listed, if their rows take longer. */
+const ROWS_MS_MAX = 20_000;
 const RETRY_MS = { first: 200, max: 5_000 };
 /** A page that has given no better token by then has none. */
 const REFUSALS_MAX = 6;
@@ -56,7 +55,7 @@ export class Sale {
     this.states = new Uint8Array(hall.count);
     this.freeOfBlock = new Uint32Array(hall.blocks.length);
     this.prices = hall.categories.map(category => ({ category, amount: 0, color: 0, free: 0, total: 0 }));
-    hall.category.forEach(category => this.prices[category].total++);
+    for (let seat = 0; seat < hall.count; seat++) this.prices[hall.category[seat]].total++;
     this.pause = performance.pause;
     this.isCancelled = performance.cancellation !== undefined;
     this.etag = performance.etag;
@@ -86,17 +85,16 @@ export class Sale {
   }
 
   /**
-   * Reads a performance, as soon as the node answers. The seating plan at `planUrl` is a quicker way to the hall, if it is that of the
-   * venue. Throws a `Failure` when trying again is of no use.
+   * Reads a performance, as soon as the node answers. `server` is its port for browsers, which has a quicker way to the hall.
+   * Throws a `Failure` when trying again is of no use.
    */
-  static async load(api: Api, name: string, planUrl: string | null, signal: AbortSignal): Promise<Sale> {
+  static async load(api: Api, name: string, server: string | null, signal: AbortSignal): Promise<Sale> {
     let refusals = 0;
-    const plan = planUrl ? fetchPlan(planUrl) : null;
     for (let pause = RETRY_MS.first; ; pause = Math.min(pause * 2, RETRY_MS.max)) {
       try {
         const performance = await api.catalog.getPerformance({ name });
-        const venue = await api.catalog.getVenue({ name: performance.venue });
-        const hall = (await plan)?.(venue) ?? (await fetchSeats(api, venue));
+        const [venue, rows] = await Promise.all([api.catalog.getVenue({ name: performance.venue }), server === null ? null : fetchRows(server, performance.venue)]);
+        const hall = buildHall(rows ?? (await listRows(api, venue)), venue.categories, venue.areas.map(readArea));
         return new Sale(api, performance, venue, hall);
       } catch (error) {
         const failure = explain(error);
@@ -197,36 +195,29 @@ export class Sale {
   private count() {
     this.freeOfBlock.fill(0);
     for (const price of this.prices) price.free = 0;
-    this.states.forEach((state, seat) => {
-      if (state !== SeatState.FREE) return;
-      this.freeOfBlock[this.hall.block[seat]]++;
-      this.prices[this.hall.category[seat]].free++;
-    });
+    const { states, freeOfBlock, prices, hall: { block, category } } = this;
+    for (let seat = 0; seat < states.length; seat++) {
+      if (states[seat] !== SeatState.FREE) continue;
+      freeOfBlock[block[seat]]++;
+      prices[category[seat]].free++;
+    }
   }
 }
 
-/** Reads a seating plan. Returns what gives its hall, if it is what a venue was imported from; null if it cannot be read. */
-async function fetchPlan(url: string): Promise<((venue: Venue) => Hall | null) | null> {
+/** Reads the rows of a venue as the plain resource that caches keep; null if it cannot be read. */
+async function fetchRows(server: string, venue: string): Promise<RowPlaces[] | null> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(PLAN_MS_MAX) });
-    if (!response.ok) return null;
-    const plan = (await response.json()) as SeatingPlan;
-    const hall = readPlan(plan);
-    const zones = [...new Set(plan.zones.map(zone => zone.name))];
-    return ({ name, capacity, categories, zones: theirs }) => {
-      // Seats are known by their number alone: one row more or less, and others are sold than are shown.
-      if (JSON.stringify([hall.count, hall.categories, zones]) === JSON.stringify([capacity, categories, theirs])) return hall;
-      console.warn(`${url} is not the seating plan of ${name}: the hall is read from the node`);
-      return null;
-    };
+    const response = await fetch(`${server.replace(/\/$/, "")}/v1/${venue}`, { signal: AbortSignal.timeout(ROWS_MS_MAX) });
+    return response.ok ? ((await response.json()) as { rows: RowPlaces[] }).rows : null;
   } catch {
     return null;
   }
 }
 
-async function fetchSeats(api: Api, { name: parent, categories, areas }: Venue): Promise<Hall> {
+/** The same from the list of all seats, each as a row of its own. */
+async function listRows(api: Api, { name: parent, categories }: Venue): Promise<RowPlaces[]> {
   const seats = await readPages(pageToken => api.catalog.listSeats({ parent, pageSize: PAGE, pageToken }, { timeoutMs: PAGE_MS_MAX }), page => page.seats);
-  return buildHall(seats, categories, areas.map(readArea));
+  return seats.map(({ zone, row, number, category, x, y }) => ({ zone, row, seats: [number], categories: [categories.indexOf(category)], x: [x], y: [y] }));
 }
 
 function readArea({ corners, text, textX, textY, textSize }: VenueArea): Area {

@@ -3,14 +3,16 @@
 import { buildGrid, type Grid } from "./grid";
 import { boxAround, distance, lineUp, measureBlock, type Box } from "./geometry";
 
-/** A seat as the API or a seating plan describes it. */
-export interface SeatPlace {
-  x: number;
-  y: number;
+/** A row as a node describes it, with an item for each of its seats in all lists. */
+export interface RowPlaces {
   zone: string;
   row: string;
-  number: string;
-  category: string;
+  /** Their numbers. */
+  seats: string[];
+  /** Indexes into the categories of the hall. */
+  categories: number[];
+  x: number[];
+  y: number[];
 }
 
 /** A shape that is drawn beside the seats, such as the stage. */
@@ -70,30 +72,31 @@ export interface Hall {
 /** Space around the outermost seats, in units of the plan. */
 const MARGIN = 40;
 
-/** Builds a hall of seats in the order of their indexes. */
-export function buildHall(seats: SeatPlace[], categories: string[], areas: Area[] = []): Hall {
-  const count = seats.length;
+/** Builds a hall of rows in the order of their seats' indexes. */
+export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[] = []): Hall {
+  const count = rows.reduce((sum, { seats }) => sum + seats.length, 0);
   const x = new Float32Array(count);
   const y = new Float32Array(count);
   const category = new Uint16Array(count);
-  const categoryIndex = new Map(categories.map((name, index) => [name, index]));
-  // Plain loops: `from` with a function takes ten times longer, and 50,000 seats are to be seen at once.
-  for (let seat = 0; seat < count; seat++) {
-    x[seat] = seats[seat].x;
-    y[seat] = seats[seat].y;
-    category[seat] = categoryIndex.get(seats[seat].category) ?? 0;
+  const row = new Array<string>(count);
+  const number = new Array<string>(count);
+  let first = 0;
+  for (const places of rows) {
+    x.set(places.x, first);
+    y.set(places.y, first);
+    category.set(places.categories, first);
+    row.fill(places.row, first, first + places.seats.length);
+    for (const label of places.seats) number[first++] = label;
   }
-  const runs = splitIntoBlocks(seats);
+  const runs = splitIntoBlocks(rows);
   const { cos, sin, pitch } = lineUp(runs.flatMap(run => run.rows), x, y);
   const blocks = runs.map(run => ({ ...run, ...measureBlock(run, x, y, pitch) }));
   const block = new Uint16Array(count);
   blocks.forEach((each, index) => block.fill(index, each.first, each.end));
   const box = surround(blocks, areas);
   return {
-    count, x, y, cos, sin, category, block, categories, blocks, areas, box, pitch,
+    count, x, y, cos, sin, category, block, row, number, categories, blocks, areas, box, pitch,
     wheelchair: findWheelchairPlaces(blocks, category, categories),
-    row: seats.map(seat => seat.row),
-    number: seats.map(seat => seat.number),
     grid: buildGrid(x, y, box, pitch * 4),
   };
 }
@@ -107,6 +110,7 @@ function findWheelchairPlaces(blocks: Block[], category: Uint16Array, categories
     const isBlock = isNamed(name);
     for (const { label, first, end } of rows) {
       const isRow = isBlock || isNamed(label);
+      if (!isRow && !named.includes(true)) continue;
       for (let seat = first; seat < end; seat++) if (isRow || named[category[seat]]) found.add(seat);
     }
   }
@@ -114,15 +118,17 @@ function findWheelchairPlaces(blocks: Block[], category: Uint16Array, categories
 }
 
 /** Seats that follow each other in one zone are a block, and those of one row label in it a row. */
-function splitIntoBlocks(seats: SeatPlace[]): Pick<Block, "name" | "first" | "end" | "rows">[] {
+function splitIntoBlocks(rows: RowPlaces[]): Pick<Block, "name" | "first" | "end" | "rows">[] {
   const blocks: Pick<Block, "name" | "first" | "end" | "rows">[] = [];
-  seats.forEach((seat, index) => {
+  for (const { zone, row: label, seats } of rows) {
+    if (!seats.length) continue;
     let block = blocks.at(-1);
-    if (block?.name !== seat.zone) blocks.push((block = { name: seat.zone, first: index, end: index, rows: [] }));
+    const first = block?.end ?? 0;
+    if (block?.name !== zone) blocks.push((block = { name: zone, first, end: first, rows: [] }));
     let row = block.rows.at(-1);
-    if (row?.label !== seat.row) block.rows.push((row = { label: seat.row, first: index, end: index }));
-    block.end = row.end = index + 1;
-  });
+    if (row?.label !== label) block.rows.push((row = { label, first, end: first }));
+    block.end = row.end = first + seats.length;
+  }
   return blocks;
 }
 

@@ -1,7 +1,7 @@
 // Reads a seating plan, the file that a venue is imported from. Seats are numbered in its order, as by the server.
 
 import { boxAround } from "./geometry";
-import { buildHall, type Area, type Hall, type SeatPlace } from "./hall";
+import { buildHall, type Area, type Hall, type RowPlaces } from "./hall";
 
 interface Point {
   x: number;
@@ -30,18 +30,21 @@ export interface SeatingPlan {
 }
 
 export function readPlan(plan: SeatingPlan): Hall {
-  const seats: SeatPlace[] = [];
+  const categories = plan.categories.map(category => category.name);
+  const rows: RowPlaces[] = [];
   const areas: Area[] = [];
   for (const zone of plan.zones) {
     for (const area of zone.areas ?? []) areas.push(...readArea(area, add(zone.position, area.position)));
     for (const row of zone.rows) {
       const { x, y } = add(zone.position, row.position);
-      for (const { position, seat_number: number, category } of row.seats) {
-        seats.push({ x: x + position.x, y: y + position.y, zone: zone.name, row: row.row_number, number, category });
-      }
+      rows.push({
+        zone: zone.name, row: row.row_number,
+        seats: row.seats.map(seat => seat.seat_number), categories: row.seats.map(seat => categories.indexOf(seat.category)),
+        x: row.seats.map(seat => x + seat.position.x), y: row.seats.map(seat => y + seat.position.y),
+      });
     }
   }
-  return buildHall(seats, plan.categories.map(category => category.name), areas);
+  return buildHall(rows, categories, areas);
 }
 
 const add = (a: Point, b: Point = { x: 0, y: 0 }): Point => ({ x: a.x + b.x, y: a.y + b.y });
