@@ -45,7 +45,7 @@ impl PerformanceSpec {
     /// None that a checked performance can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
         match self.oldest_form() {
-            Form::V5 => encode_body(VERSION, self),
+            form if form >= Form::V5 => encode_body(VERSION, self),
             Form::V4 => encode_body(3, &OldSpec::<SettingsV4>::from(self.clone())),
             _ => encode_body(2, &OldSpec::<SettingsV2>::from(self.clone())),
         }

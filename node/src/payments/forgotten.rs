@@ -4,9 +4,10 @@
 use std::sync::Arc;
 
 use earlybird_engine::OrderId;
-use earlybird_persistence::{self as store, PerformanceId};
+use earlybird_persistence::{self as store, PerformanceId, StoreError};
 
 use super::bill::Bill;
+use super::compare::OrderFacts;
 use super::journal::OutOfReach;
 use super::reconcile::payment_name;
 use super::{Charge, Payments};
@@ -23,7 +24,7 @@ impl Payments {
         if self.read_shard(performance, look).await?.is_none() {
             return Ok(None);
         }
-        let row = self.retry_store(|| self.store.order(performance, store::OrderId(order.0))).await;
+        let row = self.read_rows(|| self.store.order(performance, store::OrderId(order.0))).await?;
         Ok(row.map(|row| {
             let (amount_minor, currency) = (row.amount_minor, row.currency.to_string());
             let charge = Charge {
@@ -35,6 +36,30 @@ impl Payments {
             Bill { order, charge }
         }))
     }
+
+    /// The orders that have the payment of a forgotten one; none for any other.
+    pub(super) async fn read_forgotten_facts(
+        &self,
+        performance: &PerformanceId,
+        order: OrderId,
+    ) -> Result<Vec<(OrderId, OrderFacts)>, OutOfReach> {
+        let Some(bill) = self.read_forgotten_bill(performance, order).await? else { return Ok(Vec::new()) };
+        self.read_rows(|| self.read_orders_of(&bill.charge.payment)).await
+    }
+
+    /// Reads until the store answers. A damaged row stays damaged.
+    async fn read_rows<T, F>(&self, read: impl Fn() -> F) -> Result<T, OutOfReach>
+    where
+        F: Future<Output = Result<T, StoreError>>,
+    {
+        let read_once = || async {
+            match read().await {
+                Err(StoreError::Corrupt { .. }) => Ok(Err(OutOfReach::Unreadable)),
+                rows => rows.map(Ok),
+            }
+        };
+        self.retry_store(read_once).await
+    }
 }
 
 #[cfg(test)]
@@ -42,18 +67,20 @@ mod tests {
     use std::time::Duration;
 
     use earlybird_engine::{Action, Millis, Timestamp};
+    use toss_sim::ledger::Ledger;
 
     use super::*;
+    use crate::node::Node;
     use crate::node::node_tests::{House, command, held, hold, provider};
     use crate::payments::compare::DifferenceKind;
     use crate::payments::{PaymentOutcome, Window};
     use crate::sale::old_orders::forget_old_orders;
 
-    #[tokio::test(flavor = "multi_thread")]
-    async fn money_that_is_found_for_a_forgotten_order_goes_back() {
-        let (simulator, config) = provider().await;
-        let house = House::new();
-        let (node, shard) = house.start(&config).await;
+    /// The provider says no, and takes the money all the same.
+    const LATE_KEY: &str = "sim.done-REJECT_CARD_PAYMENT.1";
+
+    /// Order 1 is declined and given up, order 2 is paid, and a day passes. Returns the hour in which that happened.
+    async fn decline_long_ago(node: &Node, shard: &Arc<Shard>, key: &str) -> Window {
         let began_at = node.clock.now();
         let pay = async |number: u8, buyer: &str, key: &str| {
             let hold = held(shard.submit_and_wait(hold(number, buyer, number.into()), None).await);
@@ -61,26 +88,37 @@ mod tests {
             let payment =
                 Action::BeginPayment { buyer, hold, tickets, amount_minor: 1_000, payment_key, coupon: None };
             shard.submit_and_wait(command(number + 10, payment), None).await.expect("the payment begins");
-            (hold, node.payments.settle_payment(&shard, OrderId(number.into())).await)
+            (hold, node.payments.settle_payment(shard, OrderId(number.into())).await)
         };
-        // The provider says no, and takes the money all the same.
-        let (hold, outcome) = pay(1, "ann", "sim.done-REJECT_CARD_PAYMENT.1").await;
+        let (hold, outcome) = pay(1, "ann", key).await;
         assert!(matches!(outcome, PaymentOutcome::Declined { .. }), "{outcome:?}");
         let release = Action::ReleaseHold { buyer: "ann".into(), hold };
         shard.submit_and_wait(command(20, release), None).await.expect("it lives");
         assert_eq!(pay(2, "ben", "key").await.1, PaymentOutcome::Paid);
-
         node.clock.advance(Duration::from_secs(25 * 3_600));
-        forget_old_orders(&shard).await;
+        forget_old_orders(&node.directory).await;
+        Window { from: Timestamp(began_at.0 - 60_000), to: began_at.plus(Millis(3_600_000)) }
+    }
+
+    async fn read_difference(node: &Node, key: &str) -> Option<Box<str>> {
+        node.store.difference(key).await.expect("the store answers").map(|difference| difference.kind)
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn money_that_is_found_for_a_forgotten_order_goes_back() {
+        let (simulator, config) = provider().await;
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        let window = decline_long_ago(&node, &shard, LATE_KEY).await;
         assert!(shard.read_state(|state| state.has_forgotten(OrderId(1))));
 
-        let window = Window { from: Timestamp(began_at.0 - 60_000), to: began_at.plus(Millis(3_600_000)) };
         let summary = node.payments.reconcile(window, false, &|_| {}).await.expect("it is compared");
         let kinds: Vec<_> = summary.findings.iter().map(|finding| finding.difference.kind).collect();
         assert_eq!(kinds, [DifferenceKind::CapturedOtherwise]);
         let summary = node.payments.reconcile(window, true, &|_| {}).await.expect("it is compared");
         assert_eq!((summary.repaired, summary.left), (1, 0), "{summary:?}");
-        assert_eq!(simulator.provider().read(toss_sim::ledger::Ledger::totals).refunded_amount, 1_000);
+        assert_eq!(simulator.provider().read(Ledger::totals).refunded_amount, 1_000);
+        assert_eq!(read_difference(&node, LATE_KEY).await, None);
 
         let report = node.audit_performance(&shard.performance().id).await.expect("it is audited");
         assert!(report.clean, "{report:?}");
@@ -88,6 +126,34 @@ mod tests {
         node.drain().await;
         let (node, shard) = house.start(&config).await;
         assert!(before == shard.read_state(|state| state.snapshot()), "I12");
+        node.drain().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn money_that_the_provider_does_not_give_back_stays_a_difference() {
+        let (simulator, config) = provider().await;
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        let key = "sim.done-REJECT_CARD_PAYMENT.cancel-NOT_CANCELABLE_PAYMENT.1";
+        let window = decline_long_ago(&node, &shard, key).await;
+        node.payments.reconcile(window, true, &|_| {}).await.expect("it is compared");
+        assert_eq!(read_difference(&node, key).await.as_deref(), Some("CAPTURED_OTHERWISE"));
+
+        // The provider refuses only once.
+        node.payments.review_differences().await.expect("the store answers");
+        assert_eq!(simulator.provider().read(Ledger::totals).refunded_amount, 1_000);
+        assert_eq!(read_difference(&node, key).await, None);
+        node.drain().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn nothing_is_forgotten_while_an_older_form_is_held() {
+        let (_simulator, mut config) = provider().await;
+        config.store.form_max = store::Form(5);
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        decline_long_ago(&node, &shard, LATE_KEY).await;
+        assert!(shard.read_state(|state| state.order(OrderId(1)).is_some()));
         node.drain().await;
     }
 }

@@ -45,7 +45,13 @@ impl Payments {
         let mut backoff = self.provider_backoff();
         let receipt = loop {
             // The order is read before every question: another node may have settled it meanwhile.
-            let Ok(Some(bill)) = self.read_shard(performance, look).await else { return };
+            let Ok(Some(bill)) = self.read_shard(performance, look).await else {
+                // If it was forgotten meanwhile, a review gives its money back.
+                if let Ok(Some(_)) = self.read_forgotten_bill(performance, order).await {
+                    self.retry_store(|| self.leave_to_owner(performance, order)).await;
+                }
+                return;
+            };
             match self.ask_about_charge(&bill.charge).await {
                 Ok(ProviderAnswer::Definite(ChargeAnswer::Captured(receipt))) => break receipt,
                 Ok(ProviderAnswer::Definite(_)) => return,

@@ -48,6 +48,8 @@ pub(super) struct ComparedOrder {
     pub(super) is_found: bool,
     /// Whether it has paid back more than the order has booked.
     has_less: bool,
+    /// Whether the order was read from its row.
+    is_forgotten: bool,
 }
 
 /// Reviews some of these at a time, each for `limit` at most. One that takes longer counts as silence of the provider.
@@ -107,6 +109,13 @@ impl Payments {
             let (order, kind) = (compared.order, found.kind);
             metrics::counter!("earlybird_payments_repaired_total", "kind" => kind.as_str()).increment(1);
             tracing::info!(%performance, %order, %kind, "setting an order right");
+            // The journal says nothing of money that goes back without an order. If a crash or the provider keeps it from that, this does.
+            if let (DifferenceKind::CapturedOtherwise, true, Some(facts)) =
+                (kind, compared.is_forgotten, &compared.facts)
+            {
+                let of = Some((performance.clone(), order));
+                self.retry_store(|| self.keep_difference(of.clone(), &facts.payment, found)).await;
+            }
             // The repair is a task of its own and goes on after this time-out.
             drop(timeout(REPAIR_MAX, self.repair_order(performance, order, kind)).await);
             compared = match self.compare_with_provider(performance, order).await? {
@@ -151,11 +160,8 @@ impl Payments {
         let look = |shard: &Arc<Shard>| shard.read_state(|state| read_order_facts(performance, state, order));
         let (orders, is_forgotten) = match self.read_shard(performance, look).await {
             Ok(Some(orders)) => (orders, false),
-            Ok(None) => match self.read_forgotten_bill(performance, order).await {
-                Ok(Some(bill)) => {
-                    (self.retry_store(|| self.read_orders_of(&bill.charge.payment)).await, true)
-                }
-                Ok(None) => (Vec::new(), false),
+            Ok(None) => match self.read_forgotten_facts(performance, order).await {
+                Ok(orders) => (orders, true),
                 Err(why) => return Ok(Err(why)),
             },
             Err(why) => return Ok(Err(why)),
@@ -166,6 +172,7 @@ impl Payments {
             comparison: Comparison::Agree,
             is_found: false,
             has_less: false,
+            is_forgotten,
         };
         let Some((_, any)) = orders.first() else { return Ok(Ok(without_payment)) };
         let record = self.call_provider(self.gateway.find_payment(&any.payment)).await?;
@@ -180,7 +187,14 @@ impl Payments {
             comparison => comparison,
         };
         let has_less = record.as_ref().is_some_and(|record| facts.has_less(record));
-        Ok(Ok(ComparedOrder { order, facts: Some(facts), comparison, is_found: record.is_some(), has_less }))
+        Ok(Ok(ComparedOrder {
+            order,
+            facts: Some(facts),
+            comparison,
+            is_found: record.is_some(),
+            has_less,
+            is_forgotten,
+        }))
     }
 
     async fn repair_order(

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Action, OrderId};
+use earlybird_engine::{Action, Form, OrderId};
 
 use super::directory::Directory;
 use super::shard::Shard;
@@ -15,14 +15,21 @@ const COMMIT_WAIT_MAX: Duration = Duration::from_secs(1);
 pub(crate) async fn keep_forgetting_orders(directory: Arc<Directory>) {
     loop {
         tokio::time::sleep(LOOK_EVERY).await;
+        forget_old_orders(&directory).await;
+    }
+}
+
+pub(crate) async fn forget_old_orders(directory: &Directory) {
+    // A command that is refused again and again would keep its performance from resting.
+    if directory.written_form() >= Form::V6 {
         for shard in directory.active_shards() {
-            forget_old_orders(&shard).await;
+            forget_in_steps(&shard).await;
         }
     }
 }
 
-/// Goes in steps, between which the sale goes on. What is refused is tried again the next time.
-pub(crate) async fn forget_old_orders(shard: &Arc<Shard>) {
+/// The sale goes on between the steps. What is refused is tried again the next time.
+async fn forget_in_steps(shard: &Arc<Shard>) {
     // Who misses an order in memory reads its row, which must say by then that it was declined.
     let (now, last) = (shard.now(), shard.read_state(|state| state.sequence()));
     if shard.wait_until_durable(last, COMMIT_WAIT_MAX).await.is_err() {

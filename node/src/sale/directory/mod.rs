@@ -23,7 +23,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use earlybird_engine::{HoldId, State, Timestamp};
+use earlybird_engine::{Form, HoldId, State, Timestamp};
 use earlybird_persistence::{Bucket, PerformanceId, Store};
 use hashbrown::{HashMap, HashSet};
 use parking_lot::{Mutex, RwLock};
@@ -173,6 +173,11 @@ impl Directory {
         if let Some(flag) = before.as_ref().and_then(Weak::upgrade) {
             flag.store(false, Ordering::Release);
         }
+    }
+
+    /// The form in which new entries are written.
+    pub(crate) fn written_form(&self) -> Form {
+        self.parts.journal_form.written()
     }
 
     fn lane(&self, bucket: Bucket) -> &Arc<Lane> {
