@@ -187,7 +187,7 @@ spec:
           expr: increase(earlybird_payments_misconfigured_total{job="earlybird"}[5m]) > 0
           labels: {severity: critical}
           annotations:
-            summary: The payment provider does not accept our secret key.
+            summary: The payment provider does not accept a secret key, or a node lacks an organiser's.
         - alert: EarlybirdProviderMismatch
           expr: increase(earlybird_payments_mismatched_total{job="earlybird"}[1h]) > 0
           labels: {severity: critical}

@@ -9,13 +9,14 @@
 //! A node may have been started without a key that other nodes have. The house's account then knows nothing of that organiser's payments,
 //! which must not be taken for "nothing was captured". So the store remembers who has an account, and such a node decides nothing.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use earlybird_persistence::{Store, StoreError};
 use earlybird_proto::names::organiser_of;
+use parking_lot::Mutex;
 
 use super::gateway::{
     Cancellation, Charge, Confirmation, GatewayError, PaymentGateway, PaymentName, PaymentRecord,
@@ -30,6 +31,8 @@ pub struct MerchantAccounts {
     /// By the organiser's name.
     of_organisers: BTreeMap<String, Arc<dyn PaymentGateway>>,
     store: Arc<dyn Store>,
+    /// Organisers of whom the store has said that they have an account, and whose key this node lacks.
+    lacking: Mutex<BTreeSet<String>>,
 }
 
 impl MerchantAccounts {
@@ -45,15 +48,17 @@ impl MerchantAccounts {
         for organiser in of_organisers.keys() {
             store.put_organiser_account(organiser).await?;
         }
+        let mut lacking = BTreeSet::new();
         for organiser in store.organiser_accounts("", usize::MAX).await? {
             if !of_organisers.contains_key(&organiser) {
                 tracing::error!(
                     organiser,
                     "this node settles no payment of the organiser: it lacks their key in payments.toss.organiser_key_files"
                 );
+                lacking.insert(organiser);
             }
         }
-        Ok(Self { house, of_organisers, store })
+        Ok(Self { house, of_organisers, store, lacking: Mutex::new(lacking) })
     }
 
     /// Fails if the organiser that a payment is for has an account to which this node has no key. The store is asked each time: another
@@ -64,8 +69,10 @@ impl MerchantAccounts {
             return Ok(());
         };
         if self.list_accounts(organiser, 1).await? == [organiser] {
+            self.lacking.lock().insert(organiser.to_owned());
             return Err(missing_key(organiser));
         }
+        self.lacking.lock().remove(organiser);
         Ok(())
     }
 
@@ -96,8 +103,16 @@ fn missing_key(organiser: &str) -> GatewayError {
 #[async_trait]
 impl PaymentGateway for MerchantAccounts {
     async fn confirm_charge(&self, charge: &Charge) -> Result<Confirmation, GatewayError> {
-        self.require_key(&charge.payment).await?;
-        self.own(&charge.payment).unwrap_or(&self.house).confirm_charge(charge).await
+        // Nearly all charges succeed, and wait for no question to the store.
+        let organiser = organiser_of(&charge.payment.order_reference);
+        if organiser.is_some_and(|organiser| self.lacking.lock().contains(organiser)) {
+            self.require_key(&charge.payment).await?;
+        }
+        let outcome = self.own(&charge.payment).unwrap_or(&self.house).confirm_charge(charge).await;
+        if matches!(outcome, Err(GatewayError::Declined(_))) {
+            self.require_key(&charge.payment).await?;
+        }
+        outcome
     }
 
     async fn find_payment(&self, payment: &PaymentName) -> Result<Option<PaymentRecord>, GatewayError> {

@@ -88,7 +88,7 @@ impl Payments {
     }
 
     /// Reads all transactions of the window that are of this server's orders. Those that cannot be read are named in the log. Returns the
-    /// organisers whose merchant accounts are missing, since the provider does not accept their secret keys.
+    /// organisers whose merchant accounts are missing, since their secret keys are missing or not accepted.
     pub(in crate::payments) async fn read_transactions(
         &self,
         window: Window,
@@ -103,7 +103,7 @@ impl Payments {
             if let Some(organiser) = page.refused_account {
                 tracing::error!(
                     organiser,
-                    "the payment provider does not accept the secret key of an organiser"
+                    "the secret key of an organiser is missing, or the payment provider does not accept it"
                 );
                 refused_accounts.push(organiser);
             }

@@ -37,7 +37,7 @@ static COUNTERS: &[(&str, &str)] = &[
     ("earlybird_audits_total", "audits of performances on sale"),
     (
         "earlybird_payments_misconfigured_total",
-        "calls that the payment provider refused because it does not accept our key",
+        "calls that the payment provider refused because it does not accept our key, or for which the node lacks an organiser's",
     ),
     (
         "earlybird_payments_mismatched_total",

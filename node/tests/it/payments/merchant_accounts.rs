@@ -116,8 +116,10 @@ async fn a_node_without_an_organisers_key_decides_nothing_of_their_payments() {
     with.confirm_charge(&late).await.expect("it is captured");
 
     let missing = GatewayError::Misconfigured("payments.toss.organiser_key_files.blue is not set".into());
-    assert_eq!(without.confirm_charge(&late).await, Err(missing.clone()));
+    let restarted = open(BTreeMap::new()).await;
+    assert_eq!(restarted.confirm_charge(&late).await, Err(missing.clone()));
     assert_eq!(without.find_payment(&late.payment).await, Err(missing.clone()));
+    assert_eq!(without.confirm_charge(&late).await, Err(missing.clone()));
     assert_eq!(without.cancel_payment(&refund(&late, 1, 1)).await, Err(missing));
     assert_eq!(list_all(&without, 100).await, (vec!["blue".to_owned()], vec!["blue--aida".to_owned()]));
 
