@@ -145,10 +145,12 @@ impl ClusterKey {
     pub(crate) fn accept_proof<B>(&self, request: &Request<B>) -> bool {
         let header = |name| request.headers().get(name).map(HeaderValue::as_bytes);
         let is_old_proof = |proof| self.form() < FORM_WITH_PROOFS && self.is_old_proof(proof, request);
+        let is_key = |shown: &[u8]| {
+            self.form() < FORM_WITH_OLD_PROOFS && self.0.secret.expose_secret().as_bytes().ct_eq(shown).into()
+        };
         header(PROOF_HEADER).is_some_and(|proof| self.is_new_proof(proof, request))
             || header(OLD_PROOF_HEADER).is_some_and(is_old_proof)
-            || header(KEY_HEADER)
-                .is_some_and(|shown| self.0.secret.expose_secret().as_bytes().ct_eq(shown).into())
+            || header(KEY_HEADER).is_some_and(is_key)
     }
 
     fn is_new_proof<B>(&self, proof: &[u8], request: &Request<B>) -> bool {
@@ -279,6 +281,8 @@ mod tests {
         assert!(ours.accept_proof(&old));
         ours.follow_form(FORM_WITH_PROOFS);
         assert!(!ours.accept_proof(&old));
+        old.headers_mut().insert(KEY_HEADER, caller.0.shown.clone());
+        assert!(!ours.accept_proof(&old), "who has overheard the key of that time");
     }
 
     /// One of them was started after a step of the store's clock, whose deadlines the other follows for hours.
