@@ -150,6 +150,23 @@ pub(crate) fn continue_chain(before: Option<&[u8]>, checksum: &Hash) -> Hash {
     Hash::of(&[before.unwrap_or_default(), checksum.as_bytes()])
 }
 
+/// The entries after a place in rows that follow each other. Only the first of them comes with the chain of the row before it.
+pub(crate) fn read_rows(
+    rows: Vec<JournalColumns>,
+    performance: &PerformanceId,
+    after: Sequence,
+) -> Result<Vec<JournalRecord>, StoreError> {
+    let (mut records, mut last_chain) = (Vec::new(), None);
+    for mut row in rows {
+        let (.., chain, _, before, _) = &mut row;
+        if let Some(last_chain) = last_chain.replace(chain.clone()) {
+            *before = last_chain;
+        }
+        read_row(row, performance, after, &mut records)?;
+    }
+    Ok(records)
+}
+
 /// Adds the entries of a row that come after a place to `records`.
 pub(crate) fn read_row(
     (first, epoch, at, kind, body, entries, checksum, chain, rewritten, before, names): JournalColumns,

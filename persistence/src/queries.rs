@@ -280,7 +280,7 @@ macro_rules! journal_queries {
             DamagedOrder, JournalRecord, OrderCursor, OrderFilter, OrderPage, OrderRow, SnapshotRow,
         };
         use $crate::hashes::StateHash;
-        use $crate::journal_rows::read_row;
+        use $crate::journal_rows::read_rows;
         use $crate::order_list::{OrderList, SEARCHED_MAX};
 
         pub(crate) async fn journal(
@@ -297,11 +297,7 @@ macro_rules! journal_queries {
                 .fetch_all(connection)
                 .await
                 .map_err(store_error)?;
-            let mut records = Vec::new();
-            for columns in found {
-                read_row(columns, performance, after, &mut records)?;
-            }
-            Ok(records)
+            read_rows(found, performance, after)
         }
 
         pub(crate) async fn state_hashes(
