@@ -8,7 +8,6 @@
 //! with the same request id gets the answer, and the record. The node that the client is connected to does it, whoever owns the
 //! performance. A client that hangs up ends no such call: its change would be made and not recorded.
 
-use std::collections::HashMap;
 use std::convert::Infallible;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -18,6 +17,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use earlybird_persistence::{AdminCallRow, Store};
 use futures::future::{BoxFuture, Either};
+use hashbrown::HashMap;
 use http::{HeaderMap, Request, Response};
 use http_body_util::BodyExt as _;
 use hyper::body::Frame;

@@ -3,12 +3,12 @@
 //!
 //! A call counts among the requests in flight until its response begins, and as open until its response was sent.
 
-use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
+use hashbrown::HashMap;
 use http::header::HOST;
 use http::uri::Authority;
 use http::{HeaderMap, Request, Version};

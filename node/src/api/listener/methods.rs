@@ -1,8 +1,7 @@
 //! What is known of each method before a request is read, from the description of the API.
 
-use std::collections::HashMap;
-
 use earlybird_proto::FILE_DESCRIPTOR_SET;
+use hashbrown::HashMap;
 use prost::Message as _;
 use prost_types::{FileDescriptorSet, MethodDescriptorProto};
 

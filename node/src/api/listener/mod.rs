@@ -62,7 +62,7 @@ use super::Services;
 use super::auth::BrowserSessions;
 use super::services::browsers::BrowsersService;
 use super::services::catalog::CatalogService;
-use super::services::seating;
+use super::services::seating::{SeatingCalls, seating_service};
 use crate::catalog::PLAN_BYTES_MAX;
 use crate::cluster::peer_service::PeerService;
 use crate::config::{Config, GrpcConfig};
@@ -72,7 +72,7 @@ use admin_calls::Recorder;
 pub(crate) use browsers::BrowserServer;
 pub(crate) use console::ConsoleServer;
 use gate::Gate;
-use pipeline::Pipeline;
+use pipeline::{Pipeline, ServiceRoutes};
 use places::Connection;
 use router::Router;
 use serve::ConnectionServer;
@@ -141,11 +141,11 @@ impl GrpcServer {
         let mut api = NamedRoutes {
             routes: Routes::new(health_service.max_decoding_message_size(PUBLIC_BYTES_MAX)),
             // The empty name stands for the whole server.
-            names: vec![""],
+            names: vec!["", SeatingCalls::NAME],
         };
         api.add(catalog.max_decoding_message_size(IMPORT_BYTES_MAX));
         api.add(shows.max_decoding_message_size(max));
-        api.add(seating::seating_service(&services));
+        let seating = seating_service(&services);
         api.add(WaitlistServer::new(services.clone()).max_decoding_message_size(max));
         api.add(OrdersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(MembersServer::new(services.clone()).max_decoding_message_size(max));
@@ -158,7 +158,8 @@ impl GrpcServer {
         api.add(ClusterServer::new(services.clone()).max_decoding_message_size(max));
         api.add(AdminServer::new(services).max_decoding_message_size(max));
         // For nodes of the cluster, so it has no entry in the health service.
-        let routes = add_reflection(api.routes.add_service(PeerServer::new(peer))).prepare();
+        let others = add_reflection(api.routes.add_service(PeerServer::new(peer))).prepare();
+        let routes = ServiceRoutes { seating, others };
         Self {
             config: config.grpc.clone(),
             pipeline: Pipeline { gate, recorder, router, routes },

@@ -12,7 +12,6 @@
 //! `OWNER_WAIT_MAX`, the error is `OWNER_LOST` if a node may have executed the call, and `NOT_OWNER` otherwise.
 //! Sessions and watches last longer than an owner, so they find theirs themselves.
 
-use std::collections::HashMap;
 use std::convert::Infallible;
 use std::future::Future;
 use std::pin::Pin;
@@ -24,6 +23,7 @@ use earlybird_cluster::bucket_of;
 use earlybird_persistence::Bucket;
 use earlybird_proto::FILE_DESCRIPTOR_SET;
 use earlybird_proto::fields::Fields;
+use hashbrown::HashMap;
 use http::request::Parts;
 use http::{HeaderValue, Request, Response};
 use http_body_util::{BodyExt as _, Full, Limited};

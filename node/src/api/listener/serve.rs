@@ -66,6 +66,8 @@ impl ConnectionServer {
         http.http1().timer(TokioTimer::new()).max_buf_size(HTTP1_BUFFER_BYTES_MAX);
         http.http2()
             .timer(TokioTimer::new())
+            // Clients of gRPC have no use for it.
+            .auto_date_header(false)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
             .max_concurrent_streams(config.streams_per_connection_max)
@@ -83,7 +85,8 @@ impl ConnectionServer {
         }
     }
 
-    pub(super) fn for_browsers(self) -> Self {
+    pub(super) fn for_browsers(mut self) -> Self {
+        self.http.http2().auto_date_header(true);
         Self { visitors: Visitors::Browsers, ..self }
     }
 

@@ -133,10 +133,10 @@ impl Seating for Services {
     }
 }
 
+pub(crate) type SeatingCalls = SeatingService<Services, Sessions, fn() -> SessionCodec>;
+
 /// The `Seating` service. `Session` has a codec of its own, which leaves forwarded messages encoded.
-pub(crate) fn seating_service(
-    services: &Services,
-) -> SeatingService<Services, Sessions, fn() -> SessionCodec> {
+pub(crate) fn seating_service(services: &Services) -> SeatingCalls {
     let message_bytes_max = services.0.config.max_message_bytes;
     let calls = SeatingServer::new(services.clone()).max_decoding_message_size(message_bytes_max);
     SeatingService::new(calls, Sessions(services.clone()), || SessionCodec, SESSION_MESSAGE_BYTES_MAX)
