@@ -24,7 +24,9 @@ use super::Session;
 use super::awaiting_grade::CommandAwaitingGrade;
 use super::background;
 use super::in_flight::{CommandStage, InFlightCommand};
-use super::routes::{ReadyCommand, RouteState, WaitingCommand, is_settled_later, may_overtake_holds};
+use super::routes::{
+    ReadyCommand, RouteState, WaitingCommand, is_settled_later, may_free_seats, may_overtake_holds,
+};
 use super::wire;
 use crate::api::errors::Problem;
 use crate::api::grade::GradeLookup;
@@ -342,9 +344,13 @@ impl Session {
         let Some(route) = self.routes.get_mut(index).filter(|route| !route.batch.is_empty()) else { return };
         let Some(shard) = route.shard.clone() else { return };
         // 1. In a rush most holds are for seats that are taken. The preview rejects them on this task, so that the shard's
-        //    queue is left to commands that change something. It is skipped while a command in flight may free seats.
+        //    queue is left to commands that change something. It is skipped while a command that may free seats is undecided. One that only
+        //    waits for its commit does not count: in a burst, some release of each session always does.
         let requests = route.batch.iter().filter_map(|ready| ready.command.request.map(|stamp| stamp.id));
-        let preview = (route.may_look_ahead() && shard.is_open()).then(|| shard.preview_holds(requests));
+        let has_return = !route.may_look_ahead()
+            && route.batch.iter().any(|ready| may_free_seats(CommandKind::of_action(&ready.command.action)));
+        let preview = (!has_return && shard.is_open()).then(|| shard.preview_holds(requests));
+        let preview = preview.filter(|preview| route.may_look_ahead() || preview.knows_all_returns());
         let mut rejected = std::mem::take(&mut self.rejected);
         let is_forwarded = self.origin.is_forwarded;
         for ReadyCommand { slot, command, expires_at } in route.batch.drain(..) {

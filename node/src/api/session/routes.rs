@@ -198,7 +198,7 @@ pub(super) fn may_overtake_holds(kind: CommandKind) -> bool {
 }
 
 /// Whether a later hold may succeed only because of this command.
-fn may_free_seats(kind: CommandKind) -> bool {
+pub(super) fn may_free_seats(kind: CommandKind) -> bool {
     matches!(kind, CommandKind::ReleaseHold | CommandKind::RefundOrder)
 }
 

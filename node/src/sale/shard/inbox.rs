@@ -208,6 +208,11 @@ impl Inbox {
         requests.filter(|request| queues.waiting_holds.contains_key(request)).collect()
     }
 
+    /// Whether commands wait that go before holds, such as releases.
+    pub(super) fn has_urgent(&self) -> bool {
+        !self.queues.lock().urgent.is_empty()
+    }
+
     /// The commands that were taken out are decided, and their entries are with the lane.
     pub(crate) fn finish_batch(&self) {
         self.queues.lock().in_hand = 0;

@@ -19,6 +19,13 @@ pub struct HoldPreview<'s> {
 }
 
 impl HoldPreview<'_> {
+    /// Whether all releases and refunds that were submitted before are decided. The actor takes commands under the lock of the state, so
+    /// each is in the state or still in the inbox.
+    #[must_use]
+    pub fn knows_all_returns(&self) -> bool {
+        !self.shard.inbox.has_urgent()
+    }
+
     /// Why a hold of named seats is rejected now. None if the actor has to answer it, and for all other commands.
     ///
     /// Commands that the same caller sent before may still be undecided. Only those that give seats back could turn a rejection

@@ -216,6 +216,12 @@ async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
     busy.submit_command(QueuedCommand::new(hold(2, "ben", 1), None, ReplyTo::Unary(reply)));
     assert_eq!(preview(&busy, &hold(2, "ben", 1)), None, "I8: one request, one answer");
     assert!(preview(&busy, &hold(3, "cleo", 1)).is_some());
+
+    assert!(busy.preview_holds(std::iter::empty()).knows_all_returns());
+    let release = command(4, Action::ReleaseHold { buyer: "ann".into(), hold: earlybird_engine::HoldId(1) });
+    let (reply, _released) = oneshot::channel();
+    busy.submit_command(QueuedCommand::new(release, None, ReplyTo::Unary(reply)));
+    assert!(!busy.preview_holds(std::iter::empty()).knows_all_returns());
     node.drain().await;
 }
 

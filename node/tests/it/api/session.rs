@@ -183,6 +183,30 @@ async fn commands_of_one_performance_are_decided_in_order() {
     assert!(matches!(replies[&0].result, Some(Message::Hold(_))), "the first sent has the seat");
 }
 
+/// Whether the release is in the same batch, in the inbox, or waits for its commit.
+#[tokio::test]
+async fn a_hold_behind_a_release_finds_the_seat_free() {
+    let house = House::open().await;
+    let mut session = HouseSession::open(&house).await;
+    let mut hold = house.hold("buyer-0", &[7]).await.expect("a free seat");
+    for round in 1..100 {
+        let release = Some(Command::ReleaseHold(release_request(&hold)));
+        session
+            .commands
+            .send(SessionRequest { tag: 0, timeout_ms: 0, command: release })
+            .await
+            .expect("it lives");
+        for _ in 0..round % 10 {
+            tokio::task::yield_now().await;
+        }
+        session.commands.send(hold_command(1, &format!("buyer-{round}"), &[7])).await.expect("it lives");
+        let replies = [session.next().await, session.next().await];
+        let reply = replies.into_iter().find(|reply| reply.tag == 1).and_then(|reply| reply.result);
+        let Some(Message::Hold(next)) = reply else { panic!("round {round}: {reply:?}") };
+        hold = next;
+    }
+}
+
 #[tokio::test]
 async fn a_half_closed_session_is_answered_to_the_end() {
     let house = House::open().await;
