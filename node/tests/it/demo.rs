@@ -35,7 +35,9 @@ async fn a_demo_sells_an_arena_and_proves_it() {
     for proven in ["✔ what the buyers were told", "✔ provider, orders and journal have the same money"] {
         assert!(shown.contains(proven), "{shown}{said}");
     }
-    assert!(folder.path().join("report.html").exists() && folder.path().join("report.json").exists());
+    let report = std::fs::read_to_string(folder.path().join("report.html")).expect("a report");
+    assert!(report.matches("aria-label=\"The hall\"").count() > 1, "it shows the hall at some moments");
+    assert!(folder.path().join("report.json").exists());
 
     // A machine that is busy with other tests may let holds expire too late (I5). The demo says so, and whose fault it is.
     let audit = read_json(&folder.path().join("audit.json")).expect("the report of the audit");

@@ -176,7 +176,16 @@ async fn what_buyers_hear_of_their_own_is_durable() {
 
     postgres.stop();
     let unknown = Err(Failure::Unavailable(Unavailable::Store));
-    for asked in [pay(3, "ann", ann), pay(4, "ann", ann), join(5, "ann", 2), join(6, "ann", 2)] {
+    let order = earlybird_engine::OrderId(1);
+    let by = earlybird_engine::RefundBy::Buyer("ann".into());
+    let refund = command(
+        12,
+        Action::BeginRefund { by, order, seats: Default::default(), note: "".into(), to_account: false },
+    );
+    let own = [join(11, "ann", 1), refund.clone()];
+    for asked in
+        [pay(3, "ann", ann), pay(4, "ann", ann), join(5, "ann", 2), join(6, "ann", 2)].into_iter().chain(own)
+    {
         assert_eq!(shard.submit_and_wait(asked.clone(), None).await, unknown, "{asked:?}");
     }
     assert_eq!(preview(&shard, &hold(7, "ann", 3)), None, "ann's limit is one of hers");
@@ -189,13 +198,15 @@ async fn what_buyers_hear_of_their_own_is_durable() {
 
     postgres.start().expect("it starts again");
     until("all is durable", || shard.durable_sequence() == shard.read_state(State::sequence)).await;
-    let order = earlybird_engine::OrderId(1);
     for (asked, told) in [
+        (join(11, "ann", 1), Rejection::AlreadyHolder),
         (pay(4, "ann", ann), Rejection::PaymentInProgress(order)),
         (join(6, "ann", 2), Rejection::AlreadyWaiting),
     ] {
         assert_eq!(shard.submit_and_wait(asked, None).await, Err(Failure::Rejected(told)));
     }
+    let refused = shard.submit_and_wait(refund, None).await;
+    assert!(matches!(refused, Err(Failure::Rejected(Rejection::OrderState(_)))), "{refused:?}");
     assert!(preview(&shard, &hold(7, "ann", 3)).is_some());
     shard.submit_and_wait(release, None).await.expect("the store is back");
     node.drain().await;
