@@ -66,13 +66,16 @@ async fn measure_moves<S: Script>(
     commands: &str,
     scripts: Vec<S>,
 ) -> anyhow::Result<Vec<Row>> {
-    let count: u32 = if world.quick { 20 } else { 100 };
+    let count_max: u32 = if world.quick { 20 } else { 100 };
     let warm_up = world.span().warm_up;
-    let timing = Timing { per_second: PER_SECOND, warm_up, measured: MOVE_EVERY * (count + 2) };
+    let timing = Timing { per_second: PER_SECOND, warm_up, measured: MOVE_EVERY * (count_max + 2) };
     let scripts = scripts.into_iter().map(Logged::new).collect();
     let dialer = cluster.dialer(&[0, 1])?;
-    let ((_, tally, scripts), moves) =
-        tokio::try_join!(open(&dialer, scripts, timing), to_and_fro(cluster, performance, count, warm_up))?;
+    let ((_, tally, scripts), moves) = tokio::try_join!(
+        open(&dialer, scripts, timing),
+        to_and_fro(cluster, performance, count_max, warm_up)
+    )?;
+    let count = moves.len() as u64;
     scripts.iter().for_each(Logged::tell_failures);
     let log: Vec<Line> = scripts.into_iter().flat_map(|script| script.log).collect();
     let (mut around, mut between) = (latencies()?, latencies()?);
@@ -88,7 +91,7 @@ async fn measure_moves<S: Script>(
                 .saturating_record(self::longest(&log, quiet, next).unwrap_or_default().as_micros() as u64);
         }
     }
-    let own_ms = own_pauses_ms(cluster, u64::from(count)).await?;
+    let own_ms = own_pauses_ms(cluster, count).await?;
     let what = format!("{SEATS} seats moved {count} times at {PER_SECOND:.0} commands/s, {commands}");
     let row = |share: f64, name: &str, goal| {
         Row::new(
@@ -110,19 +113,19 @@ async fn measure_moves<S: Script>(
     ])
 }
 
-/// Moves the performance so many times, beginning a while after the load has.
+/// Moves the performance so many times, beginning a while after the load has; less often if moves take so long that the load would end first.
 async fn to_and_fro(
     cluster: &Cluster,
     performance: &str,
-    count: u32,
+    count_max: u32,
     warm_up: Duration,
 ) -> anyhow::Result<Vec<Move>> {
     let mut ticks = tokio::time::interval_at(Instant::now() + warm_up + MOVE_EVERY, MOVE_EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut owner = cluster.find_owner(0, performance).await?;
     let (mut moves, mut epoch) = (Vec::new(), 0);
-    for _ in 0..count {
-        ticks.tick().await;
+    let last_at = Instant::now() + warm_up + MOVE_EVERY * count_max;
+    while ticks.tick().await <= last_at {
         let began = Instant::now();
         owner = 1 - owner;
         let routing = cluster.bring_performance(performance, owner).await?;
