@@ -36,6 +36,10 @@ demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/d
 	$(CARGO) build --locked --profile quick --bin earlybird --bin rush
 	$(CARGO) run --locked --profile quick --bin rush -- demo
 
+.PHONY: own-shop
+own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http://127.0.0.1:50051 BROWSERS=http://127.0.0.1:8080
+	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent generate && exec node shop/main.mjs
+
 # PLAN is a seating plan of your own: make shop PLAN=my-hall.json
 .PHONY: shop
 shop: ## Open a shop on this machine, with concerts to sell and payments that are simulated

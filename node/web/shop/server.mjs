@@ -204,7 +204,7 @@ async function showSeats({ shop, words, buyer }, name) {
 /** With this token the page acts for its buyer, in this performance, for some minutes. */
 async function openSession({ shop, buyer }, performance) {
   const session = await shop.api.browsers.createBrowserSession({ performance, buyerId: buyer, origin: shop.url });
-  return { type: "text/plain", body: session.token };
+  return { type: "application/json", body: JSON.stringify({ token: session.token, lastsS: Number(session.remaining.seconds) }) };
 }
 
 async function showPayment({ shop, words, buyer, form }, name) {

@@ -383,3 +383,10 @@ test("no other page can read the metrics", async () => {
   assert.match(await answer.text(), /earlybird_commands_total/);
   assert.equal(answer.headers.get("access-control-allow-origin"), null);
 });
+
+test("the console calls no other host, and no other page calls it", async () => {
+  assert.match((await fetch(house.console)).headers.get("content-security-policy"), /^default-src '(none|self)'/);
+  const headers = { origin: "https://elsewhere.example", "content-type": "application/grpc-web+proto" };
+  const answer = await fetch(`${house.console}/earlybird.v1.Catalog/ListPerformances`, { method: "POST", headers, body: new Uint8Array(5) });
+  assert.doesNotMatch(await answer.text(), /late-set/);
+});

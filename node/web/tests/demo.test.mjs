@@ -24,6 +24,10 @@ let said = "";
 demo.stderr.on("data", text => (said += text));
 const findAddress = async () => (await eventually("address", () => /Watch the seats go: (\S+)/.exec(said)))[1];
 
+test("the page calls no other host", async () => {
+  assert.match((await fetch(await findAddress())).headers.get("content-security-policy"), /^default-src '(none|self)'/);
+});
+
 test("ledgers that do not agree are told of", async () => {
   const page = await openPage(browser, await findAddress());
   const outcome = { requests: 9, latencyMedianMs: 1, latencyP99Ms: 2, soldMinor: 198_000, currency: "KRW", waited: 0, offered: 0, isProven: false };

@@ -45,6 +45,8 @@ async function openNode(shopUrl) {
     EARLYBIRD_AUTH__ISSUER: "login",
     EARLYBIRD_AUTH__AUDIENCE: "seats",
     EARLYBIRD_AUTH__HS256_SECRET_FILE: secretFile,
+    EARLYBIRD_CONSOLE__LISTEN: "127.0.0.1:0",
+    EARLYBIRD_BROWSERS__SESSION_TTL: "2m",
     EARLYBIRD_BROWSERS__LISTEN: "127.0.0.1:0",
     EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([shopUrl]),
     ...payThrough(provider),
@@ -54,8 +56,8 @@ async function openNode(shopUrl) {
 }
 
 /** Starts the shop, and waits until it says that it is open. */
-async function openShop(settings) {
-  const shop = spawn(process.execPath, [fileURLToPath(new URL("../shop/main.mjs", import.meta.url))], { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, ...settings } });
+async function openShop(settings, program = "main.mjs", ...args) {
+  const shop = spawn(process.execPath, [fileURLToPath(new URL(`../shop/${program}`, import.meta.url)), ...args], { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, ...settings } });
   const exit = once(shop, "exit");
   opened.push(() => (shop.kill(), exit));
   const [said] = await Promise.race([once(createInterface(shop.stdout), "line"), exit.then(([code]) => [`ended with ${code}`])]);
@@ -85,10 +87,29 @@ test("the shop sells what a node of one's own has", async () => {
   await page.getByRole("link", { name: /Late set/ }).click();
   // Browsers write a comma behind the day of the week, or none.
   await page.getByText(time.split(/day,? /).at(-1)).first().waitFor();
+  assert.ok(Math.abs((await page.locator("earlybird-seat-map").getAttribute("token-lasts")) - 120) < 2);
   await page.getByRole("button", { name: "Find the best 2 together" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
   assert.deepEqual(page.faults, []);
+});
+
+test("the console asks who is there, and tells who did what", async () => {
+  const node = await openNode("http://127.0.0.1:1");
+  await sell(connect(`http://${node.grpc}`, sign("kim", "admin")), join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
+  const browser = await openBrowser();
+  opened.push(() => browser.close());
+  const page = await openPage(browser, `http://${node.console}`);
+  await page.getByLabel("Your token").fill(sign("lee", "admin"));
+  await page.getByRole("button", { name: "Open the console" }).click();
+  await page.getByText("Late set at the club").first().waitFor();
+  await page.getByRole("row", { name: /kim.*CreatePerformance/ }).waitFor();
+});
+
+test("make shop sells a hall of one's own", async () => {
+  const port = await findFreePort();
+  await openShop({ PROGRAMS, PORT: String(port) }, "local.mjs", join(PLANS, "club.json"));
+  assert.match(await (await fetch(`http://127.0.0.1:${port}/`)).text(), /Opening night/);
 });

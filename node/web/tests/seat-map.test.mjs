@@ -165,7 +165,7 @@ test("in a draw nobody is told of a place in line", async () => {
   await shows("The seat you waited for is free");
 });
 
-test("a taken seat is waited for from the list as well", async () => {
+test("a taken seat is waited for from the list as well, and given up", async () => {
   await open();
   await holdFor("bob", [0]);
   await press("List");
@@ -173,6 +173,14 @@ test("a taken seat is waited for from the list as well", async () => {
   await element().getByRole("button", { name: /, held, may come back$/ }).click();
   await press("Wait for it");
   await shows("you are next");
+  await press("Stop waiting");
+  await eventually("empty waitlist", async () => !(await house.waitlist.listWaitlistEntries({ parent: house.performance, buyerId: "ann" })).entries.length);
+});
+
+test("the hall comes as a plain resource", async () => {
+  await open();
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(entry => new URL(entry.name).pathname));
+  assert.ok(loaded.includes("/v1/venues/club") && !loaded.some(path => path.endsWith("/ListSeats")), loaded.join());
 });
 
 test("a seat that was given back a moment ago is left to others, and the page says for how long", async () => {

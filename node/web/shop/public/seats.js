@@ -3,6 +3,9 @@
 const map = document.querySelector("earlybird-seat-map");
 map.addEventListener("earlybird-token", async () => {
   const response = await fetch(`/session/${map.getAttribute("performance")}`);
-  if (response.ok) map.setAttribute("token", await response.text());
+  if (!response.ok) return;
+  const { token, lastsS } = await response.json();
+  map.setAttribute("token-lasts", lastsS);
+  map.setAttribute("token", token);
 });
 map.addEventListener("earlybird-pay", event => location.assign(`/pay/${event.detail.hold}`));

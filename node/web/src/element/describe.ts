@@ -4,7 +4,7 @@ import type { Hall } from "../hall/hall";
 import type { Buyer } from "./buyer";
 import { h } from "./dom";
 import type { Sale } from "./sale";
-import { formatMoney, type Language, type Words } from "./words";
+import { formatMoney, keep, type Language, type Words } from "./words";
 
 export interface PanelState {
   sale: Sale;
@@ -33,8 +33,11 @@ export const money = ({ sale, language }: PanelState, amount: number): string =>
   formatMoney(amount, sale.performance.currencyCode, language);
 
 /** A time in milliseconds since 1970, or as text of the API, as the clocks of the venue show it. */
-export const formatTime = ({ language, timeZone, sale: { venue } }: PanelState, time: number | string): string =>
-  new Date(time).toLocaleString(language === "en" ? "en-GB" : language, { dateStyle: "full", timeStyle: "short", timeZone: venue.timeZone || timeZone || undefined });
+export const formatTime = ({ language, timeZone, sale: { venue } }: PanelState, time: number | string): string => {
+  const zone = venue.timeZone || timeZone || undefined;
+  const make = () => new Intl.DateTimeFormat(language === "en" ? "en-GB" : language, { dateStyle: "full", timeStyle: "short", timeZone: zone });
+  return keep(`${language} time ${zone}`, make).format(new Date(time));
+};
 
 export function nameSeat(hall: Hall, words: Words, seat: number): string {
   const name = words.seatAt(hall.blocks[hall.block[seat]].name, hall.row[seat], hall.number[seat]);

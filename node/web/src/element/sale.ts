@@ -102,6 +102,7 @@ export class Sale {
         if (!failure.isTransient || refusals === REFUSALS_MAX || signal.aborted) throw failure;
       }
       await sleep(pause);
+      signal.throwIfAborted();
     }
   }
 

@@ -261,10 +261,18 @@ export type Language = "en" | "ko";
 
 export const WORDS: Record<Language, Words> = { en, ko };
 
+const formats = new Map<string, unknown>();
+
+/** Makes a format once: that takes a hundred times as long as to use it, and the panel is written four times a second. */
+export function keep<Format>(key: string, make: () => Format): Format {
+  if (!formats.has(key)) formats.set(key, make());
+  return formats.get(key) as Format;
+}
+
 /** An amount in minor units, as people write it: "₩132,000", "132,000원". */
 export function formatMoney(amount: number, currency: string, language: Language): string {
   if (language === "ko" && currency === "KRW") return `${amount.toLocaleString("ko")}원`;
-  const format = new Intl.NumberFormat(language, { style: "currency", currency });
+  const format = keep(`${language} ${currency}`, () => new Intl.NumberFormat(language, { style: "currency", currency }));
   return format.format(amount / 10 ** (format.resolvedOptions().maximumFractionDigits ?? 0));
 }
 
