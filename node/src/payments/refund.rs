@@ -41,6 +41,8 @@ const ACCOUNT_REFUSALS: [&str; 5] = [
 pub(super) const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
 /// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
 const NOT_PAID_BACK: &str = "NOT_PAID_BACK";
+/// Why a refund in cash is not booked while this node has no key with which it could ask the provider.
+pub(super) const NOT_COMPARED: &str = "NOT_COMPARED";
 /// Why a refund fails of a deposit that the bank has taken back.
 pub(super) const DEPOSIT_REVERTED: &str = "DEPOSIT_REVERTED";
 /// What the reason of a refund begins with that a person has ended.
@@ -201,13 +203,14 @@ impl Payments {
     /// difference: that may be this one. Where the provider does not tell, the last comparison counts, since that is when people pay in cash.
     async fn check_paid_outside(&self, repayment: &Repayment, guard: &TaskGuard) -> RefundAnswer {
         let payment = &repayment.cancellation.payment;
-        let (mut backoff, mut found) = (self.provider_backoff(), None);
+        let (mut backoff, mut found, mut lacks_key) = (self.provider_backoff(), None, false);
         for _ in 0..QUESTIONS_MAX {
             match self.call_provider(self.gateway.find_payment(payment)).await {
                 Err(GatewayError::Unknown { .. }) if guard.ended_because().is_none() => {
                     guard.wait_for_news(backoff.next_pause()).await
                 }
                 answer => {
+                    lacks_key = matches!(answer, Err(GatewayError::Misconfigured(_)));
                     found = answer.ok().flatten();
                     break;
                 }
@@ -217,6 +220,10 @@ impl Payments {
             return RefundAnswer::Refused(reason);
         }
         let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
+        // That is no outage: the provider's console works. Where the key is gone for good, people close the difference first.
+        if lacks_key && known.as_ref().is_none_or(|known| known.closure.is_none()) {
+            return RefundAnswer::Refused(NOT_COMPARED.to_owned());
+        }
         let known = known.filter(|known| &*known.kind == DifferenceKind::RefundUnknownToUs.as_str());
         let is_unbooked = match found {
             Some(PaymentRecord {
@@ -339,6 +346,10 @@ impl Repayment {
                 Standing::UnderWay
             }
             PaymentState::Cancelled | PaymentState::Captured if has(CancelState::Done) => Standing::Done,
+            // One that somebody makes by hand counts in the balance already, and may still fail.
+            _ if record.cancels.iter().any(|cancel| cancel.state == CancelState::UnderWay) => {
+                Standing::UnderWay
+            }
             // All of the money was to go back, and has, if by another refund than this one.
             PaymentState::Cancelled if self.balance_after_minor == 0 => Standing::Done,
             // Somebody finished by hand what the provider had refused.

@@ -11,7 +11,7 @@ use super::bill::{Bill, read_bill};
 use super::journal::JournalOutcome;
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer};
 use super::reference::{REVERSION_MARK, order_reference, refund_mark};
-use super::refund::{DEPOSIT_REVERTED, RefundAnswer, Repayment};
+use super::refund::{DEPOSIT_REVERTED, NOT_COMPARED, PAID_BACK_BY_HAND, RefundAnswer, Repayment};
 use super::tasks::TaskGuard;
 use super::{Cancellation, PaymentName, Payments, paid_outside};
 use crate::runtime::failpoint::crash_here_in_tests;
@@ -119,13 +119,18 @@ impl Payments {
         crash_here_in_tests("refund-answered");
         // 3. A refund that lacks an account stays pending, without a task. One that the provider has refused is of no use.
         let is_reverted = answer == RefundAnswer::Reverted && repayment.rests_on_deposit();
+        let is_in_doubt = matches!(&answer, RefundAnswer::Refused(why) if [PAID_BACK_BY_HAND, NOT_COMPARED].contains(&why.as_str()));
         let action = match answer {
             RefundAnswer::Reverted if is_reverted => {
                 Action::FailRefund { refund, reason: DEPOSIT_REVERTED.into() }
             }
             RefundAnswer::Done | RefundAnswer::Reverted => Action::CompleteRefund { refund },
             RefundAnswer::Refused(reason) => {
-                if self.is_owed_by_house(performance, &repayment).await {
+                if is_in_doubt {
+                    // Until step 5 has found out what the provider has.
+                    let (of, payment) = (Some((performance.clone(), order)), &repayment.cancellation.payment);
+                    self.retry_store(|| self.keep_not_compared(of.clone(), payment)).await;
+                } else if self.is_owed_by_house(performance, &repayment).await {
                     // For people: the amounts of both sides agree, so no comparison would find it.
                     self.keep_refusal(&repayment, &reason).await;
                 }
@@ -154,6 +159,7 @@ impl Payments {
         //    also frees all seats of a deposit that is gone.
         let payment_key = &repayment.cancellation.payment.payment_key;
         if is_reverted
+            || is_in_doubt
             || (is_done
                 && self.has_differences.load(Ordering::Relaxed)
                 && !matches!(self.store.difference(payment_key).await, Ok(None)))

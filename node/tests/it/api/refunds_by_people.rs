@@ -65,6 +65,12 @@ async fn what_was_paid_back_by_hand_is_not_paid_again() {
     for request in [refund(&order, &[0]), by_admin, outside(&order, &[0])] {
         assert_eq!(refusal(&shop, request).await, "PAID_BACK_BY_HAND");
     }
+    let open: Vec<_> = differences(&shop).await.iter().map(|open| (open.kind(), open.theirs_minor)).collect();
+    assert_eq!(
+        open,
+        [(v1::payment_difference::Kind::RefundUnknownToUs, STALLS_MINOR)],
+        "a refusal is remembered"
+    );
     for wrong in [
         v1::RefundOrderRequest { paid_outside: true, ..refund(&order, &[0]) },
         v1::RefundOrderRequest { paid_by_provider: true, ..refund(&order, &[0]) },
@@ -122,6 +128,20 @@ async fn cash_is_booked_once_people_have_closed_what_the_provider_paid_back() {
         v1::CloseDifferenceRequest { payment_key: "key".into(), reason: "the rest went back in cash".into() };
     PaymentsClient::new(shop.house.server.channel()).close_difference(close).await.expect("it is open");
     shop.house.orders.clone().refund_order(outside(&order, &[0])).await.expect("it is booked");
+}
+
+/// The provider's console works, and nobody knows what was done there.
+#[tokio::test]
+async fn cash_is_not_booked_unseen_while_the_key_is_refused() {
+    let shop = Shop::open().await;
+    let order = bought(&shop, "sim.find-UNAUTHORIZED_KEY-always.1").await;
+    assert_eq!(refusal(&shop, outside(&order, &[])).await, "NOT_COMPARED");
+    let close = v1::CloseDifferenceRequest {
+        payment_key: order.payment_key.clone(),
+        reason: "the account is closed".into(),
+    };
+    PaymentsClient::new(shop.house.server.channel()).close_difference(close).await.expect("it is open");
+    shop.house.orders.clone().refund_order(outside(&order, &[])).await.expect("it is booked");
 }
 
 /// That is when people pay in cash.
