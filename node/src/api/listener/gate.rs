@@ -167,6 +167,9 @@ impl Gate {
         if method.is_some_and(|method| method.is_stream) && !memory.try_take(STREAM_BYTES) {
             return Err(out_of_memory());
         }
+        if let Some(organiser) = caller.charged_organiser().filter(|_| !is_forwarded) {
+            connection.count_for_organiser(organiser);
+        }
         let visitor = if is_node { Visitor::Node } else { Visitor::Client };
         let open = Arc::new(OpenCall {
             connection: Some(Arc::clone(connection)),

@@ -12,7 +12,7 @@
 //! where the oldest are the next to make their first call.
 //!
 //! Clients without a call under way make room for further clients, too. Otherwise one buyer could take all places, with one call on
-//! each.
+//! each. If all are busy, an organiser who has more than a share of them makes room for others.
 
 use std::net::{IpAddr, Ipv6Addr};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -23,6 +23,7 @@ use hashbrown::HashMap;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 
+use super::organisers::ORGANISER_PARTS;
 use crate::api::auth::FailedChecks;
 
 /// Most places that clients leave to other nodes, and to strangers. It is a tenth of all if that is less.
@@ -32,7 +33,7 @@ const PUBLIC_CALLS_MAX: usize = 2;
 /// Answers that all clients together may leave unread. HTTP/2 keeps each until its client reads it: about a kilobyte for 12 bytes
 /// sent.
 const UNREAD_ANSWERS_MAX: usize = 20_000;
-/// A client with no more unread answers than this is never closed for them.
+/// A client with no more unread answers than this is never closed for them, unless they are pages in places that all share.
 const FEW_ANSWERS: usize = 10;
 /// One with more old ones than this is closed even if it reads some of them.
 const MANY_ANSWERS: usize = 1_000;
@@ -68,6 +69,8 @@ struct Taken {
     clients: Vec<Arc<Connection>>,
     nodes: usize,
     by_network: HashMap<IpAddr, usize>,
+    /// Each connection of an organiser has a clone. There are as many as the identity provider knows.
+    by_organiser: HashMap<Box<str>, Arc<()>>,
 }
 
 impl Taken {
@@ -90,9 +93,24 @@ impl Taken {
 
     /// Closes the connection of a client that has no call under way. Returns false when none was found.
     fn displace_idle_client(&mut self) -> bool {
+        self.displace_client(|client| !client.has_open_calls())
+    }
+
+    /// Closes a connection of an organiser who has more than `share` of them, and is not that of the newcomer.
+    fn displace_rival(&mut self, newcomer: &Connection, share: usize) -> bool {
+        let is_own = |theirs: &Arc<()>| newcomer.organiser.get().is_some_and(|own| Arc::ptr_eq(own, theirs));
+        self.displace_client(|client| {
+            client
+                .organiser
+                .get()
+                .is_some_and(|theirs| Arc::strong_count(theirs) - 1 > share && !is_own(theirs))
+        })
+    }
+
+    fn displace_client(&mut self, may_go: impl Fn(&Connection) -> bool) -> bool {
         let mut tries = (0..IDLE_TRIES.min(self.clients.len()))
             .map(|_| &self.clients[rand::random_range(0..self.clients.len())]);
-        let Some(chosen) = tries.find(|client| !client.has_open_calls()).map(Arc::clone) else {
+        let Some(chosen) = tries.find(|client| may_go(client)).map(Arc::clone) else {
             return false;
         };
         chosen.displaced.notify_one();
@@ -143,6 +161,7 @@ impl Places {
             address,
             network,
             visitor: OnceLock::new(),
+            organiser: OnceLock::new(),
             index: AtomicUsize::new(usize::MAX),
             displaced: Notify::new(),
             failed_checks: FailedChecks::default(),
@@ -173,7 +192,10 @@ impl Places {
         }
         let clients_max = self.max - KEPT_FOR_NODES_MAX.min(self.max / 10);
         let is_full = visitor == Visitor::Client && taken.clients.len() >= clients_max;
-        if is_full && !taken.displace_idle_client() || !remove(&mut taken.strangers, connection) {
+        let has_room = !is_full
+            || taken.displace_idle_client()
+            || taken.displace_rival(connection, clients_max / ORGANISER_PARTS);
+        if !has_room || !remove(&mut taken.strangers, connection) {
             return false;
         }
         match visitor {
@@ -211,6 +233,8 @@ pub(crate) struct Connection {
     network: IpAddr,
     /// None for a stranger.
     visitor: OnceLock<Visitor>,
+    /// Of the first call that has one.
+    organiser: OnceLock<Arc<()>>,
     /// Index in the list of strangers or of clients; the largest number when it is in neither. Changed under the lock of the places.
     index: AtomicUsize,
     displaced: Notify,
@@ -242,6 +266,13 @@ impl Connection {
         self.visitor.get().is_some() || self.places.admit(self, visitor)
     }
 
+    /// Counts it among the connections of an organiser, unless it has one.
+    pub(super) fn count_for_organiser(&self, organiser: &str) {
+        self.organiser.get_or_init(|| {
+            Arc::clone(self.places.taken.lock().by_organiser.entry_ref(organiser).or_default())
+        });
+    }
+
     /// The address of its client, or of the last proxy before the node.
     pub(super) fn address(&self) -> IpAddr {
         self.address
@@ -269,6 +300,7 @@ impl Connection {
         let open = Arc::clone(&self.open_pages);
         // The connection has one of the clones.
         let further = if Arc::strong_count(&open) - 1 > OWN_PAGES_MAX {
+            self.has_unread_answers.notify_one();
             Some(Arc::clone(&self.places.further_pages).try_acquire_owned().ok()?)
         } else {
             None
@@ -363,12 +395,14 @@ impl Connection {
             tokio::time::sleep(max).await;
             let recent = Arc::strong_count(&self.recent_answers.lock());
             let old = Arc::strong_count(&self.answers).saturating_sub(recent);
-            if old <= FEW_ANSWERS || self.visitor.get() == Some(&Visitor::Node) {
+            let has_further_pages = old.min(Arc::strong_count(&self.open_pages) - 1) > OWN_PAGES_MAX;
+            if old <= FEW_ANSWERS && !has_further_pages || self.visitor.get() == Some(&Visitor::Node) {
                 continue;
             }
             let reads = self.has_read.load(Ordering::Relaxed) && old <= MANY_ANSWERS;
-            let are_too_many = Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX
-                || self.places.further_pages.available_permits() == 0;
+            let are_too_many = old > FEW_ANSWERS
+                && Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX
+                || has_further_pages && self.places.further_pages.available_permits() < FURTHER_PAGES_MAX / 2;
             if !reads && are_too_many {
                 return;
             }

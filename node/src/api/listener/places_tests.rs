@@ -141,3 +141,34 @@ fn a_network_has_its_share() {
     drop(second);
     assert!(places.taken.lock().by_network.is_empty());
 }
+
+#[test]
+fn a_large_organiser_makes_room_for_others() {
+    let places = Arc::new(Places::new(30, 0));
+    let connect = |organiser: &str| {
+        let place = take(&places).expect("a free place");
+        place.0.count_for_organiser(organiser);
+        place.0.admit(Visitor::Client).then(|| (place.0.open_call(), place))
+    };
+    let _watches: Vec<_> = (0..27).map(|_| connect("blue").expect("there is room")).collect();
+    assert!(connect("blue").is_none());
+    assert!(connect("red").is_some());
+}
+
+#[tokio::test]
+async fn many_who_each_leave_a_few_pages_unread_are_closed() {
+    const MAX: Duration = Duration::from_millis(1);
+    let places = Arc::new(Places::new(1_000, 0));
+    let ask = |pages: usize| {
+        let place = take(&places).expect("a free place");
+        let unread: Vec<_> = (0..pages).map(|_| (place.0.open_page(), place.0.begin_answer())).collect();
+        (place, unread)
+    };
+    let piles_up =
+        async |place: &Place| timeout(MAX * 50, place.0.wait_until_answers_pile_up(MAX)).await.is_ok();
+    let (modest, first) = (ask(OWN_PAGES_MAX), ask(FEW_ANSWERS));
+    assert!(!piles_up(&first.0).await, "there is room for them");
+    let crowd: Vec<_> = (0..300).map(|_| ask(FEW_ANSWERS)).collect();
+    crowd[0].0.0.wait_until_answers_pile_up(MAX).await;
+    assert!(!piles_up(&modest.0).await);
+}
