@@ -25,8 +25,11 @@ const PERFORMANCES_CACHED_MAX: usize = 1_000;
 /// Seats of all cached venues together: about 100 bytes each.
 const VENUE_SEATS_CACHED_MAX: u64 = 2_000_000;
 
-/// Summaries of venues: some hundred bytes each, and up to 20 kilobytes for what is drawn beside the seats.
-const SUMMARIES_CACHED_MAX: usize = 10_000;
+/// Summaries of all cached venues together. Most have a kilobyte, and one with thousands of zones some hundred.
+const SUMMARY_BYTES_CACHED_MAX: u64 = 64 << 20;
+
+/// A page of venues ends with the one by which it has so many bytes.
+const PAGE_BYTES_MAX: u64 = 1 << 20;
 
 /// The first byte of a summary in the store.
 const SUMMARY_VERSION: u8 = 1;
@@ -104,7 +107,7 @@ pub struct Catalog {
     store: Arc<dyn Store>,
     performances: Cache<PerformanceId, Arc<PerformanceInfo>>,
     venues: Cache<VenueId, Arc<StoredVenue>, BySeats>,
-    summaries: Cache<VenueId, Arc<VenueSummary>>,
+    summaries: Cache<VenueId, Arc<VenueSummary>, ByBytes>,
     venue_changes: Cache<VenueId, ReadChanges>,
     /// Held while a venue that has no summary is read for a listing, so that many listings at once take the memory of one venue.
     summarizing: tokio::sync::Mutex<()>,
@@ -120,6 +123,19 @@ struct BySeats;
 impl Weighter<VenueId, Arc<StoredVenue>> for BySeats {
     fn weight(&self, _: &VenueId, venue: &Arc<StoredVenue>) -> u64 {
         venue.venue.capacity() as u64
+    }
+}
+
+/// Weighs a summary by about the memory that it takes.
+#[derive(Clone, Debug)]
+struct ByBytes;
+
+impl Weighter<VenueId, Arc<VenueSummary>> for ByBytes {
+    fn weight(&self, _: &VenueId, summary: &Arc<VenueSummary>) -> u64 {
+        let names =
+            summary.zones.iter().chain(&summary.categories).map(|name| size_of_val(name) + name.len());
+        let areas = summary.areas.iter().map(|area| size_of_val(area) + size_of_val(&*area.corners));
+        (size_of::<VenueSummary>() + names.chain(areas).sum::<usize>()) as u64
     }
 }
 
@@ -142,7 +158,7 @@ impl Catalog {
             store,
             performances: Cache::new(PERFORMANCES_CACHED_MAX),
             venues: Cache::with_weighter(64, VENUE_SEATS_CACHED_MAX, BySeats),
-            summaries: Cache::new(SUMMARIES_CACHED_MAX),
+            summaries: Cache::with_weighter(10_000, SUMMARY_BYTES_CACHED_MAX, ByBytes),
             venue_changes: Cache::new(VENUE_CHANGES_CACHED_MAX),
             summarizing: tokio::sync::Mutex::default(),
         }
@@ -180,20 +196,27 @@ impl Catalog {
         none_if_missing(self.venues.get_or_insert_async(id, load).await)
     }
 
-    /// Up to `limit` venues by id, those after `after`.
+    /// A page of venues by id, those after `after`, and the first one behind it if there is one. Returns them with the size of the page:
+    /// `size`, or less if they are large.
     ///
     /// # Errors
     /// As [`Catalog::performance`].
     pub async fn list_venues(
         &self,
         after: Option<&VenueId>,
-        limit: usize,
-    ) -> Result<Vec<Arc<VenueSummary>>, StoreError> {
-        let mut venues = Vec::new();
-        for id in self.store.list_venues(after, limit).await? {
-            venues.extend(self.summarize_venue(&id).await?);
+        size: usize,
+    ) -> Result<(Vec<Arc<VenueSummary>>, usize), StoreError> {
+        let (mut venues, mut bytes) = (Vec::new(), 0);
+        for id in self.store.list_venues(after, size + 1).await? {
+            let Some(summary) = self.summarize_venue(&id).await? else { continue };
+            let (listed, weight) = (venues.len(), ByBytes.weight(&id, &summary));
+            venues.push(summary);
+            if bytes >= PAGE_BYTES_MAX {
+                return Ok((venues, listed));
+            }
+            bytes += weight;
         }
-        Ok(venues)
+        Ok((venues, size))
     }
 
     /// The summary of a venue, from a row of its own; none when there is none of that id.
@@ -399,7 +422,7 @@ mod tests {
             store.create_venue(&row).await.expect("it is stored");
         }
         let catalog = Catalog::new(Arc::clone(&store));
-        let listed = catalog.list_venues(None, 10).await.expect("a list");
+        let (listed, _) = catalog.list_venues(None, 10).await.expect("a list");
         let told: Vec<_> = listed.iter().map(|venue| (venue.id.as_str(), venue.capacity)).collect();
         assert_eq!(told, [("attic", club.capacity()), ("cellar", club.capacity())]);
         assert!(catalog.venues.is_empty());
@@ -410,8 +433,13 @@ mod tests {
         let smaller = VenueSummary { capacity: 7, ..VenueSummary::decode(&attic, &row).expect("a summary") };
         store.put_venue_summary(&attic, &smaller.encode().expect("a summary")).await.expect("it is stored");
         store.put_venue_summary(&cellar, b"damaged").await.expect("it is stored");
-        let other = Catalog::new(Arc::clone(&store)).list_venues(None, 10).await.expect("a list");
+        let (other, _) = Catalog::new(Arc::clone(&store)).list_venues(None, 10).await.expect("a list");
         assert_eq!(other.iter().map(|venue| venue.capacity).collect::<Vec<_>>(), [7, club.capacity()]);
+
+        let large = VenueSummary { zones: vec!["z".repeat(200).into(); 10_000], ..smaller };
+        store.put_venue_summary(&attic, &large.encode().expect("a summary")).await.expect("it is stored");
+        let (page, size) = Catalog::new(Arc::clone(&store)).list_venues(None, 10).await.expect("a list");
+        assert_eq!((page.len(), size), (2, 1), "a large venue ends its page");
 
         store.close().await;
         let again = catalog.summarize_venue(&attic).await.expect("it is known").expect("the attic");

@@ -12,7 +12,9 @@ use earlybird_engine::{CategoryIndex, Layout, Row, RowIndex, SeatIndex, SeatPlac
 use super::areas::read_areas;
 use super::geometry::{HUNDREDTHS, RowLine, hundredths, lower_median};
 use super::plan::{self, Plan, Point};
-use super::plan_bounds::{check_count, check_label, check_point, find_label_fault, is_in_range};
+use super::plan_bounds::{
+    check_count, check_label, check_names_together, check_point, find_label_fault, is_in_range,
+};
 use super::read::{PlanError, read_plan};
 use super::stage::Front;
 use super::venue::{SeatLabel, Venue};
@@ -65,6 +67,7 @@ fn index_categories(plan: &Plan) -> Result<HashMap<&str, CategoryIndex>, PlanErr
 /// The names of the zones, each once, and the zone of each zone of the plan.
 fn index_zones(plan: &Plan) -> Result<(Vec<Box<str>>, Vec<ZoneIndex>), PlanError> {
     check_count("zones", plan.zones.len())?;
+    check_names_together(plan)?;
     let mut names: Vec<Box<str>> = Vec::new();
     let mut known: HashMap<&str, ZoneIndex> = HashMap::new();
     let mut zone_of = Vec::with_capacity(plan.zones.len());

@@ -170,6 +170,17 @@ fn every_wrong_field_is_named() {
     );
     check("/categories/1/name", json!("A"), "categories[1].name: category \"A\" is also categories[0]");
     check("/categories/0/name", json!("\u{7}"), "categories[0].name: must not contain control characters");
+    let long: Vec<_> = (0..1_400)
+        .map(|number| json!({ "name": format!("{number:0200}"), "position": { "x": 0, "y": 0 }, "rows": [] }))
+        .collect();
+    let bytes = 280_000 + "AB".len();
+    check(
+        "/zones",
+        json!(long),
+        &format!(
+            "zones: their names and those of the categories have {bytes} bytes; at most 262144 are accepted"
+        ),
+    );
     check("/name", json!(""), "name: must not be empty");
     check("/name", json!("x".repeat(201)), "name: has 201 bytes; at most 200 are accepted");
     check("/zones", json!([]), "zones: the plan has no seats; at least one is needed");

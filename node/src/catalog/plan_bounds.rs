@@ -1,10 +1,13 @@
 //! Limits for the parts of a seating plan.
 
-use super::plan::Point;
+use super::plan::{Plan, Point};
 use super::read::PlanError;
 
 /// Most zones, and most categories, of a venue.
 const NAMES_MAX: usize = 10_000;
+
+/// Most bytes of the names of all zones and categories: each list of venues has them.
+const NAMES_BYTES_MAX: usize = 256 * 1024;
 
 /// Longest name or label, in bytes.
 const LABEL_BYTES_MAX: usize = 200;
@@ -17,6 +20,18 @@ pub(super) fn check_count(path: &str, count: usize) -> Result<(), PlanError> {
         return Ok(());
     }
     Err(PlanError::at(path, format!("{count} of them; at most {NAMES_MAX} are accepted")))
+}
+
+pub(super) fn check_names_together(plan: &Plan) -> Result<(), PlanError> {
+    let zones = plan.zones.iter().map(|zone| zone.name.len());
+    let bytes: usize = zones.chain(plan.categories.iter().map(|category| category.name.len())).sum();
+    if bytes <= NAMES_BYTES_MAX {
+        return Ok(());
+    }
+    let message = format!(
+        "their names and those of the categories have {bytes} bytes; at most {NAMES_BYTES_MAX} are accepted"
+    );
+    Err(PlanError::at("zones", message))
 }
 
 /// Checks a label that needs at least `bytes_min` bytes.

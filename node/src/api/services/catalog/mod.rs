@@ -190,8 +190,8 @@ impl Catalog for CatalogService {
         let request = request.into_inner();
         let (size, after) = VENUES.check_page("", request.page_size, &request.page_token)?;
         let after = caller.list_after(after).map(VenueId::from);
-        let mut found =
-            self.node.catalog.list_venues(after.as_ref(), size + 1).await.map_err(Problem::from)?;
+        let (mut found, size) =
+            self.node.catalog.list_venues(after.as_ref(), size).await.map_err(Problem::from)?;
         found.retain(|venue| caller.sees(venue.id.as_str()));
         let next_page_token = VENUES.cut_page("", &mut found, size, |venue| venue.id.to_string());
         let mut venues: Vec<v1::Venue> = found.iter().map(|venue| wire_venue(venue)).collect();
