@@ -66,7 +66,7 @@ impl Payments {
 mod tests {
     use std::time::Duration;
 
-    use earlybird_engine::{Action, Millis, Timestamp};
+    use earlybird_engine::{Action, HoldId, Millis, Rejection, Timestamp};
     use toss_sim::ledger::Ledger;
 
     use super::*;
@@ -75,6 +75,7 @@ mod tests {
     use crate::payments::compare::DifferenceKind;
     use crate::payments::{PaymentOutcome, Window};
     use crate::sale::old_orders::forget_old_orders;
+    use crate::sale::reply::Failure;
 
     /// The provider says no, and takes the money all the same.
     const LATE_KEY: &str = "sim.done-REJECT_CARD_PAYMENT.1";
@@ -111,6 +112,21 @@ mod tests {
         let (node, shard) = house.start(&config).await;
         let window = decline_long_ago(&node, &shard, LATE_KEY).await;
         assert!(shard.read_state(|state| state.has_forgotten(OrderId(1))));
+        let (buyer, tickets, payment_key) = ("ann".into(), Box::default(), LATE_KEY.into());
+        let again = Action::BeginPayment {
+            buyer,
+            hold: HoldId(1),
+            tickets,
+            amount_minor: 1_000,
+            payment_key,
+            coupon: None,
+        };
+        let answer = shard.submit_and_wait(command(11, again), None).await;
+        assert_eq!(
+            answer,
+            Err(Failure::Rejected(Rejection::HoldNotFound)),
+            "no answer names the order any more"
+        );
 
         let summary = node.payments.reconcile(window, false, &|_| {}).await.expect("it is compared");
         let kinds: Vec<_> = summary.findings.iter().map(|finding| finding.difference.kind).collect();
