@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
@@ -386,7 +387,16 @@ test("no other page can read the metrics", async () => {
 
 test("the console calls no other host, and no other page calls it", async () => {
   assert.match((await fetch(house.console)).headers.get("content-security-policy"), /^default-src '(none|self)'/);
-  const headers = { origin: "https://elsewhere.example", "content-type": "application/grpc-web+proto" };
-  const answer = await fetch(`${house.console}/earlybird.v1.Catalog/ListPerformances`, { method: "POST", headers, body: new Uint8Array(5) });
-  assert.doesNotMatch(await answer.text(), /late-set/);
+  const elsewhere = createServer((_, response) => response.writeHead(200, { "content-type": "text/html" }).end("<p>Elsewhere"));
+  await new Promise(resolve => elsewhere.listen(0, "127.0.0.1", resolve));
+  const callFrom = async url => {
+    const page = await openPage(browser, url);
+    const request = { method: "POST", headers: { "content-type": "application/grpc-web+proto" }, body: "\0".repeat(5) };
+    const call = ([address, request]) => fetch(address, request).then(answer => answer.text(), () => "refused");
+    return page.evaluate(call, [`${house.console}/earlybird.v1.Catalog/ListPerformances`, request]).finally(() => page.context().close());
+  };
+  const answers = [await callFrom(house.console), await callFrom(`http://127.0.0.1:${elsewhere.address().port}`)];
+  elsewhere.close();
+  assert.match(answers[0], /late-set/);
+  assert.equal(answers[1], "refused");
 });
