@@ -38,9 +38,9 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
         apply(other);
     }
     let limits = state.settings().limits;
-    // From form 4 on only a later request makes others outdated, or the end of the sale, or that of orders which their answers name.
-    let is_last = matches!(asked_for, Event::RequestsForgotten | Event::OrdersForgotten { .. });
-    if entry.request.is_some() || is_last || entry.form < Form::V4 {
+    // From form 4 on requests are forgotten only at a later request, at the end of the sale, and with orders that their answers may name.
+    let forgets_requests = matches!(asked_for, Event::RequestsForgotten | Event::OrdersForgotten { .. });
+    if entry.request.is_some() || forgets_requests || entry.form < Form::V4 {
         state.requests.forget_outdated(entry.at, &limits, entry.form);
     }
     if let Some(stamp) = entry.request {

@@ -102,7 +102,11 @@ impl Stage {
     /// `buyer` holds and pays `seats`, up to the provider's answer.
     pub(crate) fn begin_payment(&mut self, buyer: &str, seats: &[u32]) -> OrderId {
         let hold = self.hold(buyer, seats);
-        let amount_minor = 100 * seats.len() as i64;
+        self.begin_to_pay(buyer, hold, 100 * seats.len() as i64)
+    }
+
+    /// `buyer` begins to pay for a hold that is there.
+    pub(crate) fn begin_to_pay(&mut self, buyer: &str, hold: HoldId, amount_minor: i64) -> OrderId {
         self.must(Action::BeginPayment {
             buyer: buyer.into(),
             hold,
@@ -111,7 +115,7 @@ impl Stage {
             payment_key: "key".into(),
             coupon: None,
         });
-        OrderId(self.state.orders().count() as u64)
+        self.state.last_order()
     }
 
     /// `buyer` buys `seats`.

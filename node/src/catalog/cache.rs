@@ -25,10 +25,10 @@ const PERFORMANCES_CACHED_MAX: usize = 1_000;
 /// Seats of all cached venues together: about 100 bytes each.
 const VENUE_SEATS_CACHED_MAX: u64 = 2_000_000;
 
-/// Summaries of all cached venues together. Most have a kilobyte, and one with thousands of zones some hundred.
+/// Bytes of all cached summaries together. Their sizes differ widely, with the names of zones and what is drawn beside the seats.
 const SUMMARY_BYTES_CACHED_MAX: u64 = 64 << 20;
 
-/// A page of venues ends with the one by which it has so many bytes.
+/// A page of venues ends early once its summaries have so many bytes.
 const PAGE_BYTES_MAX: u64 = 1 << 20;
 
 /// The first byte of a summary in the store.

@@ -282,7 +282,7 @@ mod tests {
         ours.follow_form(FORM_WITH_PROOFS);
         assert!(!ours.accept_proof(&old));
         old.headers_mut().insert(KEY_HEADER, caller.0.shown.clone());
-        assert!(!ours.accept_proof(&old), "who has overheard the key of that time");
+        assert!(!ours.accept_proof(&old), "the key itself is no proof any more");
     }
 
     /// One of them was started after a step of the store's clock, whose deadlines the other follows for hours.

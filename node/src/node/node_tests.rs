@@ -156,6 +156,15 @@ pub(crate) fn hold(number: u8, buyer: &str, seat: u32) -> Command {
     command(number, Action::Hold { buyer: BuyerId::from(buyer), grade: None, seats })
 }
 
+/// Begins to pay for a hold of one seat.
+pub(crate) fn pay(number: u8, buyer: &str, hold: HoldId, key: &str) -> Command {
+    let (buyer, tickets, payment_key) = (buyer.into(), Box::default(), key.into());
+    command(
+        number,
+        Action::BeginPayment { buyer, hold, tickets, amount_minor: 1_000, payment_key, coupon: None },
+    )
+}
+
 pub(crate) fn held(reply: Reply) -> HoldId {
     match reply {
         Ok(Answer::Held { hold, .. }) => hold,

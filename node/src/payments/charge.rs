@@ -184,19 +184,14 @@ fn is_in(state: &State, order: OrderId, wanted: OrderStateName) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use earlybird_engine::Action;
-
     use super::*;
     use crate::config::Config;
-    use crate::node::node_tests::{House, command, held, hold, provider, until};
+    use crate::node::node_tests::{House, held, hold, pay, provider, until};
     use crate::payments::PaymentOutcome;
 
     async fn begin_payment(shard: &Arc<Shard>, number: u8, key: &str) {
         let hold = held(shard.submit_and_wait(hold(number, "ann", number.into()), None).await);
-        let (buyer, tickets, payment_key) = ("ann".into(), Box::default(), key.into());
-        let payment =
-            Action::BeginPayment { buyer, hold, tickets, amount_minor: 1_000, payment_key, coupon: None };
-        shard.submit_and_wait(command(number + 10, payment), None).await.expect("the payment begins");
+        shard.submit_and_wait(pay(number + 10, "ann", hold, key), None).await.expect("the payment begins");
     }
 
     #[tokio::test(flavor = "multi_thread")]

@@ -159,7 +159,7 @@ impl OrderFacts {
     }
 
     /// Whether the provider has paid back more than the order has booked.
-    pub(super) fn has_less(&self, record: &PaymentRecord) -> bool {
+    pub(super) fn has_unbooked_refund(&self, record: &PaymentRecord) -> bool {
         record.payment == self.payment && record.balance_minor < self.balance_minor()
     }
 

@@ -84,6 +84,7 @@ impl MerchantAccounts {
     /// The organiser whose account is listed after this one's.
     async fn next_organiser(&self, organiser: &str) -> Result<Option<String>, GatewayError> {
         let stored = self.list_accounts(organiser, 2).await?.into_iter().filter(|next| next != organiser);
+        // A store that was restored from a backup may not know this node's own accounts.
         let own = self.of_organisers.range::<str, _>((Bound::Excluded(organiser), Bound::Unbounded));
         Ok(stored.chain(own.take(1).map(|(next, _)| next.clone())).min())
     }

@@ -12,7 +12,7 @@
 //! |---|---|
 //! | a payment or refund from beginning to end | `settlement.rs` |
 //! | the calls to the provider for it | `charge.rs`, `refund.rs`, `deposit.rs`; whose account it is: `merchant_accounts.rs` |
-//! | money that does not fit its order | `late_capture.rs`, `wrong_amount.rs`, `repeated_key.rs`, `forgotten.rs` |
+//! | money that does not fit its order | `late_capture.rs`, `wrong_amount.rs`, `repeated_key.rs`, `forgotten_orders.rs` |
 //! | money that the provider has no part in | `outside.rs` |
 //! | orders beside the provider's books | `compare.rs`, `review.rs`, `reconcile/`, `differences.rs` |
 //! | coupons, refund accounts, cancellations | `pay_with_coupon.rs`, `refund_to_account.rs`, `performance_cancellation.rs` |
@@ -26,7 +26,7 @@ mod compare;
 mod deposit;
 mod differences;
 mod find_order;
-mod forgotten;
+mod forgotten_orders;
 mod gateway;
 mod journal;
 mod late_capture;

@@ -38,11 +38,11 @@ const ACCOUNT_REFUSALS: [&str; 5] = [
 ];
 
 /// Why a refund fails whose money went back by hand, at least in part. Whoever asked can book it as paid by the provider.
-pub(super) const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
+const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
 /// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
 const NOT_PAID_BACK: &str = "NOT_PAID_BACK";
 /// Why a refund in cash is not booked while this node has no key with which it could ask the provider.
-pub(super) const NOT_COMPARED: &str = "NOT_COMPARED";
+const NOT_COMPARED: &str = "NOT_COMPARED";
 /// Why a refund fails of a deposit that the bank has taken back.
 pub(super) const DEPOSIT_REVERTED: &str = "DEPOSIT_REVERTED";
 /// What the reason of a refund begins with that a person has ended.
@@ -220,7 +220,8 @@ impl Payments {
             return RefundAnswer::Refused(reason);
         }
         let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
-        // That is no outage: the provider's console works. Where the key is gone for good, people close the difference first.
+        // Without a key the node cannot see a refund that was made in the provider's console. If the key is gone for good, people say so
+        // by closing the difference.
         if lacks_key && known.as_ref().is_none_or(|known| known.closure.is_none()) {
             return RefundAnswer::Refused(NOT_COMPARED.to_owned());
         }
@@ -303,6 +304,13 @@ impl Payments {
         self.retry_store(|| self.keep_difference(order.clone(), payment, &difference)).await;
         let (began_at, now) = (to_store(repayment.began_at), to_store(self.clock.now()));
         self.retry_store(|| self.store.reopen_difference(&payment.payment_key, began_at, now)).await;
+    }
+}
+
+impl RefundAnswer {
+    /// Whether it is a refusal because the provider may have less of the payment than the order says.
+    pub(super) fn doubts_balance(&self) -> bool {
+        matches!(self, Self::Refused(why) if why == PAID_BACK_BY_HAND || why == NOT_COMPARED)
     }
 }
 

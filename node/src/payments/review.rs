@@ -47,7 +47,7 @@ pub(super) struct ComparedOrder {
     /// Whether the provider has the payment.
     pub(super) is_found: bool,
     /// Whether it has paid back more than the order has booked.
-    has_less: bool,
+    has_unbooked_refund: bool,
     /// Whether the order was read from its row.
     is_forgotten: bool,
 }
@@ -93,7 +93,7 @@ impl Payments {
             Err(why) => return Ok(ReviewOutcome::OutOfReach(why)),
         };
         // A refund that waits for an account has no task, which would see that somebody has made it in the provider's console.
-        if repairs && compared.has_less && self.awaits_account(performance, compared.order) {
+        if repairs && compared.has_unbooked_refund && self.awaits_account(performance, compared.order) {
             drop(timeout(REPAIR_MAX, self.wait_for_refund_of(performance, compared.order)).await);
             compared = match self.compare_with_provider(performance, order).await? {
                 Ok(compared) => compared,
@@ -109,7 +109,8 @@ impl Payments {
             let (order, kind) = (compared.order, found.kind);
             metrics::counter!("earlybird_payments_repaired_total", "kind" => kind.as_str()).increment(1);
             tracing::info!(%performance, %order, %kind, "setting an order right");
-            // The journal says nothing of money that goes back without an order. If a crash or the provider keeps it from that, this does.
+            // The journal has no entry for the refund of a forgotten order. So it is kept as a difference first: if the node crashes or the
+            // provider refuses, the next run tries again.
             if let (DifferenceKind::CapturedOtherwise, true, Some(facts)) =
                 (kind, compared.is_forgotten, &compared.facts)
             {
@@ -171,7 +172,7 @@ impl Payments {
             facts: None,
             comparison: Comparison::Agree,
             is_found: false,
-            has_less: false,
+            has_unbooked_refund: false,
             is_forgotten,
         };
         let Some((_, any)) = orders.first() else { return Ok(Ok(without_payment)) };
@@ -180,19 +181,19 @@ impl Payments {
             return Ok(Ok(without_payment));
         };
         let comparison = match facts.compare_with_record(record.as_ref()) {
-            // It buys no seats any more.
+            // Money for a forgotten order buys no seats: it goes back.
             Comparison::Differ(late) if is_forgotten && late.kind == DifferenceKind::CapturedLate => {
                 Comparison::Differ(Difference { kind: DifferenceKind::CapturedOtherwise, ..late })
             }
             comparison => comparison,
         };
-        let has_less = record.as_ref().is_some_and(|record| facts.has_less(record));
+        let has_unbooked_refund = record.as_ref().is_some_and(|record| facts.has_unbooked_refund(record));
         Ok(Ok(ComparedOrder {
             order,
             facts: Some(facts),
             comparison,
             is_found: record.is_some(),
-            has_less,
+            has_unbooked_refund,
             is_forgotten,
         }))
     }

@@ -11,7 +11,7 @@ use super::bill::{Bill, read_bill};
 use super::journal::JournalOutcome;
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer};
 use super::reference::{REVERSION_MARK, order_reference, refund_mark};
-use super::refund::{DEPOSIT_REVERTED, NOT_COMPARED, PAID_BACK_BY_HAND, RefundAnswer, Repayment};
+use super::refund::{DEPOSIT_REVERTED, RefundAnswer, Repayment};
 use super::tasks::TaskGuard;
 use super::{Cancellation, PaymentName, Payments, paid_outside};
 use crate::runtime::failpoint::crash_here_in_tests;
@@ -119,7 +119,7 @@ impl Payments {
         crash_here_in_tests("refund-answered");
         // 3. A refund that lacks an account stays pending, without a task. One that the provider has refused is of no use.
         let is_reverted = answer == RefundAnswer::Reverted && repayment.rests_on_deposit();
-        let is_in_doubt = matches!(&answer, RefundAnswer::Refused(why) if [PAID_BACK_BY_HAND, NOT_COMPARED].contains(&why.as_str()));
+        let is_in_doubt = answer.doubts_balance();
         let action = match answer {
             RefundAnswer::Reverted if is_reverted => {
                 Action::FailRefund { refund, reason: DEPOSIT_REVERTED.into() }

@@ -10,6 +10,7 @@ use super::shard::Shard;
 
 /// Shorter than a performance usually stays in memory, so that one which is only looked at also gets rid of them.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
+/// A performance whose commits take longer is left to the next look.
 const COMMIT_WAIT_MAX: Duration = Duration::from_secs(1);
 
 pub(crate) async fn keep_forgetting_orders(directory: Arc<Directory>) {
@@ -30,7 +31,7 @@ pub(crate) async fn forget_old_orders(directory: &Directory) {
 
 /// The sale goes on between the steps. What is refused is tried again the next time.
 async fn forget_in_steps(shard: &Arc<Shard>) {
-    // Who misses an order in memory reads its row, which must say by then that it was declined.
+    // A forgotten order is read from its row, so its decline has to be in the store first.
     let (now, last) = (shard.now(), shard.read_state(|state| state.sequence()));
     if shard.wait_until_durable(last, COMMIT_WAIT_MAX).await.is_err() {
         return;

@@ -1,6 +1,6 @@
 -- The rows that have entries from $2 on: those that begin before $3, and the next one. That one tells a missing row from the end of the
 -- journal. One that begins there is read whatever it says of its length, which may be damaged. The last columns are the chain of the row
--- before, and the names of buyers. That chain is looked up for the first row alone: for each one, that took most of the time.
+-- before, and the names of buyers. That chain is looked up for the first row alone: the others follow the row before them.
 SELECT sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten,
     CASE WHEN checksum IS NOT NULL AND sequence <= $2 THEN (
         SELECT previous.chain FROM journal AS previous

@@ -156,12 +156,12 @@ fn check_amounts(evidence: &Evidence<'_>, findings: &mut Findings) {
         wrong,
     );
     if *rise_minor != 0 {
-        check_rise(evidence, dearer, findings);
+        check_prices_rise_once(evidence, dearer, findings);
     }
 }
 
 /// Takes the number of each order's hold, and whether it has the higher prices.
-fn check_rise(evidence: &Evidence<'_>, mut dearer: Vec<(u64, bool)>, findings: &mut Findings) {
+fn check_prices_rise_once(evidence: &Evidence<'_>, mut dearer: Vec<(u64, bool)>, findings: &mut Findings) {
     for record in &evidence.ledger.records {
         let Entry::Held(_, ack) = record.entry else { continue };
         let prices = ack.seats.as_slice().iter().filter_map(|seat| evidence.rules.prices.get(*seat as usize));

@@ -261,7 +261,7 @@ async fn watch(shared: Arc<Shared>, wire: Wire, buyer: Buyer, lane: mpsc::Sender
                 let Some(mut ack) = offer_ack(&shared, &offer) else { continue };
                 if shared.options.dearer_after.is_some() {
                     ack.amount_minor =
-                        read_amount(&shared, &wire, buyer, &offer).await.unwrap_or(ack.amount_minor);
+                        read_offer_amount(&shared, &wire, buyer, &offer).await.unwrap_or(ack.amount_minor);
                 }
                 let _ = shared.desk.try_send(News::Left(Seat(offer.seat), buyer));
                 // How long the message was under way is not known, so its remaining time proves nothing to the check.
@@ -276,7 +276,7 @@ async fn watch(shared: Arc<Shared>, wire: Wire, buyer: Buyer, lane: mpsc::Sender
 }
 
 /// What an offer costs where prices change. None if it is gone, and cannot be paid anyway.
-async fn read_amount(shared: &Shared, wire: &Wire, buyer: Buyer, offer: &Offer) -> Option<i64> {
+async fn read_offer_amount(shared: &Shared, wire: &Wire, buyer: Buyer, offer: &Offer) -> Option<i64> {
     let request = GetHoldRequest { name: offer.hold.clone(), buyer_id: shared.names.buyer(buyer) };
     let get = || async { seating(wire).get_hold(request.clone()).await };
     Some(until_reachable(shared.options.patience, get).await.ok()?.into_inner().amount_minor)

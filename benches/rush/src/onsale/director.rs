@@ -127,8 +127,10 @@ impl<'a> Director<'a> {
 
     pub(super) async fn run(mut self, mut stop: BoxFuture<'_, ()>) -> anyhow::Result<OnsaleOutcome> {
         let (shared, wire) = (Arc::clone(&self.shared), self.wire.clone());
+        let sale =
+            async { tokio::try_join!(raise_prices_in_sale(&shared, &wire), self.follow_curve().map(Ok)) };
         let stopped = tokio::select! {
-            followed = async { tokio::try_join!(make_dearer(&shared, &wire), self.follow_curve().map(Ok)) } => followed.map(|_| false)?,
+            ended = sale => ended.map(|_| false)?,
             () = &mut stop => true,
         };
         self.shared.stop.store(stopped, Ordering::Relaxed);
@@ -338,7 +340,7 @@ impl<'a> Director<'a> {
 }
 
 /// Raises the prices in the middle of the sale, if that is asked for.
-async fn make_dearer(shared: &Shared, wire: &Wire) -> anyhow::Result<()> {
+async fn raise_prices_in_sale(shared: &Shared, wire: &Wire) -> anyhow::Result<()> {
     let Some(after) = shared.options.dearer_after else { return Ok(()) };
     tokio::time::sleep(shared.opening.after(shared.options.compressed(after)).since(shared.clock.now()))
         .await;

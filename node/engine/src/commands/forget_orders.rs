@@ -83,24 +83,11 @@ mod tests {
         Stage::new(Limits { over_time: LimitsOverTime::NONE, ..Limits::default() })
     }
 
-    fn pay(stage: &mut Stage, buyer: &str, hold: HoldId) -> OrderId {
-        let (buyer, tickets, payment_key) = (buyer.into(), Box::default(), "key".into());
-        stage.must(Action::BeginPayment {
-            buyer,
-            hold,
-            tickets,
-            amount_minor: 100,
-            payment_key,
-            coupon: None,
-        });
-        stage.state.last_order()
-    }
-
     /// The buyer is declined so often for one hold of the seat 9.
     fn decline(stage: &mut Stage, buyer: &str, times: usize) -> HoldId {
         let hold = stage.hold(buyer, &[9]);
         for _ in 0..times {
-            let order = pay(stage, buyer, hold);
+            let order = stage.begin_to_pay(buyer, hold, 100);
             stage.must(Action::DeclinePayment { order, reason: "no".into() });
         }
         hold
@@ -130,7 +117,7 @@ mod tests {
         give_up(&mut stage, "ben", 1);
         give_up(&mut stage, "ann", 1);
         let hold = decline(&mut stage, "cat", 1);
-        let order = pay(&mut stage, "cat", hold);
+        let order = stage.begin_to_pay("cat", hold, 100);
         stage.must(Action::ConfirmPayment { order, receipt: Receipt::default() });
         let order = stage.begin_payment("dan", &[1]);
         stage.must(Action::DeclinePayment { order, reason: "no".into() });
@@ -168,7 +155,7 @@ mod tests {
         assert_eq!(numbers(&stage.state), (591..=600).collect::<Vec<_>>());
         assert_restorable(&stage.state);
         let hold = stage.hold("ann", &[0]);
-        assert_eq!(pay(&mut stage, "ann", hold), OrderId(601));
+        assert_eq!(stage.begin_to_pay("ann", hold, 100), OrderId(601));
     }
 
     #[test]

@@ -447,7 +447,9 @@ mod tests {
             stage.state.write_in_form(form);
             let seats = [SeatIndex(seat)].into_iter().collect();
             let command = Command { by: caller_name("admin", "kim"), ..Action::Block { seats }.into() };
-            let Ok(Decision::Commit(entry)) = decide(&stage.state, stage.now, &command) else { panic!() };
+            let Ok(Decision::Commit(entry)) = decide(&stage.state, stage.now, &command) else {
+                panic!("the seat is free")
+            };
             assert_eq!(&*entry.by, expected);
             evolve(&mut stage.state, &entry, &mut Vec::new());
         }

@@ -69,7 +69,7 @@ struct Taken {
     clients: Vec<Arc<Connection>>,
     nodes: usize,
     by_network: HashMap<IpAddr, usize>,
-    /// Each connection of an organiser has a clone. There are as many as the identity provider knows.
+    /// Each connection of an organiser holds a clone, so the count of references tells how many they have. Only signed tokens add a name.
     by_organiser: HashMap<Box<str>, Arc<()>>,
 }
 
@@ -97,7 +97,7 @@ impl Taken {
     }
 
     /// Closes a connection of an organiser who has more than `share` of them, and is not that of the newcomer.
-    fn displace_rival(&mut self, newcomer: &Connection, share: usize) -> bool {
+    fn displace_large_organiser(&mut self, newcomer: &Connection, share: usize) -> bool {
         let is_own = |theirs: &Arc<()>| newcomer.organiser.get().is_some_and(|own| Arc::ptr_eq(own, theirs));
         self.displace_client(|client| {
             client
@@ -194,7 +194,7 @@ impl Places {
         let is_full = visitor == Visitor::Client && taken.clients.len() >= clients_max;
         let has_room = !is_full
             || taken.displace_idle_client()
-            || taken.displace_rival(connection, clients_max / ORGANISER_PARTS);
+            || taken.displace_large_organiser(connection, clients_max / ORGANISER_PARTS);
         if !has_room || !remove(&mut taken.strangers, connection) {
             return false;
         }
@@ -233,7 +233,7 @@ pub(crate) struct Connection {
     network: IpAddr,
     /// None for a stranger.
     visitor: OnceLock<Visitor>,
-    /// Of the first call that has one.
+    /// Counts it for the organiser whose token it has shown first.
     organiser: OnceLock<Arc<()>>,
     /// Index in the list of strangers or of clients; the largest number when it is in neither. Changed under the lock of the places.
     index: AtomicUsize,
@@ -395,15 +395,18 @@ impl Connection {
             tokio::time::sleep(max).await;
             let recent = Arc::strong_count(&self.recent_answers.lock());
             let old = Arc::strong_count(&self.answers).saturating_sub(recent);
+            let has_old_answers = old > FEW_ANSWERS;
+            // Pages beyond a connection's own take places that all share.
             let has_further_pages = old.min(Arc::strong_count(&self.open_pages) - 1) > OWN_PAGES_MAX;
-            if old <= FEW_ANSWERS && !has_further_pages || self.visitor.get() == Some(&Visitor::Node) {
+            if !(has_old_answers || has_further_pages) || self.visitor.get() == Some(&Visitor::Node) {
                 continue;
             }
             let reads = self.has_read.load(Ordering::Relaxed) && old <= MANY_ANSWERS;
-            let are_too_many = old > FEW_ANSWERS
-                && Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX
-                || has_further_pages && self.places.further_pages.available_permits() < FURTHER_PAGES_MAX / 2;
-            if !reads && are_too_many {
+            let answers_pile_up =
+                has_old_answers && Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX;
+            let pages_pile_up =
+                has_further_pages && self.places.further_pages.available_permits() < FURTHER_PAGES_MAX / 2;
+            if !reads && (answers_pile_up || pages_pile_up) {
                 return;
             }
             // Look again, even if there are no further answers.

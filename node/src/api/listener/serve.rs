@@ -66,7 +66,7 @@ impl ConnectionServer {
         http.http1().timer(TokioTimer::new()).max_buf_size(HTTP1_BUFFER_BYTES_MAX);
         http.http2()
             .timer(TokioTimer::new())
-            // Clients of gRPC have no use for it.
+            // Only caches read the header `date`, and they stand before the port for browsers.
             .auto_date_header(false)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)

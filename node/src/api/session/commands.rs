@@ -347,9 +347,9 @@ impl Session {
         //    queue is left to commands that change something. It is skipped while a command that may free seats is undecided. One that only
         //    waits for its commit does not count: in a burst, some release of each session always does.
         let requests = route.batch.iter().filter_map(|ready| ready.command.request.map(|stamp| stamp.id));
-        let has_return = !route.may_look_ahead()
+        let batch_may_free_seats = !route.may_look_ahead()
             && route.batch.iter().any(|ready| may_free_seats(CommandKind::of_action(&ready.command.action)));
-        let preview = (!has_return && shard.is_open()).then(|| shard.preview_holds(requests));
+        let preview = (!batch_may_free_seats && shard.is_open()).then(|| shard.preview_holds(requests));
         let preview = preview.filter(|preview| route.may_look_ahead() || preview.knows_all_returns());
         let mut rejected = std::mem::take(&mut self.rejected);
         let is_forwarded = self.origin.is_forwarded;

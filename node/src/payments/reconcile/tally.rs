@@ -88,7 +88,7 @@ impl Payments {
     }
 
     /// Reads all transactions of the window that are of this server's orders. Those that cannot be read are named in the log. Returns the
-    /// organisers whose merchant accounts are missing, since their secret keys are missing or not accepted.
+    /// organisers whose merchant accounts were left out, since the node lacks their secret keys or the provider refuses them.
     pub(in crate::payments) async fn read_transactions(
         &self,
         window: Window,

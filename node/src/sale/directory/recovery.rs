@@ -56,7 +56,7 @@ pub(crate) async fn recover_beside_sales(
     let snapshot = store.latest_snapshot(&info.id).await?;
     let mut recovered = decode_in_thread(info, snapshot).await?;
     let mut page = recovered.read_next_entries(store, info, JOURNAL_PAGE_ENTRIES).await?;
-    // Reading and checking a page takes about as long as replaying one, so a long journal has both done at once.
+    // The next page is read while another thread replays this one.
     while let Some(last) = page.last().filter(|_| page.len() >= JOURNAL_PAGE_ENTRIES) {
         let next = store.journal(&info.id, last.sequence, JOURNAL_PAGE_ENTRIES);
         let replaying = spawn_blocking(move || recovered.replay_entries(&page).map(|()| recovered));

@@ -106,7 +106,7 @@ pub struct Shard {
     invalidated: AtomicBool,
     /// The actor must not change the state: the bucket is being handed over, or a name is being erased.
     sealed: AtomicBool,
-    /// This activation ended because nothing is due, and nothing changes until somebody asks for the performance again. Watches keep it when the shard is gone.
+    /// This activation ended because nothing is due, and nothing changes until somebody asks for the performance again.
     at_rest: Arc<AtomicBool>,
     /// Number of all commands so far, from which `rate` is measured.
     commands: AtomicU64,
@@ -470,7 +470,7 @@ impl Shard {
         self.at_rest.load(Ordering::Acquire)
     }
 
-    /// The same, for those who outlive the shard.
+    /// The flag behind `is_at_rest`, which a watch keeps after the shard is gone.
     pub(crate) fn rest_flag(&self) -> &Arc<AtomicBool> {
         &self.at_rest
     }

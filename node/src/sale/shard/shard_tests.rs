@@ -9,20 +9,8 @@ use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use super::*;
 use crate::config::{Config, LaneConfig};
 use crate::node::Node;
-use crate::node::node_tests::{House, command, held, hold, until};
+use crate::node::node_tests::{House, command, held, hold, pay, until};
 use crate::runtime::clock::Clock;
-
-fn pay(number: u8, buyer: &str, hold: HoldId) -> Command {
-    let action = Action::BeginPayment {
-        buyer: BuyerId::from(buyer),
-        hold,
-        tickets: Box::default(),
-        amount_minor: 1_000,
-        payment_key: "key".into(),
-        coupon: None,
-    };
-    command(number, action)
-}
 
 fn join(number: u8, buyer: &str, seat: u32) -> Command {
     command(number, Action::JoinWaitlist { buyer: BuyerId::from(buyer), grade: None, seat: SeatIndex(seat) })
@@ -183,8 +171,9 @@ async fn what_buyers_hear_of_their_own_is_durable() {
         Action::BeginRefund { by, order, seats: Default::default(), note: "".into(), to_account: false },
     );
     let own = [join(11, "ann", 1), refund.clone()];
-    for asked in
-        [pay(3, "ann", ann), pay(4, "ann", ann), join(5, "ann", 2), join(6, "ann", 2)].into_iter().chain(own)
+    for asked in [pay(3, "ann", ann, "key"), pay(4, "ann", ann, "key"), join(5, "ann", 2), join(6, "ann", 2)]
+        .into_iter()
+        .chain(own)
     {
         assert_eq!(shard.submit_and_wait(asked.clone(), None).await, unknown, "{asked:?}");
     }
@@ -200,7 +189,7 @@ async fn what_buyers_hear_of_their_own_is_durable() {
     until("all is durable", || shard.durable_sequence() == shard.read_state(State::sequence)).await;
     for (asked, told) in [
         (join(11, "ann", 1), Rejection::AlreadyHolder),
-        (pay(4, "ann", ann), Rejection::PaymentInProgress(order)),
+        (pay(4, "ann", ann, "key"), Rejection::PaymentInProgress(order)),
         (join(6, "ann", 2), Rejection::AlreadyWaiting),
     ] {
         assert_eq!(shard.submit_and_wait(asked, None).await, Err(Failure::Rejected(told)));
@@ -248,7 +237,7 @@ fn sell(mut state: State, orders: u32, now: Timestamp) -> State {
         let Answer::Held { hold, .. } = act(Action::Hold { buyer: buyer.clone(), grade: None, seats }) else {
             panic!("the seat is free")
         };
-        let pay = pay(0, &buyer.0, hold).action;
+        let pay = pay(0, &buyer.0, hold, "key").action;
         let Answer::PaymentBegun { order, .. } = act(pay) else { panic!("it is held") };
         act(Action::ConfirmPayment { order, receipt: Receipt::default() });
         let by = RefundBy::Admin { fee_minor: 0 };

@@ -137,7 +137,6 @@ async fn an_account_that_the_provider_refuses_leaves_the_seats_sold() {
     assert_eq!(refunded.state(), State::Refunded);
 }
 
-/// Whatever is open to be paid into is closed, and what was paid waits for somebody to say where it goes.
 #[tokio::test]
 async fn a_refund_that_waits_for_an_account_may_be_made_in_the_console() {
     let shop = open(Behaviour::default()).await;
@@ -152,6 +151,7 @@ async fn a_refund_that_waits_for_an_account_may_be_made_in_the_console() {
     assert_eq!(shop.books(), (STALLS_MINOR, STALLS_MINOR));
 }
 
+/// Whatever is open to be paid into is closed, and what was paid waits for somebody to say where it goes.
 #[tokio::test]
 async fn a_cancelled_performance_closes_accounts_and_asks_for_others() {
     let mut shop = open(Behaviour::default()).await;

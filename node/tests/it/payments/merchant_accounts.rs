@@ -24,12 +24,13 @@ async fn open_store(folder: &TempDir) -> Arc<dyn Store> {
     earlybird_persistence::open(&url).await.expect("the store opens")
 }
 
+const ALL_TIME: Window = Window { from: Timestamp(1_600_000_000_000), to: Timestamp(4_000_000_000_000) };
+
 /// The organisers whose accounts are not listed, and the payment keys of all other transactions.
 async fn list_all(accounts: &MerchantAccounts, limit: usize) -> (Vec<String>, Vec<String>) {
-    let window = Window { from: Timestamp(1_600_000_000_000), to: Timestamp(4_000_000_000_000) };
     let (mut refused, mut listed, mut after) = (Vec::new(), Vec::new(), None::<String>);
     loop {
-        let page = accounts.list_transactions(window, after.as_deref(), limit).await.expect("it answers");
+        let page = accounts.list_transactions(ALL_TIME, after.as_deref(), limit).await.expect("it answers");
         refused.extend(page.refused_account);
         listed.extend(page.transactions.into_iter().map(|movement| movement.payment.payment_key));
         after = page.next_after;
@@ -82,6 +83,8 @@ async fn organisers_are_paid_into_their_own_accounts() {
     let (_, listed) = list_all(&accounts, 1).await;
     let house = ["blue--aida", "carmen", "blue-square--carmen", "blue--aida"];
     assert_eq!(listed, [&house[..], &["blue--carmen"; 2]].concat());
+    let gone = accounts.list_transactions(ALL_TIME, Some("red/x"), 1).await.expect("it answers");
+    assert_eq!(gone.refused_account.as_deref(), Some("red"), "the rest would be left out unnoticed");
 }
 
 #[tokio::test]

@@ -4,7 +4,7 @@ import type { Hall } from "../hall/hall";
 import type { Buyer } from "./buyer";
 import { h } from "./dom";
 import type { Sale } from "./sale";
-import { formatMoney, keep, type Language, type Words } from "./words";
+import { cacheFormat, formatMoney, type Language, type Words } from "./words";
 
 export interface PanelState {
   sale: Sale;
@@ -36,7 +36,7 @@ export const money = ({ sale, language }: PanelState, amount: number): string =>
 export const formatTime = ({ language, timeZone, sale: { venue } }: PanelState, time: number | string): string => {
   const zone = venue.timeZone || timeZone || undefined;
   const make = () => new Intl.DateTimeFormat(language === "en" ? "en-GB" : language, { dateStyle: "full", timeStyle: "short", timeZone: zone });
-  return keep(`${language} time ${zone}`, make).format(new Date(time));
+  return cacheFormat(`${language} time ${zone}`, make).format(new Date(time));
 };
 
 export function nameSeat(hall: Hall, words: Words, seat: number): string {

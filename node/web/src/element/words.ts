@@ -263,8 +263,8 @@ export const WORDS: Record<Language, Words> = { en, ko };
 
 const formats = new Map<string, unknown>();
 
-/** Makes a format once: that takes a hundred times as long as to use it, and the panel is written four times a second. */
-export function keep<Format>(key: string, make: () => Format): Format {
+/** Makes a format only once: that is slow, and the panel is written four times a second. */
+export function cacheFormat<Format>(key: string, make: () => Format): Format {
   if (!formats.has(key)) formats.set(key, make());
   return formats.get(key) as Format;
 }
@@ -272,7 +272,7 @@ export function keep<Format>(key: string, make: () => Format): Format {
 /** An amount in minor units, as people write it: "₩132,000", "132,000원". */
 export function formatMoney(amount: number, currency: string, language: Language): string {
   if (language === "ko" && currency === "KRW") return `${amount.toLocaleString("ko")}원`;
-  const format = keep(`${language} ${currency}`, () => new Intl.NumberFormat(language, { style: "currency", currency }));
+  const format = cacheFormat(`${language} ${currency}`, () => new Intl.NumberFormat(language, { style: "currency", currency }));
   return format.format(amount / 10 ** (format.resolvedOptions().maximumFractionDigits ?? 0));
 }
 

@@ -24,7 +24,7 @@ impl Payments {
         if self.read_shard(performance, look).await?.is_none() {
             return Ok(None);
         }
-        let row = self.read_rows(|| self.store.order(performance, store::OrderId(order.0))).await?;
+        let row = self.read_unless_damaged(|| self.store.order(performance, store::OrderId(order.0))).await?;
         Ok(row.map(|row| {
             let (amount_minor, currency) = (row.amount_minor, row.currency.to_string());
             let charge = Charge {
@@ -44,11 +44,11 @@ impl Payments {
         order: OrderId,
     ) -> Result<Vec<(OrderId, OrderFacts)>, OutOfReach> {
         let Some(bill) = self.read_forgotten_bill(performance, order).await? else { return Ok(Vec::new()) };
-        self.read_rows(|| self.read_orders_of(&bill.charge.payment)).await
+        self.read_unless_damaged(|| self.read_orders_of(&bill.charge.payment)).await
     }
 
     /// Reads until the store answers. A damaged row stays damaged.
-    async fn read_rows<T, F>(&self, read: impl Fn() -> F) -> Result<T, OutOfReach>
+    async fn read_unless_damaged<T, F>(&self, read: impl Fn() -> F) -> Result<T, OutOfReach>
     where
         F: Future<Output = Result<T, StoreError>>,
     {
@@ -71,7 +71,7 @@ mod tests {
 
     use super::*;
     use crate::node::Node;
-    use crate::node::node_tests::{House, command, held, hold, provider};
+    use crate::node::node_tests::{House, command, held, hold, pay, provider};
     use crate::payments::compare::DifferenceKind;
     use crate::payments::{PaymentOutcome, Window};
     use crate::sale::old_orders::forget_old_orders;
@@ -83,19 +83,19 @@ mod tests {
     /// Order 1 is declined and given up, order 2 is paid, and a day passes. Returns the hour in which that happened.
     async fn decline_long_ago(node: &Node, shard: &Arc<Shard>, key: &str) -> Window {
         let began_at = node.clock.now();
-        let pay = async |number: u8, buyer: &str, key: &str| {
+        let buy = async |number: u8, buyer: &str, key: &str| {
             let hold = held(shard.submit_and_wait(hold(number, buyer, number.into()), None).await);
-            let (buyer, tickets, payment_key) = (buyer.into(), Box::default(), key.into());
-            let payment =
-                Action::BeginPayment { buyer, hold, tickets, amount_minor: 1_000, payment_key, coupon: None };
-            shard.submit_and_wait(command(number + 10, payment), None).await.expect("the payment begins");
+            shard
+                .submit_and_wait(pay(number + 10, buyer, hold, key), None)
+                .await
+                .expect("the payment begins");
             (hold, node.payments.settle_payment(shard, OrderId(number.into())).await)
         };
-        let (hold, outcome) = pay(1, "ann", key).await;
+        let (hold, outcome) = buy(1, "ann", key).await;
         assert!(matches!(outcome, PaymentOutcome::Declined { .. }), "{outcome:?}");
         let release = Action::ReleaseHold { buyer: "ann".into(), hold };
         shard.submit_and_wait(command(20, release), None).await.expect("it lives");
-        assert_eq!(pay(2, "ben", "key").await.1, PaymentOutcome::Paid);
+        assert_eq!(buy(2, "ben", "key").await.1, PaymentOutcome::Paid);
         node.clock.advance(Duration::from_secs(25 * 3_600));
         forget_old_orders(&node.directory).await;
         Window { from: Timestamp(began_at.0 - 60_000), to: began_at.plus(Millis(3_600_000)) }
@@ -112,16 +112,7 @@ mod tests {
         let (node, shard) = house.start(&config).await;
         let window = decline_long_ago(&node, &shard, LATE_KEY).await;
         assert!(shard.read_state(|state| state.has_forgotten(OrderId(1))));
-        let (buyer, tickets, payment_key) = ("ann".into(), Box::default(), LATE_KEY.into());
-        let again = Action::BeginPayment {
-            buyer,
-            hold: HoldId(1),
-            tickets,
-            amount_minor: 1_000,
-            payment_key,
-            coupon: None,
-        };
-        let answer = shard.submit_and_wait(command(11, again), None).await;
+        let answer = shard.submit_and_wait(pay(11, "ann", HoldId(1), LATE_KEY), None).await;
         assert_eq!(
             answer,
             Err(Failure::Rejected(Rejection::HoldNotFound)),
