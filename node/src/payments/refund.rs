@@ -41,7 +41,7 @@ const ACCOUNT_REFUSALS: [&str; 5] = [
 const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
 /// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
 const NOT_PAID_BACK: &str = "NOT_PAID_BACK";
-/// Why a refund in cash is not booked while this node has no key with which it could ask the provider.
+/// Why a refund in cash is not booked while this node has no key with which it can see the payment.
 const NOT_COMPARED: &str = "NOT_COMPARED";
 /// Why a refund fails of a deposit that the bank has taken back.
 pub(super) const DEPOSIT_REVERTED: &str = "DEPOSIT_REVERTED";
@@ -203,14 +203,18 @@ impl Payments {
     /// difference: that may be this one. Where the provider does not tell, the last comparison counts, since that is when people pay in cash.
     async fn check_paid_outside(&self, repayment: &Repayment, guard: &TaskGuard) -> RefundAnswer {
         let payment = &repayment.cancellation.payment;
-        let (mut backoff, mut found, mut lacks_key) = (self.provider_backoff(), None, false);
+        let (mut backoff, mut found, mut unseen_as) = (self.provider_backoff(), None, None);
         for _ in 0..QUESTIONS_MAX {
             match self.call_provider(self.gateway.find_payment(payment)).await {
                 Err(GatewayError::Unknown { .. }) if guard.ended_because().is_none() => {
                     guard.wait_for_news(backoff.next_pause()).await
                 }
                 answer => {
-                    lacks_key = matches!(answer, Err(GatewayError::Misconfigured(_)));
+                    unseen_as = match answer {
+                        Err(GatewayError::Misconfigured(_)) => Some(DifferenceKind::NotCompared),
+                        Ok(None) => Some(DifferenceKind::OrderWithoutCapture),
+                        _ => None,
+                    };
                     found = answer.ok().flatten();
                     break;
                 }
@@ -220,10 +224,18 @@ impl Payments {
             return RefundAnswer::Refused(reason);
         }
         let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
-        // Without a key the node cannot see a refund that was made in the provider's console. If the key is gone for good, people say so
-        // by closing the difference.
-        if lacks_key && known.as_ref().is_none_or(|known| known.closure.is_none()) {
-            return RefundAnswer::Refused(NOT_COMPARED.to_owned());
+        // With a missing or wrong key the node cannot see a refund that was made in the provider's console. If the key is gone for good,
+        // people say so by closing the difference that tells of it. One of another kind that they have closed says nothing of the key.
+        if let Some(kind) = unseen_as {
+            let closed = known.as_ref().filter(|known| known.closure.is_some());
+            if closed.is_none_or(|closed| &*closed.kind != kind.as_str()) {
+                if closed.is_some() {
+                    let order = Some((repayment.hold.performance.clone(), repayment.order));
+                    let reopened = Difference::not_compared();
+                    self.retry_store(|| self.keep_difference(order.clone(), payment, &reopened)).await;
+                }
+                return RefundAnswer::Refused(NOT_COMPARED.to_owned());
+            }
         }
         let known = known.filter(|known| &*known.kind == DifferenceKind::RefundUnknownToUs.as_str());
         let is_unbooked = match found {
@@ -301,7 +313,11 @@ impl Payments {
         };
         let order = Some((repayment.hold.performance.clone(), repayment.order));
         let payment = &repayment.cancellation.payment;
-        self.retry_store(|| self.keep_difference(order.clone(), payment, &difference)).await;
+        // A refund that was made by hand says more: while it is known, the same money is not booked in cash.
+        let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
+        if known.is_none_or(|known| &*known.kind != DifferenceKind::RefundUnknownToUs.as_str()) {
+            self.retry_store(|| self.keep_difference(order.clone(), payment, &difference)).await;
+        }
         let (began_at, now) = (to_store(repayment.began_at), to_store(self.clock.now()));
         self.retry_store(|| self.store.reopen_difference(&payment.payment_key, began_at, now)).await;
     }

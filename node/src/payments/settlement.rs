@@ -119,7 +119,7 @@ impl Payments {
         crash_here_in_tests("refund-answered");
         // 3. A refund that lacks an account stays pending, without a task. One that the provider has refused is of no use.
         let is_reverted = answer == RefundAnswer::Reverted && repayment.rests_on_deposit();
-        let is_in_doubt = answer.doubts_balance();
+        let mut is_in_doubt = answer.doubts_balance();
         let action = match answer {
             RefundAnswer::Reverted if is_reverted => {
                 Action::FailRefund { refund, reason: DEPOSIT_REVERTED.into() }
@@ -131,8 +131,9 @@ impl Payments {
                     let (of, payment) = (Some((performance.clone(), order)), &repayment.cancellation.payment);
                     self.retry_store(|| self.keep_not_compared(of.clone(), payment)).await;
                 } else if self.is_owed_by_house(performance, &repayment).await {
-                    // For people: the amounts of both sides agree, so no comparison would find it.
                     self.keep_refusal(&repayment, &reason).await;
+                    // The provider may refuse because somebody has paid a part back by hand.
+                    is_in_doubt = true;
                 }
                 Action::FailRefund { refund, reason: reason.into() }
             }

@@ -3,6 +3,7 @@
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::order::State;
+use earlybird_proto::v1::payment_difference::Kind;
 use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::refund::{Reason as RefundReason, State as RefundState};
 use tonic::Code;
@@ -46,6 +47,15 @@ async fn differences(shop: &Shop) -> Vec<v1::PaymentDifference> {
     page.expect("a page").into_inner().differences
 }
 
+/// Closes the only difference that is open.
+async fn close_difference(shop: &Shop, order: &v1::Order, kind: Kind) {
+    let open: Vec<_> = differences(shop).await.iter().map(v1::PaymentDifference::kind).collect();
+    assert_eq!(open, [kind]);
+    let close =
+        v1::CloseDifferenceRequest { payment_key: order.payment_key.clone(), reason: "looked into".into() };
+    PaymentsClient::new(shop.house.server.channel()).close_difference(close).await.expect("it is open");
+}
+
 async fn end_refund(shop: &Shop, order: &v1::Order) -> Result<v1::Order, tonic::Status> {
     let request = v1::EndRefundRequest { name: order.name.clone(), reason: "closed card".into() };
     shop.house.admin.clone().end_refund(request).await.map(tonic::Response::into_inner)
@@ -66,11 +76,7 @@ async fn what_was_paid_back_by_hand_is_not_paid_again() {
         assert_eq!(refusal(&shop, request).await, "PAID_BACK_BY_HAND");
     }
     let open: Vec<_> = differences(&shop).await.iter().map(|open| (open.kind(), open.theirs_minor)).collect();
-    assert_eq!(
-        open,
-        [(v1::payment_difference::Kind::RefundUnknownToUs, STALLS_MINOR)],
-        "a refusal is remembered"
-    );
+    assert_eq!(open, [(Kind::RefundUnknownToUs, STALLS_MINOR)], "a refusal is remembered");
     for wrong in [
         v1::RefundOrderRequest { paid_outside: true, ..refund(&order, &[0]) },
         v1::RefundOrderRequest { paid_by_provider: true, ..refund(&order, &[0]) },
@@ -107,7 +113,7 @@ async fn a_seat_paid_back_in_cash_hides_none_that_was_paid_back_in_the_console()
     assert_eq!(refusal(&shop, refund(&order, &[1])).await, "PAID_BACK_BY_HAND");
     reconcile(&shop, true).await;
     let open: Vec<_> = differences(&shop).await.iter().map(v1::PaymentDifference::kind).collect();
-    assert_eq!(open, [v1::payment_difference::Kind::RefundUnknownToUs]);
+    assert_eq!(open, [Kind::RefundUnknownToUs]);
 
     let booked = orders.refund_order(by_provider(&order, &[1])).await.expect("it is booked");
     assert_eq!((booked.into_inner().state(), shop.books()), (State::Refunded, books));
@@ -136,12 +142,52 @@ async fn cash_is_not_booked_unseen_while_the_key_is_refused() {
     let shop = Shop::open().await;
     let order = bought(&shop, "sim.find-UNAUTHORIZED_KEY-always.1").await;
     assert_eq!(refusal(&shop, outside(&order, &[])).await, "NOT_COMPARED");
-    let close = v1::CloseDifferenceRequest {
-        payment_key: order.payment_key.clone(),
-        reason: "the account is closed".into(),
-    };
-    PaymentsClient::new(shop.house.server.channel()).close_difference(close).await.expect("it is open");
+    close_difference(&shop, &order, Kind::NotCompared).await;
     shop.house.orders.clone().refund_order(outside(&order, &[])).await.expect("it is booked");
+}
+
+/// So it answers to the valid key of another merchant account.
+#[tokio::test]
+async fn cash_is_not_booked_unseen_while_the_provider_does_not_find_the_payment() {
+    let shop = Shop::open().await;
+    let order = bought(&shop, "sim.find-NOT_FOUND_PAYMENT-always.1").await;
+    assert_eq!(refusal(&shop, outside(&order, &[])).await, "NOT_COMPARED");
+    close_difference(&shop, &order, Kind::OrderWithoutCapture).await;
+    shop.house.orders.clone().refund_order(outside(&order, &[])).await.expect("it is booked");
+}
+
+#[tokio::test]
+async fn closing_a_refused_refund_does_not_stand_for_a_missing_key() {
+    let shop = Shop::open().await;
+    let order =
+        bought(&shop, "sim.find-UNAUTHORIZED_KEY-always.cancel-NOT_CANCELABLE_PAYMENT-always.1").await;
+    finished(&shop.house, &cancel(&shop.house).await.job).await;
+    close_difference(&shop, &order, Kind::RefundRefused).await;
+    assert_eq!(refusal(&shop, outside(&order, &[])).await, "NOT_COMPARED");
+    close_difference(&shop, &order, Kind::NotCompared).await;
+    shop.house.orders.clone().refund_order(outside(&order, &[])).await.expect("it is booked");
+}
+
+/// While the provider does not answer, that difference is all that keeps the same money from going back in cash.
+#[tokio::test]
+async fn a_refused_refund_hides_none_that_was_made_in_the_console() {
+    for is_known_before in [true, false] {
+        let shop = Shop::open().await;
+        bought(&shop, "key").await;
+        let by_hand = serde_json::json!({ "cancelReason": "by hand", "cancelAmount": STALLS_MINOR / 3 });
+        shop.by_hand("key/cancel", &by_hand).await;
+        if is_known_before {
+            reconcile(&shop, true).await;
+        }
+        finished(&shop.house, &cancel(&shop.house).await.job).await;
+        let open: Vec<_> =
+            differences(&shop).await.iter().map(|open| (open.kind(), open.theirs_minor)).collect();
+        assert_eq!(
+            open,
+            [(Kind::RefundUnknownToUs, 2 * STALLS_MINOR - STALLS_MINOR / 3)],
+            "{is_known_before}"
+        );
+    }
 }
 
 /// That is when people pay in cash.
@@ -210,7 +256,7 @@ async fn a_refund_that_is_refused_without_end_can_be_ended() {
         page.into_inner().differences.pop()
     })
     .await;
-    assert_eq!(difference.kind(), v1::payment_difference::Kind::RefundRefused);
+    assert_eq!(difference.kind(), Kind::RefundRefused);
     assert_eq!((difference.provider_code.as_str(), &difference.order), ("COMMON_ERROR", &order.name));
 
     let ended = end_refund(&shop, &order).await.expect("it ends");
