@@ -72,6 +72,13 @@ pub trait CommitStore {
     /// [`StoreError::Unavailable`].
     async fn next_commit(&self) -> Result<u64, StoreError>;
 
+    /// A number above those of all rows that were acknowledged so far. [`CommitStore::next_commit`] reaches it once all earlier
+    /// transactions are over.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn behind_last_commit(&self) -> Result<u64, StoreError>;
+
     /// Some rows in the order of their commits: those behind a row, of commits below `before`, which is a number that
     /// [`CommitStore::next_commit`] has returned. None once all are read, or when the row itself is gone, which
     /// [`CommitStore::committed_row`] tells. They are as durable as what was acknowledged.

@@ -60,6 +60,9 @@ pub enum ChangesError {
     /// A row of a journal that cannot be what was written.
     #[error("{0}")]
     Damaged(Box<str>),
+    /// Changes that were acknowledged before the reader came cannot be told yet.
+    #[error("a transaction that stays open on the database's server holds up further changes")]
+    HeldUp,
     #[error("the node has too many readers of changes")]
     TooManyReaders,
     #[error(transparent)]

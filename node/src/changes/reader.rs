@@ -5,13 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use earlybird_persistence::{CommittedRow, PerformanceId, Sequence, StoreError};
+use earlybird_persistence::{CommitPlace, CommittedRow, PerformanceId, Sequence, StoreError};
 use earlybird_proto::v1::change::Type;
 use tokio::sync::OwnedSemaphorePermit;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 
 use super::change::{EncodedChange, write_hint};
 use super::cursor::{Cursor, LastRow};
+use super::recent::READ_EVERY;
 use super::{Changes, ChangesError, Rows, encode_rows};
 
 /// The cursor of who wants only what is new.
@@ -20,6 +21,8 @@ const NOW: &str = "now";
 const MESSAGE_BYTES_MAX: usize = 256 * 1024;
 /// A reader for whom nothing was found hears of its cursor after so long, so that it need not read all of it again.
 const CURSOR_EVERY: Duration = Duration::from_secs(1);
+/// How long a reader that does not follow waits for a transaction that began before the last rows.
+const HELD_UP_MAX: Duration = Duration::from_secs(5);
 
 /// What a reader wants.
 #[derive(Clone, Debug, Default)]
@@ -58,11 +61,10 @@ pub(crate) struct ChangeBatch {
 pub(crate) struct ChangeReader {
     changes: Arc<Changes>,
     filter: ChangeFilter,
-    follows: bool,
     /// Whether much may have happened since its cursor.
     is_behind: bool,
-    /// Whoever does not follow reads commits below this number.
-    until: u64,
+    /// Whoever does not follow reads commits below this number: all that was acknowledged before it came.
+    until: Option<u64>,
     cursor: Cursor,
     /// What was read of the journals, and which row is next.
     rows: Rows,
@@ -142,12 +144,12 @@ impl Changes {
             }
             cursor
         };
+        let until = if follows { None } else { Some(self.store.behind_last_commit().await?) };
         Ok(ChangeReader {
             changes: Arc::clone(self),
             filter,
-            follows,
             is_behind,
-            until: next,
+            until,
             cursor,
             rows,
             next_row: 0,
@@ -162,7 +164,7 @@ impl ChangeReader {
     /// Waits for the next message. None once all is told to who does not follow.
     ///
     /// # Errors
-    /// The store does not answer, or has lost what was read; a damaged row is next.
+    /// The store does not answer, or has lost what was read; a damaged row is next; an open transaction holds up the rest.
     pub(crate) async fn next(&mut self) -> Result<Option<ChangeBatch>, ChangesError> {
         loop {
             let changes = self.take_changes()?;
@@ -237,15 +239,32 @@ impl ChangeReader {
             return Ok(true);
         }
         let place = self.cursor.place();
-        if self.follows {
+        let Some(until) = self.until else {
             self.rows = self.changes.follow(&place, &mut self.is_behind).await?;
             // Others may have been behind this reader.
             self.next_row = self.rows.partition_point(|row| row.place <= place);
             return Ok(true);
-        }
-        let _permit = self.changes.catching_up.acquire().await;
-        self.rows = self.changes.read_commits(&place, self.until).await?;
+        };
+        self.rows = self.read_until(&place, until).await?;
         Ok(!self.rows.is_empty())
+    }
+
+    /// Reads further rows of commits below a number, and waits for the transactions among them that are not over.
+    async fn read_until(&self, place: &CommitPlace, until: u64) -> Result<Rows, ChangesError> {
+        let began = Instant::now();
+        loop {
+            let permit = self.changes.catching_up.acquire().await;
+            let next = self.changes.store.next_commit().await?;
+            let rows = self.changes.read_commits(place, next.min(until)).await?;
+            drop(permit);
+            if !rows.is_empty() || next >= until {
+                return Ok(rows);
+            }
+            if began.elapsed() >= HELD_UP_MAX {
+                return Err(ChangesError::HeldUp);
+            }
+            sleep(READ_EVERY).await;
+        }
     }
 
     /// Reads further rows of the past, from the next performance that is wanted.

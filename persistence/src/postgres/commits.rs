@@ -70,6 +70,13 @@ impl CommitStore for PostgresStore {
         unsigned(next, "the next commit")
     }
 
+    async fn behind_last_commit(&self) -> Result<u64, StoreError> {
+        let query = sqlx::query_scalar(include_str!("../../sql/postgres/behind_last_commit.sql"));
+        let behind =
+            on!(self.readers, |connection| async { query.fetch_one(connection).await.map_err(store_error) })?;
+        unsigned(behind, "the last commit")
+    }
+
     async fn committed_rows(
         &self,
         after: &CommitPlace,

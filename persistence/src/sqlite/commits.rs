@@ -24,6 +24,10 @@ impl CommitStore for SqliteStore {
         unsigned(self.answer(call).await?, "the next commit")
     }
 
+    async fn behind_last_commit(&self) -> Result<u64, StoreError> {
+        self.next_commit().await
+    }
+
     async fn committed_rows(
         &self,
         after: &CommitPlace,

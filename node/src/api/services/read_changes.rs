@@ -212,6 +212,9 @@ impl From<ChangesError> for Problem {
         match error {
             ChangesError::Cursor(_) | ChangesError::Lost => Self::invalid_field("cursor", error.to_string()),
             ChangesError::Damaged(what) => Self::new(Reason::StoreCorrupt, what.into_string()),
+            ChangesError::HeldUp => {
+                Self::new(Reason::StoreUnavailable, error.to_string()).retry_after(READER_RETRY_DELAY)
+            }
             ChangesError::TooManyReaders => {
                 Self::new(Reason::Overloaded, error.to_string()).retry_after(READER_RETRY_DELAY)
             }

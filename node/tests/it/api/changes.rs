@@ -1,5 +1,6 @@
 //! What happens is told to others, on both stores, and a seat has a history.
 
+use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::campaign::Discount;
@@ -84,6 +85,54 @@ async fn check_changes(plan: Plan) {
     ids.sort_unstable();
     ids.dedup();
     assert_eq!(ids.len(), 7);
+}
+
+/// Reads without following. Returns the types of what was told, and the error that ended it.
+async fn read_all(mut stream: Streaming<v1::ReadChangesResponse>) -> (Vec<Type>, Option<Code>) {
+    let mut told = Vec::new();
+    loop {
+        match timeout(PATIENCE, stream.message()).await.expect("it ends") {
+            Ok(Some(message)) => {
+                let decode = |change| v1::Change::decode(change).expect("a change").r#type();
+                told.extend(message.changes.into_iter().map(decode));
+            }
+            ended => return (told, ended.err().map(|status| status.code())),
+        }
+    }
+}
+
+/// The server is this test's own: the transaction would hold up the readers of all others.
+#[tokio::test]
+async fn an_open_transaction_elsewhere_hides_nothing_that_was_acknowledged() {
+    const WRITES: &str = "SELECT pg_current_xact_id(), pg_sleep(600)";
+    const UNTIL_IT_WRITES: &str = "DO $$ BEGIN
+        WHILE NOT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND backend_xid IS NOT NULL) LOOP
+            PERFORM pg_stat_clear_snapshot();
+        END LOOP;
+    END $$";
+    if skips_postgres().expect("tests are not left out in continuous integration") {
+        return;
+    }
+    let postgres = TempPostgres::start_new().expect("PostgreSQL");
+    let store = postgres.new_database().await.expect("a database");
+    let elsewhere = postgres.new_database().await.expect("a database");
+    let server = Options { store: Some(store.clone()), ..Options::default() };
+    let house = House::build(Plan { server, ..Plan::default() }).await;
+    let read = async || {
+        let request = v1::ReadChangesRequest::default();
+        client(&house).read_changes(request).await.expect("a stream").into_inner()
+    };
+    house.hold("ann", &[0]).await.expect("a free seat");
+    let sell_meanwhile = async {
+        postgres.execute(&store, UNTIL_IT_WRITES).await.expect("it has begun");
+        house.hold("ben", &[1]).await.expect("a free seat");
+        assert_eq!(read_all(read().await).await, (vec![Type::Held], Some(Code::Unavailable)));
+        let waiting = read().await;
+        postgres.cut_connections(&elsewhere).await.expect("the transaction ends");
+        assert_eq!(read_all(waiting).await, (vec![Type::Held; 2], None));
+    };
+    let (ended, ()) = tokio::join!(postgres.execute(&elsewhere, WRITES), sell_meanwhile);
+    ended.expect_err("it was cut off");
 }
 
 /// They are in no journal, and come in the same stream.
