@@ -1,7 +1,7 @@
 //! Refuses requests that are no calls, before anything else is looked at.
 
-use http::HeaderMap;
 use http::header::{ACCEPT, CONTENT_TYPE};
+use http::{HeaderMap, Method};
 use tonic::Status;
 
 use crate::api::errors::Problem;
@@ -16,13 +16,17 @@ const GRPC: &[u8] = b"application/grpc";
 ///
 /// # Errors
 /// `INVALID_FIELD` with the name of the header.
-pub(super) fn require_call(headers: &HeaderMap) -> Result<(), Status> {
+pub(super) fn require_call(method: &Method, headers: &HeaderMap) -> Result<(), Status> {
     if headers.get(ACCEPT).is_some_and(|accept| accept.as_bytes().starts_with(WEB_TEXT)) {
         let accepted = "must be application/grpc-web+proto; responses in Base64 are not served";
         return Err(Problem::invalid_field("accept", accepted).into());
     }
     if headers.get(CONTENT_TYPE).is_none_or(|kind| !kind.as_bytes().starts_with(GRPC)) {
         return Err(Problem::invalid_field("content-type", "must be application/grpc").into());
+    }
+    // A proxy may repeat a GET, or answer it from its cache.
+    if method != Method::POST {
+        return Err(Problem::invalid_field(":method", "must be POST").into());
     }
     Ok(())
 }

@@ -131,7 +131,7 @@ impl Gate {
         request: &mut Request<Body>,
     ) -> Result<AdmittedCall, Status> {
         // 1. Refuse requests that are no calls, or that want a response in Base64.
-        require_call(request.headers())?;
+        require_call(request.method(), request.headers())?;
         // The port for browsers has identified its callers.
         let known_caller = request.extensions_mut().remove::<Caller>();
 

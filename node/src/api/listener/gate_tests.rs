@@ -37,8 +37,20 @@ fn gate(verifier: Option<Arc<Verifier>>, key: Option<ClusterKey>, in_flight_max:
 }
 
 fn call(path: &str) -> Request<Body> {
-    let request = Request::builder().version(Version::HTTP_2).uri(path);
+    let request = Request::post(path).version(Version::HTTP_2);
     request.header(CONTENT_TYPE, "application/grpc").body(Body::empty()).unwrap()
+}
+
+#[tokio::test]
+async fn a_get_is_no_call() {
+    let mut request = call("/grpc.health.v1.Health/Check");
+    *request.method_mut() = http::Method::GET;
+    let gate = Arc::new(Gate::new(None, None, &GrpcConfig::default()));
+    let response = gated(&gate).oneshot(request).await.unwrap();
+    assert_eq!(
+        Status::from_header_map(response.headers()).map(|status| status.code()),
+        Some(Code::InvalidArgument)
+    );
 }
 
 /// Code and reason of the answer to a call of `path`; none when it was let in.

@@ -89,7 +89,7 @@ mod tests {
     use futures::FutureExt as _;
     use http_body_util::BodyExt as _;
 
-    use super::super::places::Places;
+    use super::super::places::{Places, Visitor};
     use super::*;
 
     #[test]
@@ -99,7 +99,9 @@ mod tests {
         let open_all =
             |connection| std::iter::from_fn(|| OpenPage::new(connection)).take(10_000).collect::<Vec<_>>();
         let unread = open_all(&greedy.0);
-        assert_eq!((unread.len(), open_all(&other.0).len()), (4_098, 2));
+        assert_eq!((unread.len(), open_all(&other.0).len()), (3_074, 2));
+        assert!(other.0.admit(Visitor::Client));
+        assert_eq!(open_all(&other.0).len(), 1_026, "strangers leave some to who has a token");
         drop(unread);
         assert_eq!(open_all(&other.0).len(), 4_098);
     }

@@ -41,6 +41,8 @@ const MANY_ANSWERS: usize = 1_000;
 /// each has a task of some ten kilobytes until it was read.
 const OWN_PAGES_MAX: usize = 2;
 const FURTHER_PAGES_MAX: usize = 4_096;
+/// So many of those are left to connections that have made a call, as a proxy before browsers has.
+const PAGES_KEPT_FOR_CLIENTS: usize = FURTHER_PAGES_MAX / 4;
 /// How many clients are looked at to find an idle one.
 const IDLE_TRIES: usize = 32;
 
@@ -68,6 +70,8 @@ struct Taken {
     /// Likewise.
     clients: Vec<Arc<Connection>>,
     nodes: usize,
+    /// How many connections have been given a place so far.
+    count: u64,
     by_network: HashMap<IpAddr, usize>,
     /// Each connection of an organiser holds a clone, so the count of references tells how many they have. Only signed tokens add a name.
     by_organiser: HashMap<Box<str>, Arc<()>>,
@@ -93,28 +97,28 @@ impl Taken {
 
     /// Closes the connection of a client that has no call under way. Returns false when none was found.
     fn displace_idle_client(&mut self) -> bool {
-        self.displace_client(|client| !client.has_open_calls())
-    }
-
-    /// Closes a connection of an organiser who has more than `share` of them, and is not that of the newcomer.
-    fn displace_large_organiser(&mut self, newcomer: &Connection, share: usize) -> bool {
-        let is_own = |theirs: &Arc<()>| newcomer.organiser.get().is_some_and(|own| Arc::ptr_eq(own, theirs));
-        self.displace_client(|client| {
-            client
-                .organiser
-                .get()
-                .is_some_and(|theirs| Arc::strong_count(theirs) - 1 > share && !is_own(theirs))
-        })
-    }
-
-    fn displace_client(&mut self, may_go: impl Fn(&Connection) -> bool) -> bool {
         let mut tries = (0..IDLE_TRIES.min(self.clients.len()))
             .map(|_| &self.clients[rand::random_range(0..self.clients.len())]);
-        let Some(chosen) = tries.find(|client| may_go(client)).map(Arc::clone) else {
+        let chosen = tries.find(|client| !client.has_open_calls()).map(Arc::clone);
+        chosen.is_some_and(|chosen| self.displace_client(&chosen))
+    }
+
+    /// Closes the newest connection of an organiser who has more than `share` of them, and is not that of the newcomer. With one at random,
+    /// a newcomer who comes and goes would cut off all of them in turn.
+    fn displace_large_organiser(&mut self, newcomer: &Connection, share: usize) -> bool {
+        let is_own = |theirs: &Arc<()>| newcomer.organiser.get().is_some_and(|own| Arc::ptr_eq(own, theirs));
+        let is_large = |theirs: &Arc<()>| Arc::strong_count(theirs) - 1 > share && !is_own(theirs);
+        if !self.by_organiser.values().any(is_large) {
             return false;
-        };
-        chosen.displaced.notify_one();
-        remove(&mut self.clients, &chosen)
+        }
+        let theirs = self.clients.iter().filter(|client| client.organiser.get().is_some_and(is_large));
+        let chosen = theirs.max_by_key(|client| client.number).map(Arc::clone);
+        chosen.is_some_and(|chosen| self.displace_client(&chosen))
+    }
+
+    fn displace_client(&mut self, client: &Connection) -> bool {
+        client.displaced.notify_one();
+        remove(&mut self.clients, client)
     }
 }
 
@@ -156,7 +160,9 @@ impl Places {
         if is_full && !taken.displace_one() {
             return None;
         }
+        taken.count += 1;
         let connection = Arc::new(Connection {
+            number: taken.count,
             places: Arc::clone(self),
             address,
             network,
@@ -172,7 +178,7 @@ impl Places {
             recent_data: Mutex::default(),
             answers: Arc::default(),
             recent_answers: Mutex::default(),
-            has_read: AtomicBool::new(false),
+            reads: AtomicUsize::new(0),
             has_unread_answers: Notify::new(),
             requests: Arc::new(Semaphore::new(requests_max)),
             public_calls: Arc::new(Semaphore::new(PUBLIC_CALLS_MAX)),
@@ -228,6 +234,8 @@ impl Drop for Place {
 
 /// A connection that has a place.
 pub(crate) struct Connection {
+    /// Higher for those that came later.
+    number: u64,
     places: Arc<Places>,
     address: IpAddr,
     network: IpAddr,
@@ -252,8 +260,8 @@ pub(crate) struct Connection {
     answers: Arc<()>,
     /// The same for those since this was last replaced.
     recent_answers: Mutex<Arc<()>>,
-    /// Whether the client read some of an answer since this was last looked at.
-    has_read: AtomicBool,
+    /// Answers, and pieces of long ones, that the client has read since this was last looked at.
+    reads: AtomicUsize,
     has_unread_answers: Notify,
     requests: Arc<Semaphore>,
     public_calls: Arc<Semaphore>,
@@ -301,6 +309,10 @@ impl Connection {
         // The connection has one of the clones.
         let further = if Arc::strong_count(&open) - 1 > OWN_PAGES_MAX {
             self.has_unread_answers.notify_one();
+            let is_stranger = self.visitor.get().is_none();
+            if is_stranger && self.places.further_pages.available_permits() <= PAGES_KEPT_FOR_CLIENTS {
+                return None;
+            }
             Some(Arc::clone(&self.places.further_pages).try_acquire_owned().ok()?)
         } else {
             None
@@ -330,7 +342,7 @@ impl Connection {
 
     /// Records that the client has read an answer, or a part of a long one.
     pub(super) fn record_read(&self) {
-        self.has_read.store(true, Ordering::Relaxed);
+        self.reads.fetch_add(1, Ordering::Relaxed);
     }
 
     /// Counts a request until its response begins; none when the connection has too many.
@@ -385,28 +397,29 @@ impl Connection {
         }
     }
 
-    /// Waits until all clients together have too many unread answers or open pages, and this one has had more than a few for `max` and read nothing
-    /// meanwhile, or has very many. A proxy with slow buyers has old ones, too, but always reads some of them.
+    /// Waits until all clients together have too many unread answers or open pages, and this one has had more than a few for `max` and read too
+    /// little meanwhile, or has very many. A proxy with slow buyers has old ones, too, but always reads some of them.
     pub(super) async fn wait_until_answers_pile_up(&self, max: Duration) {
         loop {
             self.has_unread_answers.notified().await;
             *self.recent_answers.lock() = Arc::default();
-            self.has_read.store(false, Ordering::Relaxed);
+            self.reads.store(0, Ordering::Relaxed);
             tokio::time::sleep(max).await;
             let recent = Arc::strong_count(&self.recent_answers.lock());
             let old = Arc::strong_count(&self.answers).saturating_sub(recent);
             let has_old_answers = old > FEW_ANSWERS;
             // Pages beyond a connection's own take places that all share.
-            let has_further_pages = old.min(Arc::strong_count(&self.open_pages) - 1) > OWN_PAGES_MAX;
-            if !(has_old_answers || has_further_pages) || self.visitor.get() == Some(&Visitor::Node) {
+            let further_pages =
+                old.min(Arc::strong_count(&self.open_pages) - 1).saturating_sub(OWN_PAGES_MAX);
+            if !(has_old_answers || further_pages > 0) || self.visitor.get() == Some(&Visitor::Node) {
                 continue;
             }
-            let reads = self.has_read.load(Ordering::Relaxed) && old <= MANY_ANSWERS;
+            let reads = if old <= MANY_ANSWERS { self.reads.load(Ordering::Relaxed) } else { 0 };
             let answers_pile_up =
                 has_old_answers && Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX;
-            let pages_pile_up =
-                has_further_pages && self.places.further_pages.available_permits() < FURTHER_PAGES_MAX / 2;
-            if !reads && (answers_pile_up || pages_pile_up) {
+            let pages_pile_up = self.places.further_pages.available_permits() < FURTHER_PAGES_MAX / 2;
+            // One short answer now and then does not pay for many shared places.
+            if (answers_pile_up && reads == 0) || (pages_pile_up && reads < further_pages) {
                 return;
             }
             // Look again, even if there are no further answers.

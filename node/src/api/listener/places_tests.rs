@@ -150,9 +150,15 @@ fn a_large_organiser_makes_room_for_others() {
         place.0.count_for_organiser(organiser);
         place.0.admit(Visitor::Client).then(|| (place.0.open_call(), place))
     };
-    let _watches: Vec<_> = (0..27).map(|_| connect("blue").expect("there is room")).collect();
+    let watches: Vec<_> = (0..27).map(|_| connect("blue").expect("there is room")).collect();
     assert!(connect("blue").is_none());
-    assert!(connect("red").is_some());
+    // One buyer of another organiser comes and goes, and whoever was cut off comes back.
+    let mut _newest = None;
+    for _ in 0..20 {
+        assert!(connect("red").is_some());
+        _newest = connect("blue");
+    }
+    assert_eq!(watches.iter().filter(|(_, place)| is_displaced(place)).count(), 1);
 }
 
 #[tokio::test]
@@ -171,4 +177,13 @@ async fn many_who_each_leave_a_few_pages_unread_are_closed() {
     let crowd: Vec<_> = (0..300).map(|_| ask(FEW_ANSWERS)).collect();
     crowd[0].0.0.wait_until_answers_pile_up(MAX).await;
     assert!(!piles_up(&modest.0).await);
+    let piles_up_after = async |place: &Place, reads: usize| {
+        let mut found = std::pin::pin!(place.0.wait_until_answers_pile_up(MAX));
+        assert!((&mut found).now_or_never().is_none());
+        (0..reads).for_each(|_| place.0.record_read());
+        tokio::time::sleep(MAX * 2).await;
+        found.now_or_never().is_some()
+    };
+    assert!(piles_up_after(&crowd[1].0, 1).await, "it asks for something short beside them");
+    assert!(!piles_up_after(&crowd[2].0, FEW_ANSWERS).await, "it is a proxy with some slow buyers");
 }
