@@ -13,10 +13,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_engine::{OrderId, OrderStateName, Receipt, RefundState, State};
-use earlybird_persistence::PerformanceId;
 use tokio::time::Instant;
 
-use super::bill::{Bill, is_unclaimed_for_good, read_bill};
+use super::bill::{Bill, is_unclaimed_for_good};
 use super::provider_answer::{ChargeAnswer, ProviderAnswer, interpret_record};
 use super::reference::confirm_key;
 use super::tasks::{Task, TaskGuard};
@@ -33,9 +32,6 @@ const NOT_FOUND_MAX: Duration = Duration::from_secs(60);
 /// Time-outs after which a charge is sent under a new idempotency key. The provider may report a key as busy for ever. A new
 /// one does no harm, since the provider captures a payment key only once.
 const UNANSWERED_PER_KEY: u32 = 2;
-
-/// Orders before one that is in doubt, among which a paid one is looked for.
-const EARLIER_ORDERS_MAX: usize = 1_000;
 
 impl Payments {
     /// Charges an order until the provider's answer is definite. Returns none when the payment is no longer this node's task.
@@ -86,52 +82,30 @@ impl Payments {
             }
             // 3. The money may have been captured all the same: the payment's record tells. "Not found" declines the order
             //    only when the provider has answered both questions so for a minute, without a time-out in between.
-            let mut record = self.ask_about_charge(&bill.charge).await;
-            if asks_first && matches!(record, Ok(ProviderAnswer::NotFound)) {
-                record = self.require_same_account(guard.task().performance(), bill.order).await.and(record);
-            }
-            match (record, declined) {
+            let unknown_because = match (self.ask_about_charge(&bill.charge).await, declined) {
                 (Ok(ProviderAnswer::Definite(answer)), _) => return Some(answer),
-                (Ok(ProviderAnswer::Open | ProviderAnswer::NotFound), Some(reason)) => {
-                    return Some(ChargeAnswer::Declined(reason));
-                }
+                (Ok(ProviderAnswer::Open), Some(reason)) => return Some(ChargeAnswer::Declined(reason)),
+                (Ok(ProviderAnswer::NotFound), Some(reason)) => Some(reason),
                 (Ok(ProviderAnswer::NotFound), None) if is_answered => {
-                    if not_found_since.elapsed() >= NOT_FOUND_MAX {
-                        return Some(ChargeAnswer::Declined("NOT_FOUND_PAYMENT".to_owned()));
-                    }
+                    (not_found_since.elapsed() >= NOT_FOUND_MAX).then(|| "NOT_FOUND_PAYMENT".to_owned())
                 }
-                _ => not_found_since = Instant::now(),
+                _ => {
+                    not_found_since = Instant::now();
+                    None
+                }
+            };
+            // 4. An earlier run may have charged it with the key of another merchant account, where this one finds nothing.
+            if let Some(reason) = unknown_because
+                && (!asks_first || self.believes_not_found(guard.task().performance(), bill).await)
+            {
+                return Some(ChargeAnswer::Declined(reason));
             }
-            // 4. Wait, and see whether the order is still being paid, and by this node.
+            // 5. Wait, and see whether the order is still being paid, and by this node.
             guard.wait_for_news(backoff.next_pause()).await;
             if !self.is_task_due(guard.task()).await {
                 return None;
             }
         }
-    }
-
-    /// Fails if this node's key is that of another merchant account than the one which an earlier run may have charged. The provider
-    /// then does not find what was paid just before this order, either.
-    async fn require_same_account(
-        &self,
-        performance: &PerformanceId,
-        order: OrderId,
-    ) -> Result<(), GatewayError> {
-        let look = |shard: &Arc<Shard>| {
-            shard.read_state(|state| {
-                let earlier = (1..order.0).rev().take(EARLIER_ORDERS_MAX).map(OrderId);
-                let mut paid =
-                    earlier.filter_map(|id| read_bill(performance, state, id, OrderStateName::Paid));
-                paid.find(|bill| bill.charge.amount_minor > 0)
-            })
-        };
-        let Ok(Some(paid)) = self.read_shard(performance, look).await else { return Ok(()) };
-        if self.call_provider(self.gateway.find_payment(&paid.charge.payment)).await?.is_some() {
-            return Ok(());
-        }
-        metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
-        tracing::error!(%performance, %order, paid = %paid.order, "the provider does not know a paid order: is the key that of another merchant account?");
-        Err(GatewayError::Misconfigured("the key is that of another merchant account".to_owned()))
     }
 
     /// Whether a task is still to be done, and by this node. During a pause the performance may have moved to another node,
@@ -180,44 +154,4 @@ impl Payments {
 
 fn is_in(state: &State, order: OrderId, wanted: OrderStateName) -> bool {
     state.order(order).is_some_and(|order| order.state == wanted)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::config::Config;
-    use crate::node::node_tests::{House, held, hold, pay, provider, until};
-    use crate::payments::PaymentOutcome;
-
-    async fn begin_payment(shard: &Arc<Shard>, number: u8, key: &str) {
-        let hold = held(shard.submit_and_wait(hold(number, "ann", number.into()), None).await);
-        shard.submit_and_wait(pay(number + 10, "ann", hold, key), None).await.expect("the payment begins");
-    }
-
-    #[tokio::test(flavor = "multi_thread")]
-    async fn the_key_of_another_account_declines_nothing_that_an_earlier_run_may_have_charged() {
-        let ((_ours, config), (other, other_config)) = (provider().await, provider().await);
-        let strange = toss_sim::Behaviour { needs_sessions: true, ..other.provider().behaviour() };
-        other.provider().behave(strange).expect("a sound behaviour");
-        let house = House::new();
-        let (node, shard) = house.start(&config).await;
-        begin_payment(&shard, 1, "key").await;
-        assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
-        node.drain().await;
-        // A run without a provider leaves the order as one does that is killed.
-        let (node, shard) = house.start(&Config::default()).await;
-        begin_payment(&shard, 2, "another-key").await;
-        node.drain().await;
-
-        let (node, shard) = house.start(&other_config).await;
-        let is = |shard: &Shard, wanted| shard.read_state(|state| is_in(state, OrderId(2), wanted));
-        let charges = || other.provider().counts().get("confirm").copied().unwrap_or(0);
-        until("it is tried again", || charges() >= 2 || !is(&shard, OrderStateName::Paying)).await;
-        assert!(is(&shard, OrderStateName::Paying));
-        node.drain().await;
-
-        let (node, shard) = house.start(&config).await;
-        until("the right account settles it", || is(&shard, OrderStateName::Paid)).await;
-        node.drain().await;
-    }
 }

@@ -36,6 +36,8 @@ impl Payments {
         match &compared.comparison {
             // While a refund is under way nothing is compared.
             Comparison::Agree if facts.state == OrderStateName::Refunding => {}
+            // Its settlement may have listed it, since the provider does not find it.
+            Comparison::Agree if facts.state == OrderStateName::Paying && !compared.is_found => {}
             // Nearly all orders agree, so the store is only called while there are differences.
             Comparison::Agree if !self.has_differences.load(Ordering::Relaxed) => {}
             // What the provider does not find says nothing of a difference: the merchant account may be another one.
@@ -93,6 +95,12 @@ impl Payments {
             return Ok(());
         }
         self.keep_difference(order, payment, &Difference::not_compared()).await
+    }
+
+    /// Whether a difference about a payment may be kept, open or closed.
+    pub(super) async fn may_have_difference(&self, payment: &PaymentName) -> bool {
+        self.has_differences.load(Ordering::Relaxed)
+            && !matches!(self.store.difference(&payment.payment_key).await, Ok(None))
     }
 
     pub(super) async fn forget_difference(&self, payment: &PaymentName) {

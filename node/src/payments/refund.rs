@@ -228,7 +228,8 @@ impl Payments {
         // people say so by closing the difference that tells of it. One of another kind that they have closed says nothing of the key.
         if let Some(kind) = unseen_as {
             let closed = known.as_ref().filter(|known| known.closure.is_some());
-            if closed.is_none_or(|closed| &*closed.kind != kind.as_str()) {
+            if closed.is_none_or(|closed| &*closed.kind != kind.as_str() || !closed.provider_code.is_empty())
+            {
                 if closed.is_some() {
                     let order = Some((repayment.hold.performance.clone(), repayment.order));
                     let reopened = Difference::not_compared();

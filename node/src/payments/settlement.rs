@@ -2,7 +2,6 @@
 //! journal.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundState, State};
 use earlybird_persistence::{HoldId, HoldToken, PerformanceId};
@@ -70,8 +69,12 @@ impl Payments {
         }
         // 5. Compare the order with the provider's record once more where the money may still need a decision: the wrong
         //    amount may be the price of another order with the same payment key, and a webhook that came after the last
-        //    question may tell of a late capture or of a deposit that the bank took back.
-        if is_wrong_amount || (!is_captured_at_once && guard.has_news()) {
+        //    question may tell of a late capture or of a deposit that the bank took back. What an earlier run has listed as a
+        //    difference agrees now.
+        if is_wrong_amount
+            || (!is_captured_at_once && guard.has_news())
+            || (asks_first && self.may_have_difference(&bill.charge.payment).await)
+        {
             drop(self.review_order(performance, order, true).await);
         }
         crash_here_in_tests("pay-noted");
@@ -158,13 +161,8 @@ impl Payments {
         drop(hold_lock);
         // 5. Compare the order again if something was known to differ. It may do so still: somebody gave back more by hand. The review
         //    also frees all seats of a deposit that is gone.
-        let payment_key = &repayment.cancellation.payment.payment_key;
-        if is_reverted
-            || is_in_doubt
-            || (is_done
-                && self.has_differences.load(Ordering::Relaxed)
-                && !matches!(self.store.difference(payment_key).await, Ok(None)))
-        {
+        let payment = &repayment.cancellation.payment;
+        if is_reverted || is_in_doubt || (is_done && self.may_have_difference(payment).await) {
             drop(self.review_order(performance, order, true).await);
         }
         crash_here_in_tests("refund-noted");
