@@ -53,6 +53,7 @@ fn compile_servers(out: &Path, mut descriptors: FileDescriptorSet) -> Result<(),
     std::fs::create_dir_all(out)?;
     tonic_prost_build::configure()
         .build_client(false)
+        .codec_path("crate::server_codec::ServerCodec")
         .extern_path(".earlybird.v1", "crate::v1")
         .out_dir(out)
         .compile_fds(descriptors)?;

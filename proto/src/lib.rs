@@ -4,6 +4,7 @@ pub mod fields;
 mod free_seats_changes;
 pub mod names;
 mod seat_changes;
+mod server_codec;
 mod session;
 pub mod time;
 

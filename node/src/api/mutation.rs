@@ -36,6 +36,7 @@ impl Api {
     /// refund it waits for the provider first.
     ///
     /// If the client goes away, this future is dropped. A command that is still queued at the shard is then not executed.
+    /// What few calls wait for is boxed, here and below: the future of every hold would have room for it, and be copied with it.
     pub(super) async fn run_mutation<R, T>(
         &self,
         request: Request<R>,
@@ -92,7 +93,7 @@ impl Api {
             if let (GradeLookup::Needed, Some(buyer)) =
                 (self.fill_grade(checked, &shard), checked.buyer_without_grade())
             {
-                let grade = self.look_up_grade(&buyer.0).await?;
+                let grade = Box::pin(self.look_up_grade(&buyer.0)).await?;
                 checked.set_grade(grade);
             }
             Ok(shard)
@@ -129,8 +130,12 @@ impl Api {
         //    a refund stored.
         let payments = &self.node.payments;
         let outcome = match (coupon, account) {
-            (Some(coupon), _) => payments.pay_with_coupon(&shard, command, coupon, expires_at).await?,
-            (None, Some(account)) => payments.refund_to_account(&shard, command, account, expires_at).await?,
+            (Some(coupon), _) => {
+                Box::pin(payments.pay_with_coupon(&shard, command, coupon, expires_at)).await?
+            }
+            (None, Some(account)) => {
+                Box::pin(payments.refund_to_account(&shard, command, account, expires_at)).await?
+            }
             (None, None) => shard.submit_and_wait(command, Some(expires_at)).await,
         };
         // 4. Turn the engine's answer, or its rejection, into the reply.

@@ -1,0 +1,52 @@
+//! How servers read and write messages: as prost does, with buffers that fit.
+
+use std::marker::PhantomData;
+
+use prost::Message;
+use tonic::Status;
+use tonic::codec::{BufferSettings, Codec, EncodeBuf, Encoder};
+use tonic_prost::ProstDecoder;
+
+/// What the buffers of a call begin with. Nearly all messages are shorter, and tonic's 8 KiB would soon push each other out of the cache.
+const BUFFER_BYTES: usize = 1024;
+/// So much of a stream is encoded before it is sent.
+const BATCH_BYTES: usize = 32 * 1024;
+
+/// Writes responses `T` and reads requests `U`.
+pub(crate) struct ServerCodec<T, U>(PhantomData<(T, U)>);
+
+impl<T, U> Default for ServerCodec<T, U> {
+    fn default() -> Self {
+        Self(PhantomData)
+    }
+}
+
+impl<T: Message + 'static, U: Message + Default + 'static> Codec for ServerCodec<T, U> {
+    type Encode = T;
+    type Decode = U;
+    type Encoder = Self;
+    type Decoder = ProstDecoder<U>;
+
+    fn encoder(&mut self) -> Self {
+        Self::default()
+    }
+
+    fn decoder(&mut self) -> ProstDecoder<U> {
+        ProstDecoder::new(self.buffer_settings())
+    }
+}
+
+impl<T: Message, U> Encoder for ServerCodec<T, U> {
+    type Item = T;
+    type Error = Status;
+
+    /// Makes room first: a buffer that grows by the field after a seat map would copy all of that once more.
+    fn encode(&mut self, response: T, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        buffer.reserve(response.encoded_len());
+        response.encode(buffer).map_err(|error| Status::internal(error.to_string()))
+    }
+
+    fn buffer_settings(&self) -> BufferSettings {
+        BufferSettings::new(BUFFER_BYTES, BATCH_BYTES)
+    }
+}
