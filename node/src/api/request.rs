@@ -130,6 +130,7 @@ impl CheckedRequest {
     ///
     /// # Errors
     /// [`Rejection::UnknownFilter`] when the layout has no such category or zone.
+    #[inline]
     pub(crate) fn into_command(mut self, layout: &Layout) -> Result<Command, Rejection> {
         if let (Some(filter), Action::HoldBestAvailable { category, zone, .. }) =
             (&self.filter, &mut self.action)

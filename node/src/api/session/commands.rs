@@ -353,24 +353,25 @@ impl Session {
         let preview = preview.filter(|preview| route.may_look_ahead() || preview.knows_all_returns());
         let mut rejected = std::mem::take(&mut self.rejected);
         let is_forwarded = self.origin.is_forwarded;
-        for ReadyCommand { slot, command, expires_at } in route.batch.drain(..) {
-            match preview.as_ref().and_then(|preview| preview.find_rejection(&command)) {
-                Some(rejection) => rejected.push((slot, rejection)),
-                None => {
-                    let reply = ReplyTo::Port(ReplyTicket::new(self.reply_queue.clone(), slot.into()));
-                    let span = match command.request {
-                        Some(request) if !is_forwarded => {
-                            let kind = CommandKind::of_action(&command.action);
-                            begin_span(kind, request.id, draw_call().then_some(0))
-                        }
-                        _ => self.in_flight.take_span(slot),
-                    };
-                    route.jobs.push(QueuedCommand { command, expires_at: Some(expires_at), reply, span });
-                }
-            }
+        if let Some(preview) = preview {
+            // It holds a lock on the state, which the shard needs, and ends here.
+            route.batch.retain(|ready| {
+                let Some(rejection) = preview.find_rejection(&ready.command) else { return true };
+                rejected.push((ready.slot, rejection));
+                false
+            });
         }
-        // The preview holds a lock on the state, which the shard needs.
-        drop(preview);
+        for ReadyCommand { slot, command, expires_at } in route.batch.drain(..) {
+            let reply = ReplyTo::Port(ReplyTicket::new(self.reply_queue.clone(), slot.into()));
+            let span = match command.request {
+                Some(request) if !is_forwarded => {
+                    let kind = CommandKind::of_action(&command.action);
+                    begin_span(kind, request.id, draw_call().then_some(0))
+                }
+                _ => self.in_flight.take_span(slot),
+            };
+            route.jobs.push(QueuedCommand { command, expires_at: Some(expires_at), reply, span });
+        }
         // 2. The shard gets the others in one go. Its replies come back through `reply_queue`, under the slots as tags.
         if !route.jobs.is_empty() {
             shard.submit_commands(&mut route.jobs);

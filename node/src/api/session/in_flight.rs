@@ -69,6 +69,7 @@ impl CommandSlots {
     }
 
     /// Stores a command, and returns its slot.
+    #[inline]
     pub(super) fn insert(&mut self, command: InFlightCommand) -> u32 {
         self.message_bytes += message_bytes(&command);
         let slot = self.vacant.pop().unwrap_or_else(|| {
@@ -94,13 +95,11 @@ impl CommandSlots {
         self.get_mut(slot).map_or_else(Span::default, |command| std::mem::take(&mut command.span))
     }
 
-    pub(super) fn remove(&mut self, slot: u32) -> Option<InFlightCommand> {
-        let removed = self.slots.get_mut(slot as usize)?.take();
-        if let Some(command) = &removed {
-            self.message_bytes -= message_bytes(command);
-            self.vacant.push(slot);
-        }
-        removed
+    pub(super) fn remove(&mut self, slot: u32) {
+        let Some(command) = self.get(slot) else { return };
+        self.message_bytes -= message_bytes(command);
+        self.slots[slot as usize] = None;
+        self.vacant.push(slot);
     }
 
     /// The slots of commands that are due for a time-out from the session.

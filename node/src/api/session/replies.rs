@@ -6,6 +6,7 @@ use bytes::Bytes;
 use earlybird_engine::{Action, Answer};
 use earlybird_proto::v1;
 use earlybird_proto::v1::session_response::Result as Message;
+use tokio::time::Instant;
 
 use super::in_flight::{CommandStage, InFlightCommand};
 use super::reply_queue::QueuedReply;
@@ -16,6 +17,14 @@ use crate::api::metrics::{CommandKind, CommandOutcome};
 use crate::api::request::take_buyer;
 use crate::api::response::{ApiReply, write_reply};
 use crate::sale::reply::{Failure, SessionReply, Unavailable};
+
+/// What the reply needs of a command that was in flight.
+struct AnsweredCommand {
+    tag: u64,
+    route: RouteIndex,
+    kind: CommandKind,
+    timed_since: Option<Instant>,
+}
 
 /// The slot of a command that was submitted with it as the tag, so it always fits.
 fn slot_of(tag: u64) -> u32 {
@@ -85,28 +94,31 @@ impl Session {
         self.send_result(slot, message);
     }
 
-    /// Frees the slot of a command that gets its reply. Commands that waited for its decision are sent.
-    fn free_slot(&mut self, slot: u32) -> Option<InFlightCommand> {
-        let command = self.in_flight.remove(slot)?;
-        self.routes.count_answered(command.route, command.kind);
-        if command.stage != CommandStage::InQueue
-            && let Some(route) = self.routes.get_mut(command.route)
+    /// Frees the slot of a command that gets its reply. Commands that waited for its decision are sent. None if the client has heard of
+    /// a time-out instead.
+    fn free_slot(&mut self, slot: u32) -> Option<AnsweredCommand> {
+        let &InFlightCommand { tag, route, kind, timed_since, stage, is_timed_out, .. } =
+            self.in_flight.get(slot)?;
+        self.in_flight.remove(slot);
+        self.routes.count_answered(route, kind);
+        if stage != CommandStage::InQueue
+            && let Some(found) = self.routes.get_mut(route)
         {
-            route.remove_undecided(command.kind);
-            self.resume_waiting(command.route);
+            found.remove_undecided(kind);
+            self.resume_waiting(route);
         }
-        Some(command)
+        (!is_timed_out).then_some(AnsweredCommand { tag, route, kind, timed_since })
     }
 
     /// Passes the reply of another node on to the client. That node has counted the command in its metrics.
     pub(super) fn pass_peer_reply(&mut self, slot: u32, reply: Bytes) {
-        let Some(command) = self.free_slot(slot).filter(|command| !command.is_timed_out) else { return };
+        let Some(command) = self.free_slot(slot) else { return };
         self.ready.push_back(ClientReply::FromPeer { tag: command.tag, reply });
     }
 
     /// Ends a command in flight: counts it, and sends its result or error.
     pub(super) fn send_result(&mut self, slot: u32, message: Result<Message, Problem>) {
-        let Some(command) = self.free_slot(slot).filter(|command| !command.is_timed_out) else { return };
+        let Some(command) = self.free_slot(slot) else { return };
         if let Some(since) = command.timed_since {
             let time = since.elapsed();
             self.api.meters.record_latency(command.kind, time);
@@ -117,7 +129,7 @@ impl Session {
         match message {
             Ok(message) => {
                 self.count_command(Some(command.route), command.kind, None);
-                self.queue_reply(command.tag, message);
+                self.ready.push_back(ClientReply::of_result(command.tag, message));
             }
             Err(problem) => self.send_error(command.tag, Some(command.route), command.kind, problem),
         }
@@ -135,7 +147,7 @@ impl Session {
             call.count_refusal(problem.reason.code(), &problem.message);
         }
         self.count_command(route, kind, Some(problem.reason));
-        self.queue_reply(tag, Message::Error(problem.into()));
+        self.ready.push_back(ClientReply::of_problem(tag, problem));
     }
 
     /// Counts the end of a command for this round.
@@ -150,9 +162,5 @@ impl Session {
         } else {
             self.tally.count_command(kind, outcome);
         }
-    }
-
-    fn queue_reply(&mut self, tag: u64, message: Message) {
-        self.ready.push_back(ClientReply::Own(v1::SessionResponse { tag, result: Some(message) }));
     }
 }

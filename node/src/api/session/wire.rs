@@ -4,24 +4,32 @@
 //! In protobuf the last occurrence of a field counts. So a forwarded message gets a new tag and time-out by appending
 //! these fields to it.
 
+use std::borrow::Cow;
+
 use bytes::{Buf as _, BufMut, Bytes};
+use earlybird_engine::{SeatIndex, SeatList};
 use earlybird_proto::fields::{Fields, Value};
 use earlybird_proto::v1;
 use prost::Message as _;
-use prost::encoding::{uint32, uint64};
+use prost::encoding::{
+    WireType, encode_key, encode_varint, encoded_len_varint, int32, key_len, uint32, uint64,
+};
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 
-use crate::api::errors::is_owner_change;
+use crate::api::errors::{Problem, Reason, is_owner_change};
 use crate::api::metrics::CommandKind;
 
 /// `tag` of `SessionRequest` and of `SessionResponse`.
 const TAG: u32 = 1;
 /// `SessionRequest.timeout_ms`.
 const TIMEOUT_MS: u32 = 2;
-/// `SessionResponse.error`, and `SessionError.reason`.
+/// `SessionResponse.error`, and the fields of `SessionError`.
 const ERROR: u32 = 2;
+const CODE: u32 = 1;
 const REASON: u32 = 2;
+const MESSAGE: u32 = 3;
+const SEATS: u32 = 4;
 /// The field of every command whose resource name begins with the performance.
 const NAME: u32 = 1;
 
@@ -146,13 +154,35 @@ pub(super) fn read_peer_reply(reply: &[u8]) -> Option<(u32, PeerReply)> {
 #[derive(Debug)]
 pub(crate) enum ClientReply {
     /// Written by this node.
-    Own(v1::SessionResponse),
+    Own(Box<v1::SessionResponse>),
+    /// An error that has nothing but reason, message and seats, as nearly every reply of an on-sale has.
+    Refusal { tag: u64, reason: Reason, message: &'static str, seats: SeatList },
     /// The encoded reply of another node, which has the slot of the command as its tag.
     FromPeer {
         /// The client's tag.
         tag: u64,
         reply: Bytes,
     },
+}
+
+impl ClientReply {
+    pub(super) fn of_result(tag: u64, result: v1::session_response::Result) -> Self {
+        Self::Own(Box::new(v1::SessionResponse { tag, result: Some(result) }))
+    }
+
+    pub(super) fn of_problem(tag: u64, problem: Problem) -> Self {
+        match problem {
+            Problem {
+                reason,
+                message: Cow::Borrowed(message),
+                seats,
+                retry_delay: None,
+                metadata,
+                detail: None,
+            } if metadata.is_empty() => Self::Refusal { tag, reason, message, seats },
+            problem => Self::of_result(tag, v1::session_response::Result::Error(problem.into())),
+        }
+    }
 }
 
 /// A decoder that leaves messages encoded.
@@ -195,6 +225,10 @@ impl Encoder for SessionCodec {
         match message {
             ClientReply::Own(response) => {
                 response.encode(buffer).map_err(|error| Status::internal(error.to_string()))
+            }
+            ClientReply::Refusal { tag, reason, message, seats } => {
+                write_refusal(tag, reason, message, &seats, buffer);
+                Ok(())
             }
             ClientReply::FromPeer { tag, reply } => {
                 write_reply(tag, &reply, buffer);
@@ -242,6 +276,32 @@ fn write_command(sent: &ForwardedCommand, buffer: &mut impl BufMut) {
     }
 }
 
+/// Writes a `SessionResponse` with an error, without the three allocations of building one.
+fn write_refusal(tag: u64, reason: Reason, message: &str, seats: &[SeatIndex], buffer: &mut impl BufMut) {
+    let (code, texts) = (reason.code() as i32, [(REASON, reason.as_str_name()), (MESSAGE, message)]);
+    let field_bytes = |field, length| key_len(field) + encoded_len_varint(length as u64) + length;
+    let seats_bytes = seats.iter().map(|seat| encoded_len_varint(seat.0.into())).sum();
+    let error_bytes = int32::encoded_len(CODE, &code)
+        + texts.iter().map(|(field, text)| field_bytes(*field, text.len())).sum::<usize>()
+        + if seats.is_empty() { 0 } else { field_bytes(SEATS, seats_bytes) };
+    uint64::encode(TAG, &tag, buffer);
+    begin_field(ERROR, error_bytes, buffer);
+    int32::encode(CODE, &code, buffer);
+    for (field, text) in texts {
+        begin_field(field, text.len(), buffer);
+        buffer.put_slice(text.as_bytes());
+    }
+    if !seats.is_empty() {
+        begin_field(SEATS, seats_bytes, buffer);
+        seats.iter().for_each(|seat| encode_varint(seat.0.into(), buffer));
+    }
+}
+
+fn begin_field(field: u32, bytes: usize, buffer: &mut impl BufMut) {
+    encode_key(field, WireType::LengthDelimited, buffer);
+    encode_varint(bytes as u64, buffer);
+}
+
 fn write_reply(tag: u64, reply: &[u8], buffer: &mut impl BufMut) {
     buffer.put_slice(reply);
     uint64::encode(TAG, &tag, buffer);
@@ -249,11 +309,25 @@ fn write_reply(tag: u64, reply: &[u8], buffer: &mut impl BufMut) {
 
 #[cfg(test)]
 mod tests {
-    use earlybird_proto::Reason;
     use earlybird_proto::v1::session_request::Command;
     use earlybird_proto::v1::session_response::Result as Reply;
 
     use super::*;
+
+    #[test]
+    fn a_refusal_is_written_as_its_message_would_be() {
+        let many: Vec<u32> = (0..1_000).map(|seat| seat * 77).collect();
+        for (tag, seats) in [(1, &[][..]), (300, &[0]), (u64::MAX, &[u32::MAX, 5]), (7, &many)] {
+            for reason in Reason::ALL {
+                let problem = Problem::new(*reason, "it says why")
+                    .with_seats(seats.iter().copied().map(SeatIndex).collect());
+                let mut written = Vec::new();
+                write_refusal(tag, *reason, "it says why", &problem.seats, &mut written);
+                let built = v1::SessionResponse { tag, result: Some(Reply::Error(problem.into())) };
+                assert_eq!(written, built.encode_to_vec(), "{built:?}");
+            }
+        }
+    }
 
     /// One of each, and what it is about.
     fn commands() -> [(Command, CommandKind, &'static str); 8] {

@@ -363,8 +363,9 @@ fn has_control_characters(text: &str) -> bool {
     let is_control = |character: char| {
         character.is_control() || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
     };
-    // Nearly every text is ASCII, for which a look at the bytes is enough.
-    text.bytes().any(|byte| byte.is_ascii_control()) || (!text.is_ascii() && text.chars().any(is_control))
+    // Nearly every text is printable ASCII, which one look at the bytes tells, without a branch for each.
+    let is_plain = text.bytes().fold(true, |is_plain, byte| is_plain & matches!(byte, b' '..=b'~'));
+    !is_plain && text.chars().any(is_control)
 }
 
 #[cfg(test)]
