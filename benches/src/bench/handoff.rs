@@ -125,15 +125,19 @@ async fn to_and_fro(
     let mut owner = cluster.find_owner(0, performance).await?;
     let (mut moves, mut epoch) = (Vec::new(), 0);
     let last_at = Instant::now() + warm_up + MOVE_EVERY * count_max;
-    while ticks.tick().await <= last_at {
+    loop {
+        // A tick that comes late tells when it was due.
+        ticks.tick().await;
         let began = Instant::now();
+        if began > last_at {
+            return Ok(moves);
+        }
         owner = 1 - owner;
         let routing = cluster.bring_performance(performance, owner).await?;
         moves.push(Move { began, ended: Instant::now() });
         ensure!(routing.epoch > epoch, "it did not move: {routing:?}");
         epoch = routing.epoch;
     }
-    Ok(moves)
 }
 
 /// The longest wait of the commands that were to be sent within a span; none when there were none.

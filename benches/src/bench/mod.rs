@@ -26,6 +26,7 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use futures::future::LocalBoxFuture;
 
+use crate::load::Span;
 use crate::row::{Figure, Goal, Row};
 use crate::world::World;
 
@@ -33,6 +34,8 @@ use crate::world::World;
 const TIMEOUT: Duration = Duration::from_secs(900);
 /// What must be left of an older release's rate: two runs of one program differ by as much.
 const TIMES_OLD: f64 = 0.95;
+const TURNS_PER_ROUND: usize = 8;
+const TURN: Span = Span { warm_up: Duration::from_millis(150), measured: Duration::from_millis(500) };
 
 type Run = for<'w> fn(&'w World) -> LocalBoxFuture<'w, anyhow::Result<Vec<Row>>>;
 
@@ -109,10 +112,23 @@ pub async fn run(world: &World, only: &[String]) -> anyhow::Result<Measured> {
     Ok(measured)
 }
 
-/// A rate beside that of an older release, if one has taken turns with this one.
-fn beside_older(what: &str, ours: Figure, old_rates: Vec<f64>) -> Option<Row> {
-    let old = (!old_rates.is_empty()).then(|| Figure::per_second(median(old_rates)))?;
-    Some(Row::new(what, ours, Goal::TimesPeer(TIMES_OLD)).against("the older release", old))
+/// A rate beside that of an older release. A machine changes its speed within seconds, and whoever comes second finds it warmer. So the
+/// two take many short turns, each first in every other one.
+async fn beside_older<N>(
+    world: &World,
+    what: &str,
+    mut nodes: [N; 2],
+    measure: impl AsyncFn(&mut N, Span) -> anyhow::Result<f64>,
+) -> anyhow::Result<Row> {
+    let turns = world.rounds() * TURNS_PER_ROUND;
+    let mut rates = [0.0; 2];
+    for turn in 0..turns {
+        for which in [turn % 2, 1 - turn % 2] {
+            rates[which] += measure(&mut nodes[which], TURN).await? / turns as f64;
+        }
+    }
+    let [ours, old] = rates.map(Figure::per_second);
+    Ok(Row::new(what, ours, Goal::TimesPeer(TIMES_OLD)).against("the older release", old))
 }
 
 /// The middle one; of two, the better.

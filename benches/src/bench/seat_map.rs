@@ -10,6 +10,7 @@ use rush::connect::{Wire, seating};
 
 use super::{beside_older, median};
 use crate::house;
+use crate::load::Span;
 use crate::peers::earlybird::Earlybird;
 use crate::row::{Figure, Goal, Row};
 use crate::world::World;
@@ -19,24 +20,21 @@ const CONNECTIONS: usize = 4;
 const IN_FLIGHT: usize = 32;
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
-    let (node, old_node) = (world.node(&[]).await?, world.old_node().await?);
+    let node = world.node(&[]).await?;
     let (performance, wires) = sell_half(&node).await?;
-    let old_wires = match &old_node {
-        Some(old_node) => Some(sell_half(old_node).await?.1),
-        None => None,
-    };
-    let (mut rates, mut old_rates) = (Vec::new(), Vec::new());
+    let mut rates = Vec::new();
     for _ in 0..world.rounds() {
-        if let Some(wires) = &old_wires {
-            old_rates.push(measure_reads(world, wires, &performance).await?);
-        }
-        rates.push(measure_reads(world, &wires, &performance).await?);
-        eprintln!("  {:.0?}/s; older release {:.0?}/s", rates.last(), old_rates.last());
+        rates.push(measure_reads(&wires, &performance, world.span()).await?);
+        eprintln!("  {:.0?}/s", rates.last());
     }
     let what = format!("GetSeatMap of {SEATS} seats, unary, {IN_FLIGHT} in flight");
-    let ours = Figure::per_second(median(rates));
-    let row = Row::new(&what, ours, Goal::AtLeast(2_000.0));
-    Ok([row].into_iter().chain(beside_older(&what, ours, old_rates)).collect())
+    let mut rows = vec![Row::new(&what, Figure::per_second(median(rates)), Goal::AtLeast(2_000.0))];
+    if let Some(old) = world.old_node().await? {
+        let (_, old_wires) = sell_half(&old).await?;
+        let measure = async |wires: &mut Vec<Wire>, span| measure_reads(wires, &performance, span).await;
+        rows.push(beside_older(world, &what, [wires, old_wires], measure).await?);
+    }
+    Ok(rows)
 }
 
 /// A performance of which half of the seats are taken, and connections to its node.
@@ -48,7 +46,7 @@ async fn sell_half(node: &Earlybird) -> anyhow::Result<(String, Vec<Wire>)> {
 }
 
 /// Maps read a second.
-async fn measure_reads(world: &World, wires: &[Wire], performance: &str) -> anyhow::Result<f64> {
+async fn measure_reads(wires: &[Wire], performance: &str, span: Span) -> anyhow::Result<f64> {
     let counted = Arc::new((AtomicU64::new(0), AtomicBool::new(false)));
     let mut readers = tokio::task::JoinSet::new();
     for number in 0..IN_FLIGHT {
@@ -64,7 +62,6 @@ async fn measure_reads(world: &World, wires: &[Wire], performance: &str) -> anyh
             Ok(())
         });
     }
-    let span = world.span();
     tokio::time::sleep(span.warm_up).await;
     let (before, since) = (counted.0.load(Ordering::Relaxed), Instant::now());
     tokio::time::sleep(span.measured).await;

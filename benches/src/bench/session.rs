@@ -10,7 +10,7 @@ use rush::session::SessionClient;
 
 use super::{beside_older, median};
 use crate::house;
-use crate::load::{Answered, Commands, Mix, closed, meaning};
+use crate::load::{Answered, Commands, Mix, Span, closed, meaning};
 use crate::peers::earlybird::Earlybird;
 use crate::peers::echo::Echo;
 use crate::peers::redis::{Pipeline, Redis};
@@ -75,14 +75,12 @@ impl Seller {
     }
 
     /// Messages a second of the node.
-    async fn measure_mix(&mut self, world: &World, in_flight: usize) -> anyhow::Result<f64> {
+    async fn measure_mix(&mut self, in_flight: usize, span: Span) -> anyhow::Result<f64> {
         let scripts = std::mem::take(&mut self.scripts);
-        let (rate, tally, scripts) =
-            closed(&self.node.dialer, scripts, in_flight / SESSIONS, world.span()).await?;
+        let (rate, _, scripts) = closed(&self.node.dialer, scripts, in_flight / SESSIONS, span).await?;
         self.scripts = scripts;
         let is_sold_out = self.scripts.iter().any(Mix::is_sold_out);
         ensure!(!is_sold_out, "no seat is free any more: the holds were not the mission's mix");
-        eprintln!("  {:.2}% accepted", tally.accepted as f64 * 100.0 / tally.all() as f64);
         Ok(rate)
     }
 }
@@ -105,17 +103,11 @@ impl Stage {
         in_flight: usize,
         pipeline: Option<Pipeline>,
     ) -> anyhow::Result<Vec<Row>> {
-        for seller in self.old.iter_mut().chain([&mut self.ours]) {
-            seller.turn_to(&format!("gala-{in_flight}")).await?;
-        }
-        let (mut ours, mut old, mut echoed, mut redis) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        self.ours.turn_to(&format!("gala-{in_flight}")).await?;
+        let (mut ours, mut echoed, mut redis) = (Vec::new(), Vec::new(), Vec::new());
         for _ in 0..world.rounds() {
             echoed.push(self.measure_echo(world, in_flight).await?);
-            if let Some(seller) = &mut self.old {
-                old.push(seller.measure_mix(world, in_flight).await?);
-                eprintln!("  older release: {:.0?}/s", old.last());
-            }
-            ours.push(self.ours.measure_mix(world, in_flight).await?);
+            ours.push(self.ours.measure_mix(in_flight, world.span()).await?);
             eprintln!("  {in_flight} in flight: {:.0?}/s; echo {:.0?}/s", ours.last(), echoed.last());
             if let Some(pipeline) = pipeline {
                 let count = REDIS_COMMANDS_PER_SECOND * world.span().measured.as_secs();
@@ -130,7 +122,13 @@ impl Stage {
         // What a message costs shows in a session that is kept busy; with few in flight both mostly wait.
         let goal = if in_flight == BUSY_IN_FLIGHT { Goal::TimesPeer(0.5) } else { Goal::None };
         let mut rows = vec![Row::new(&what, ours, goal).against("echo stream", figure(echoed))];
-        rows.extend(beside_older(&what, ours, old));
+        if let Some(old) = &mut self.old {
+            for seller in [&mut self.ours, &mut *old] {
+                seller.turn_to(&format!("turns-{in_flight}")).await?;
+            }
+            let measure = async |seller: &mut &mut Seller, span| seller.measure_mix(in_flight, span).await;
+            rows.push(beside_older(world, &what, [&mut self.ours, old], measure).await?);
+        }
         if let Some(Pipeline { connections, depth }) = pipeline {
             let peer = format!("Redis, -c {connections} -P {depth}");
             rows.push(Row::new(&what, ours, Goal::TimesPeer(3.0)).against(peer, figure(redis)));

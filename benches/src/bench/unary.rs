@@ -17,35 +17,31 @@ const SEATS: u32 = 10_000;
 const CALLS: Calls = Calls { connections: 4, in_flight: 256 };
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
-    let (node, old_node) = (world.node(&[]).await?, world.old_node().await?);
+    let node = world.node(&[]).await?;
     let performance = sell_out(&node).await?;
-    if let Some(old_node) = &old_node {
-        sell_out(old_node).await?;
-    }
+    let late = |_| {
+        let mut commands = Commands::new(&performance);
+        move || commands.hold(vec![rand::rng().random_range(0..SEATS)])
+    };
     let echo = world.echo(&SessionResponse::default()).await?;
-    let (mut ours, mut old, mut echoed) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut ours, mut echoed) = (Vec::new(), Vec::new());
     for _ in 0..world.rounds() {
         let empty = |_| HoldSeatsRequest::default;
         echoed.push(unary(&echo.dialer, CALLS, world.span(), Code::Ok, empty).await?);
-        let late = |_| {
-            let mut commands = Commands::new(&performance);
-            move || commands.hold(vec![rand::rng().random_range(0..SEATS)])
-        };
-        if let Some(old_node) = &old_node {
-            old.push(unary(&old_node.dialer, CALLS, world.span(), Code::Aborted, late).await?);
-        }
         ours.push(unary(&node.dialer, CALLS, world.span(), Code::Aborted, late).await?);
-        eprintln!(
-            "  {:.0?}/s; echo {:.0?}/s; older release {:.0?}/s",
-            ours.last(),
-            echoed.last(),
-            old.last()
-        );
+        eprintln!("  {:.0?}/s; echo {:.0?}/s", ours.last(), echoed.last());
     }
     let figure = |rates| Figure::per_second(median(rates));
     let (what, ours) = (format!("unary HoldSeats, rejected, {} in flight", CALLS.in_flight), figure(ours));
-    let row = Row::new(&what, ours, Goal::TimesPeer(0.8)).against("empty unary echo", figure(echoed));
-    Ok([row].into_iter().chain(beside_older(&what, ours, old)).collect())
+    let mut rows =
+        vec![Row::new(&what, ours, Goal::TimesPeer(0.8)).against("empty unary echo", figure(echoed))];
+    if let Some(old) = world.old_node().await? {
+        sell_out(&old).await?;
+        let measure =
+            async |node: &mut Earlybird, span| unary(&node.dialer, CALLS, span, Code::Aborted, late).await;
+        rows.push(beside_older(world, &what, [node, old], measure).await?);
+    }
+    Ok(rows)
 }
 
 /// A performance of which all seats are taken.
