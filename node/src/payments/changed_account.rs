@@ -9,11 +9,15 @@
 //!                                                          └─ CloseDifference ──────► declined
 //! ```
 
-use earlybird_persistence::{self as store, OrderCursor, OrderFilter, OrderRow, PerformanceId, StoreError};
+use earlybird_engine::OrderId;
+use earlybird_persistence::{
+    self as store, OrderCursor, OrderFilter, OrderRow, PerformanceId, StoreError, UnixMillis,
+};
 use earlybird_proto::names::{organiser_of, organiser_prefix};
 
 use super::bill::Bill;
 use super::compare::Difference;
+use super::deposit::NO_DEADLINE;
 use super::reconcile::payment_name;
 use super::{PaymentName, Payments};
 use crate::runtime::time::to_store;
@@ -29,36 +33,59 @@ const PAGE_ORDERS: usize = 100;
 impl Payments {
     /// Whether "not found" says that nothing of this charge was captured. False while the store or the provider does not answer.
     pub(super) async fn believes_not_found(&self, performance: &PerformanceId, bill: &Bill) -> bool {
-        let neighbour = match self.find_captured_neighbour(performance, bill).await {
-            Ok(Some(neighbour)) => neighbour,
-            Ok(None) => return true,
-            Err(_) => return false,
+        let Ok(account) = self.store.deposit_account(performance, store::OrderId(bill.order.0)).await else {
+            return false;
         };
-        match self.call_provider(self.gateway.find_payment(&neighbour)).await {
-            Ok(Some(_)) => true,
-            Ok(None) => self.leave_to_people(performance, bill).await.unwrap_or(false),
-            Err(_) => false,
+        // The provider has issued a virtual account for it, so it would find it with the right key.
+        if account.is_none() {
+            let Ok(neighbour) = self.find_captured_neighbour(performance, bill).await else { return false };
+            let Some(neighbour) = neighbour else { return true };
+            match self.call_provider(self.gateway.find_payment(&neighbour)).await {
+                Ok(None) => {}
+                found => return found.is_ok(),
+            }
         }
+        let deadline = account.map(|account| account.deadline).filter(|deadline| deadline.0 < NO_DEADLINE.0);
+        self.leave_to_people(performance, bill, deadline.unwrap_or(UnixMillis(0))).await.unwrap_or(false)
     }
 
-    /// Lists the payment as a difference. Returns whether somebody has closed that.
-    async fn leave_to_people(&self, performance: &PerformanceId, bill: &Bill) -> Result<bool, StoreError> {
-        let known = self.store.difference(&bill.charge.payment.payment_key).await?;
-        let is_closed = known.as_ref().is_some_and(|known| known.closure.is_some());
-        if is_closed && known.as_ref().is_some_and(|known| &*known.provider_code == ANOTHER_ACCOUNT) {
-            return Ok(true);
-        }
-        metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
-        // Payment keys come from buyers, and this order must not hide the open difference of another one.
-        let reference = &bill.charge.payment.order_reference;
-        if is_closed || known.is_none_or(|known| *known.order_reference == **reference) {
-            tracing::error!(%performance, order = %bill.order, "the provider knows neither this payment nor the one before it: is the key that of another merchant account?");
-            let difference =
-                Difference { provider_code: ANOTHER_ACCOUNT.into(), ..Difference::not_compared() };
-            self.keep_difference(Some((performance.clone(), bill.order)), &bill.charge.payment, &difference)
-                .await?;
+    /// Lists the payment as a difference. Returns whether somebody has closed that since `open_until`, when money could last be paid in.
+    async fn leave_to_people(
+        &self,
+        performance: &PerformanceId,
+        bill: &Bill,
+        open_until: UnixMillis,
+    ) -> Result<bool, StoreError> {
+        let (payment, now) = (&bill.charge.payment, to_store(self.clock.now()));
+        let known = self.store.difference(&payment.payment_key).await?;
+        match known.filter(|known| &*known.provider_code == ANOTHER_ACCOUNT).and_then(|known| known.closure) {
+            Some(closure) if closure.closed_at >= open_until => return Ok(true),
+            Some(_) if now < open_until => {}
+            Some(_) => self.store.reopen_difference(&payment.payment_key, open_until, now).await?,
+            None => self.report_another_account((performance.clone(), bill.order), payment).await?,
         }
         Ok(false)
+    }
+
+    /// Tells people that the provider does not know a payment which it should.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub(super) async fn report_another_account(
+        &self,
+        (performance, order): (PerformanceId, OrderId),
+        payment: &PaymentName,
+    ) -> Result<(), StoreError> {
+        metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
+        tracing::error!(%performance, %order, "the provider does not find the payment: is the key that of another merchant account?");
+        let difference = Difference { provider_code: ANOTHER_ACCOUNT.into(), ..Difference::not_compared() };
+        self.keep_unseen(Some((performance, order)), payment, &difference).await
+    }
+
+    /// The organiser whose own merchant account a performance is paid into; none for the house's.
+    fn account_of<'p>(&self, performance: &'p PerformanceId) -> Option<&'p str> {
+        let organiser = organiser_of(performance.as_str());
+        organiser.filter(|organiser| self.config.toss.organiser_key_files.contains_key(*organiser))
     }
 
     /// A payment that was captured into the account that this order was to be paid into: the last one before it, else the next one.
@@ -74,18 +101,18 @@ impl Payments {
             Err(error) => return Err(error),
         };
         let place = OrderCursor { created_at, performance: performance.clone(), order };
-        let organiser = organiser_of(performance.as_str());
+        let organiser = self.account_of(performance);
         let earlier = OrderFilter {
             performance_prefix: organiser.map(|organiser| organiser_prefix(organiser).into()),
             states: CAPTURED_STATES.into(),
             ..OrderFilter::default()
         };
-        // Sales of other organisers may fill the pages of the first search.
+        // Sales into other accounts may fill the pages of the first search.
         let of_performance = OrderFilter { performance: Some(performance.clone()), ..earlier.clone() };
         let later = OrderFilter { oldest_first: true, ..earlier.clone() };
         let is_neighbour = |row: &OrderRow| {
             let is_captured_by_provider = row.amount_minor > 0 && row.details.settle_by_ms.is_none();
-            is_captured_by_provider && organiser_of(row.performance.as_str()) == organiser
+            is_captured_by_provider && self.account_of(&row.performance) == organiser
         };
         for filter in [earlier, of_performance, later] {
             let mut after = place.clone();

@@ -1,18 +1,20 @@
 use std::sync::Arc;
+use std::time::Duration;
 
 use earlybird_engine::{OrderId, OrderStateName};
-use earlybird_persistence::{DifferenceClosure, UnixMillis};
+use earlybird_persistence::{DepositAccountRow, DifferenceClosure, UnixMillis};
 use toss_sim::Simulator;
 
 use crate::config::Config;
 use crate::node::Node;
 use crate::node::node_tests::{House, held, hold, pay, provider, until};
 use crate::payments::PaymentOutcome;
+use crate::runtime::time::to_store;
 use crate::sale::shard::Shard;
 
 const IN_DOUBT: &str = "key-in-doubt";
 
-/// A house with a captured payment in one performance, and then an order in doubt that is the first of another.
+/// A house with a captured payment of an organiser who sells into its account, and then an order in doubt that is the first of its own.
 struct Doubt {
     house: House,
     ours: (Simulator, Config),
@@ -25,7 +27,7 @@ impl Doubt {
         let other = doubt.other.0.provider();
         other.behave(toss_sim::Behaviour { needs_sessions: true, ..other.behaviour() }).expect("it is sound");
         let (node, _) = doubt.house.start(&doubt.ours.1).await;
-        let elsewhere = doubt.house.create(&*node.store, "elsewhere").await;
+        let elsewhere = doubt.house.create(&*node.store, "blue--without-own-account").await;
         let shard = node.directory.shard(&elsewhere).await.expect("it is loaded");
         begin_payment(&shard, "key").await;
         assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
@@ -39,7 +41,9 @@ impl Doubt {
 
     /// Starts a node with the key of the other account, which decides nothing and lists the payment.
     async fn start_with_other_key(&self) -> (Arc<Node>, Arc<Shard>) {
-        let (node, shard) = self.house.start(&self.other.1).await;
+        let mut config = self.other.1.clone();
+        config.payments.retry_after = Duration::from_millis(1);
+        let (node, shard) = self.house.start(&config).await;
         let charges = || self.other.0.provider().counts().get("confirm").copied().unwrap_or(0);
         until("it is tried again", || charges() >= 2 || state(&shard) != OrderStateName::Paying).await;
         assert_eq!(state(&shard), OrderStateName::Paying);
@@ -77,6 +81,46 @@ async fn people_end_a_payment_whose_account_is_gone_for_good() {
     let closure =
         DifferenceClosure { closed_at: UnixMillis(1), closed_by: "ops".into(), note: "not paid".into() };
     assert!(node.store.close_difference(IN_DOUBT, &closure).await.expect("the store answers"));
+    until("it is declined", || state(&shard) == OrderStateName::Declined).await;
+    node.drain().await;
+}
+
+/// The old console shows no money, and the buyer pays in afterwards.
+#[tokio::test(flavor = "multi_thread")]
+async fn nobody_ends_a_payment_whose_virtual_account_is_open() {
+    let doubt = Doubt::new().await;
+    let (node, shard) = doubt.start_with_other_key().await;
+    let account = DepositAccountRow {
+        performance: shard.performance().id.clone(),
+        order: earlybird_persistence::OrderId(1),
+        order_reference: "reference".into(),
+        bank_code: "11".into(),
+        account_number: "790".into(),
+        secret: "secret".into(),
+        deadline: UnixMillis(node.clock.now().0 + 3_600_000),
+    };
+    node.store.put_deposit_account(&account).await.expect("the store answers");
+    let charges = || doubt.other.0.provider().counts().get("confirm").copied().unwrap_or(0);
+    let try_twice_more = async || {
+        let before = charges();
+        until("it is tried again", || charges() >= before + 2 || state(&shard) != OrderStateName::Paying)
+            .await;
+    };
+    let close = async || {
+        let closed_at = to_store(node.clock.now());
+        let closure = DifferenceClosure { closed_at, closed_by: "ops".into(), note: "not paid".into() };
+        assert!(
+            node.store.close_difference(IN_DOUBT, &closure).await.expect("the store answers"),
+            "it is open"
+        );
+    };
+    try_twice_more().await;
+    close().await;
+    try_twice_more().await;
+    node.clock.advance(Duration::from_secs(3_600));
+    try_twice_more().await;
+    assert_eq!(state(&shard), OrderStateName::Paying);
+    close().await;
     until("it is declined", || state(&shard) == OrderStateName::Declined).await;
     node.drain().await;
 }

@@ -35,7 +35,7 @@ use crate::sale::shard::Shard;
 /// How often the provider is asked about an account without a webhook, since webhooks can be lost.
 const ASK_EVERY: Duration = Duration::from_secs(3_600);
 /// Deadline of an account for which the provider gives none: the performance's own deadline applies.
-const NO_DEADLINE: Timestamp = Timestamp(i64::MAX as u64);
+pub(super) const NO_DEADLINE: Timestamp = Timestamp(i64::MAX as u64);
 
 /// The engine's answer to an issued account.
 enum AwaitOutcome {

@@ -50,7 +50,12 @@ impl Payments {
             Comparison::Agree => self.forget_difference(&facts.payment).await,
             Comparison::Differ(difference) if !difference.kind.is_repairable() => {
                 let order = Some((performance.clone(), compared.order));
-                self.retry_store(|| self.keep_difference(order.clone(), &facts.payment, difference)).await;
+                if compared.is_found {
+                    self.retry_store(|| self.keep_difference(order.clone(), &facts.payment, difference))
+                        .await;
+                } else {
+                    self.retry_store(|| self.keep_unseen(order.clone(), &facts.payment, difference)).await;
+                }
             }
             Comparison::Differ(_) => {}
         }
@@ -79,6 +84,28 @@ impl Payments {
         };
         self.has_differences.store(true, Ordering::Relaxed);
         self.store.put_difference(&row).await
+    }
+
+    /// Keeps a difference that does not rest on the provider's record of the payment. It replaces no open one of another order with the same
+    /// key, nor one that tells of a refund by hand: while that is known, the same money is not booked in cash.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub(super) async fn keep_unseen(
+        &self,
+        order: Option<(PerformanceId, OrderId)>,
+        payment: &PaymentName,
+        difference: &Difference,
+    ) -> Result<(), StoreError> {
+        let open = self.store.difference(&payment.payment_key).await?.filter(|known| known.closure.is_none());
+        let says_more = |open: DifferenceRow| {
+            &*open.kind == DifferenceKind::RefundUnknownToUs.as_str()
+                || *open.order_reference != payment.order_reference
+        };
+        if open.is_some_and(says_more) {
+            return Ok(());
+        }
+        self.keep_difference(order, payment, difference).await
     }
 
     /// Keeps a payment that could not be compared, so that every run tries it again. A difference that is known already says more,

@@ -16,7 +16,7 @@
 use std::time::Duration;
 
 use earlybird_engine::{OrderId, RefundId, RefundReason, Sequence, Timestamp};
-use earlybird_persistence::HoldToken;
+use earlybird_persistence::{HoldToken, PerformanceId};
 
 use super::compare::{Difference, DifferenceKind};
 use super::reference::{cancel_key, old_refund_mark};
@@ -167,6 +167,7 @@ impl Payments {
             }
             // 2. Read the payment's record: was the refund made, and may it be sent again?
             let found = self.call_provider(self.gateway.find_payment(&repayment.cancellation.payment)).await;
+            let is_missing = matches!(found, Ok(None));
             match found.map(|record| {
                 record.map_or(Standing::Open, |record| repayment.read_standing(&record, attempts > 0))
             }) {
@@ -183,6 +184,15 @@ impl Payments {
                     return Some(RefundAnswer::Refused(ACCOUNT_REFUSED.to_owned()));
                 }
                 Ok(Standing::Open) if lacks_account => return Some(RefundAnswer::AccountNeeded),
+                // It may have been made with the key of another merchant account, so only people end it.
+                Ok(Standing::Open) if is_missing => {
+                    may_cancel = true;
+                    if refusal.count >= REFUSALS_REPORTED {
+                        let (order, payment) = (repayment.name_order(), &repayment.cancellation.payment);
+                        self.retry_store(|| self.report_another_account(order.clone(), payment)).await;
+                        self.reopen_earlier_difference(repayment).await;
+                    }
+                }
                 Ok(Standing::Open) if self.is_refused_for_good(repayment, &refusal).await => {
                     return Some(RefundAnswer::Refused(refusal.code));
                 }
@@ -231,7 +241,7 @@ impl Payments {
             if closed.is_none_or(|closed| &*closed.kind != kind.as_str() || !closed.provider_code.is_empty())
             {
                 if closed.is_some() {
-                    let order = Some((repayment.hold.performance.clone(), repayment.order));
+                    let order = Some(repayment.name_order());
                     let reopened = Difference::not_compared();
                     self.retry_store(|| self.keep_difference(order.clone(), payment, &reopened)).await;
                 }
@@ -248,6 +258,9 @@ impl Payments {
                 let is_closed =
                     known.is_some_and(|known| known.closure.is_some() && known.theirs_minor == balance_minor);
                 balance_minor < repayment.balance_before_minor() && !is_closed
+            }
+            Some(PaymentRecord { state: PaymentState::AwaitingDeposit(_), .. }) => {
+                return RefundAnswer::Reverted;
             }
             _ => known.is_some_and(|known| known.closure.is_none()),
         };
@@ -294,33 +307,29 @@ impl Payments {
         if refusal.count < REFUSALS_REPORTED {
             return false;
         }
-        self.keep_refusal(repayment, code).await;
-        let known = self.store.difference(&repayment.cancellation.payment.payment_key).await;
+        // The record has just shown that nothing went back unbooked, so whatever was known of the payment is outdated.
+        let (payment, difference) = (&repayment.cancellation.payment, repayment.describe_refusal(code));
+        self.retry_store(|| self.keep_difference(Some(repayment.name_order()), payment, &difference)).await;
+        self.reopen_earlier_difference(repayment).await;
+        let known = self.store.difference(&payment.payment_key).await;
         known.ok().flatten().is_some_and(|known| {
             let refused_since = from_store(known.found_at).max(repayment.began_at);
             known.provider_code.as_ref() == code && now.since(refused_since).0 >= millis(REFUSED_MAX)
         })
     }
 
-    /// Keeps for people that the provider refuses a refund. If they have closed that difference before the refund began, it was about
-    /// another one, and is open again.
+    /// Keeps for people that the provider has refused a refund, whose record was not read since.
     pub(super) async fn keep_refusal(&self, repayment: &Repayment, code: &str) {
-        let after_minor = repayment.balance_after_minor;
-        let difference = Difference {
-            kind: DifferenceKind::RefundRefused,
-            ours_minor: after_minor,
-            theirs_minor: repayment.balance_before_minor(),
-            provider_code: code.into(),
-        };
-        let order = Some((repayment.hold.performance.clone(), repayment.order));
-        let payment = &repayment.cancellation.payment;
-        // A refund that was made by hand says more: while it is known, the same money is not booked in cash.
-        let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
-        if known.is_none_or(|known| &*known.kind != DifferenceKind::RefundUnknownToUs.as_str()) {
-            self.retry_store(|| self.keep_difference(order.clone(), payment, &difference)).await;
-        }
+        let (payment, difference) = (&repayment.cancellation.payment, repayment.describe_refusal(code));
+        self.retry_store(|| self.keep_unseen(Some(repayment.name_order()), payment, &difference)).await;
+        self.reopen_earlier_difference(repayment).await;
+    }
+
+    /// If people have closed the difference before the refund began, it was about another one, and is open again.
+    async fn reopen_earlier_difference(&self, repayment: &Repayment) {
         let (began_at, now) = (to_store(repayment.began_at), to_store(self.clock.now()));
-        self.retry_store(|| self.store.reopen_difference(&payment.payment_key, began_at, now)).await;
+        let payment_key = &repayment.cancellation.payment.payment_key;
+        self.retry_store(|| self.store.reopen_difference(payment_key, began_at, now)).await;
     }
 }
 
@@ -332,6 +341,19 @@ impl RefundAnswer {
 }
 
 impl Repayment {
+    fn name_order(&self) -> (PerformanceId, OrderId) {
+        (self.hold.performance.clone(), self.order)
+    }
+
+    fn describe_refusal(&self, code: &str) -> Difference {
+        Difference {
+            kind: DifferenceKind::RefundRefused,
+            ours_minor: self.balance_after_minor,
+            theirs_minor: self.balance_before_minor(),
+            provider_code: code.into(),
+        }
+    }
+
     /// What the provider should have of the payment until this refund, in minor units.
     fn balance_before_minor(&self) -> i64 {
         self.balance_after_minor.saturating_add(self.cancellation.amount_minor.unwrap_or(0))

@@ -3,12 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Action, BuyerId, OrderId, OrderStateName, RefundBy, RefundId, RefundState, Seats};
+use earlybird_engine::{
+    Action, BuyerId, HoldId, OrderId, OrderStateName, RefundBy, RefundId, RefundState, Seats,
+};
 use earlybird_persistence::{DifferenceClosure, UnixMillis};
+use toss_sim::Simulator;
 
 use crate::config::{Config, PaymentsConfig};
 use crate::node::Node;
-use crate::node::node_tests::{House, command, held, hold, provider, until};
+use crate::node::node_tests::{House, command, held, hold, pay, provider, until};
+use crate::payments::compare::{Difference, DifferenceKind};
+use crate::payments::{PaymentName, order_reference};
 use crate::sale::shard::Shard;
 
 const NEVER_REFUNDED: &str = "sim.cancel-COMMON_ERROR-always.1";
@@ -64,5 +69,82 @@ async fn each_refund_is_tried_for_a_day() {
     assert_eq!(open.len(), 1, "{open:?}");
     node.payments.end_refund(&shard, OrderId(1), "a test").await.expect("it is under way");
     drop(old);
+    node.drain().await;
+}
+
+/// A node whose only order is paid with this key.
+async fn sell(house: &House, key: &str) -> (Simulator, Arc<Node>, Arc<Shard>) {
+    let (simulator, mut config) = provider().await;
+    config.payments.retry_after = Duration::from_millis(1);
+    config.payments.reconcile_every = Duration::from_secs(7 * 86_400);
+    let (node, shard) = house.start(&config).await;
+    let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    shard.submit_and_wait(pay(2, "ann", id, key), None).await.expect("the payment begins");
+    node.payments.settle_payment(&shard, OrderId(1)).await;
+    (simulator, node, shard)
+}
+
+async fn wait_for_refusals(simulator: &Simulator, shard: &Shard, count: u64) {
+    let refusals = || simulator.provider().counts().get("cancel").copied().unwrap_or(0);
+    until("it is refused", || refusals() >= count || state(shard) != Some(OrderStateName::Refunding)).await;
+}
+
+/// Lists the payment as refunded in the provider's console.
+async fn list_refund_by_hand(node: &Node, shard: &Shard, key: &str) {
+    let performance = shard.performance().id.clone();
+    let payment =
+        PaymentName { order_reference: order_reference(&performance, HoldId(1)), payment_key: key.into() };
+    let difference = Difference { kind: DifferenceKind::RefundUnknownToUs, ..Difference::not_compared() };
+    node.payments
+        .keep_difference(Some((performance, OrderId(1))), &payment, &difference)
+        .await
+        .expect("it is kept");
+}
+
+async fn read_open(node: &Node) -> Vec<String> {
+    let open = node.store.list_differences(false, None, 10).await.expect("the store answers");
+    open.iter().map(|open| format!("{} {}", open.kind, open.provider_code)).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_outdated_difference_keeps_no_refund_from_ending() {
+    let house = House::new();
+    let (simulator, node, shard) = sell(&house, NEVER_REFUNDED).await;
+    refund(&shard, 3).await;
+    list_refund_by_hand(&node, &shard, NEVER_REFUNDED).await;
+    let before = simulator.provider().counts().get("cancel").copied().unwrap_or(0);
+    wait_for_refusals(&simulator, &shard, before.max(5) + 2).await;
+    assert_eq!(read_open(&node).await, ["REFUND_REFUSED COMMON_ERROR"]);
+    node.clock.advance(Duration::from_secs(25 * 3_600));
+    until("the refund ends", || state(&shard) == Some(OrderStateName::Paid)).await;
+    node.drain().await;
+}
+
+/// It may have been made with the key of another account, and the buyer would have both seat and money.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refund_of_a_payment_that_is_not_found_is_left_to_people() {
+    let house = House::new();
+    let key = "sim.find-NOT_FOUND_PAYMENT-always.cancel-NOT_FOUND_PAYMENT-always.1";
+    let (simulator, node, shard) = sell(&house, key).await;
+    refund(&shard, 3).await;
+    wait_for_refusals(&simulator, &shard, 6).await;
+    node.clock.advance(Duration::from_secs(25 * 3_600));
+    let before = simulator.provider().counts().get("cancel").copied().unwrap_or(0);
+    wait_for_refusals(&simulator, &shard, before + 2).await;
+    assert_eq!(state(&shard), Some(OrderStateName::Refunding));
+    assert_eq!(read_open(&node).await, ["NOT_COMPARED ANOTHER_MERCHANT_ACCOUNT"]);
+    node.payments.end_refund(&shard, OrderId(1), "a test").await.expect("it is under way");
+    assert_eq!(state(&shard), Some(OrderStateName::Paid));
+    node.drain().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refund_by_hand_stays_known_when_the_payment_is_not_found() {
+    let house = House::new();
+    let key = "sim.find-NOT_FOUND_PAYMENT-always.1";
+    let (_simulator, node, shard) = sell(&house, key).await;
+    list_refund_by_hand(&node, &shard, key).await;
+    node.payments.review_differences().await.expect("the store answers");
+    assert_eq!(read_open(&node).await, ["REFUND_UNKNOWN_TO_US "]);
     node.drain().await;
 }

@@ -28,7 +28,7 @@ async fn open_until(behaviour: Behaviour, start_time: Option<prost_types::Timest
 }
 
 /// The same, but the provider tells the shop of nothing.
-async fn open_untold(behaviour: Behaviour, start_time: Option<prost_types::Timestamp>) -> Shop {
+pub(super) async fn open_untold(behaviour: Behaviour, start_time: Option<prost_types::Timestamp>) -> Shop {
     let shop = Shop::build(behaviour, Plan::default()).await;
     let price = |category: &str| v1::Price { category: category.into(), amount_minor: STALLS_MINOR };
     let span = |seconds| Some(prost_types::Duration { seconds, nanos: 0 });

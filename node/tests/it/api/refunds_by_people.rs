@@ -209,6 +209,18 @@ async fn a_deposit_that_the_bank_took_back_was_not_paid_back() {
     assert_eq!(shop.until_it_is(&order, State::Refunded).await.refunded_minor, 0);
 }
 
+/// No webhook has told of it.
+#[tokio::test]
+async fn no_cash_is_booked_for_a_deposit_that_the_bank_took_back() {
+    let (shop, key) = (depositing::open_untold(Behaviour::default(), None).await, "sim.virtual-account.1");
+    let order = shop.await_deposit(&[0, 1], key).await;
+    shop.simulator.provider().deposit(&key.into()).expect("it waits");
+    reconcile(&shop, true).await;
+    shop.simulator.provider().revert(&key.into()).expect("it was paid");
+    assert_eq!(refusal(&shop, outside(&order, &[])).await, "DEPOSIT_REVERTED");
+    assert_eq!(shop.until_it_is(&order, State::Refunded).await.refunded_minor, 0);
+}
+
 /// The provider still has as much as the house would send, so it would not refuse.
 #[tokio::test]
 async fn a_cancelled_performance_does_not_pay_again_what_was_paid_back_in_the_console() {
