@@ -170,6 +170,9 @@ impl Gate {
         if let Some(organiser) = caller.charged_organiser().filter(|_| !is_forwarded) {
             connection.count_for_organiser(organiser);
         }
+        if caller.subject().is_some() {
+            connection.record_token();
+        }
         let visitor = if is_node { Visitor::Node } else { Visitor::Client };
         let open = Arc::new(OpenCall {
             connection: Some(Arc::clone(connection)),

@@ -1,4 +1,4 @@
-//! The body of a page or a resource. It is sent in pieces: each that is gone shows that the client reads, however slowly.
+//! The body of a page or a resource. It is sent in pieces, and keeps its place until the last of them is gone.
 
 use std::convert::Infallible;
 use std::pin::Pin;
@@ -51,7 +51,7 @@ impl HttpBody for PageBody {
             return Poll::Ready(None);
         }
         let length = self.left.len().min(PIECE_BYTES_MAX);
-        let piece = Piece { data: self.left.split_to(length), page: self.page.clone() };
+        let piece = Piece { data: self.left.split_to(length), _page: self.page.clone() };
         Poll::Ready(Some(Ok(Frame::data(Bytes::from_owner(piece)))))
     }
 
@@ -67,18 +67,12 @@ impl HttpBody for PageBody {
 /// A part of a page that was not sent yet.
 struct Piece {
     data: Bytes,
-    page: OpenPage,
+    _page: OpenPage,
 }
 
 impl AsRef<[u8]> for Piece {
     fn as_ref(&self) -> &[u8] {
         &self.data
-    }
-}
-
-impl Drop for Piece {
-    fn drop(&mut self) {
-        self.page.connection.record_read();
     }
 }
 
@@ -89,7 +83,7 @@ mod tests {
     use futures::FutureExt as _;
     use http_body_util::BodyExt as _;
 
-    use super::super::places::{Places, Visitor};
+    use super::super::places::Places;
     use super::*;
 
     #[test]
@@ -98,9 +92,10 @@ mod tests {
         let [greedy, other] = [(); 2].map(|()| places.take(IpAddr::V4(Ipv4Addr::LOCALHOST), 1).unwrap());
         let open_all =
             |connection| std::iter::from_fn(|| OpenPage::new(connection)).take(10_000).collect::<Vec<_>>();
+        assert!(greedy.0.admit(super::super::places::Visitor::Client), "as everybody is who asks for a page");
         let unread = open_all(&greedy.0);
         assert_eq!((unread.len(), open_all(&other.0).len()), (3_074, 2));
-        assert!(other.0.admit(Visitor::Client));
+        other.0.record_token();
         assert_eq!(open_all(&other.0).len(), 1_026, "strangers leave some to who has a token");
         drop(unread);
         assert_eq!(open_all(&other.0).len(), 4_098);

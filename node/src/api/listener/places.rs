@@ -41,8 +41,10 @@ const MANY_ANSWERS: usize = 1_000;
 /// each has a task of some ten kilobytes until it was read.
 const OWN_PAGES_MAX: usize = 2;
 const FURTHER_PAGES_MAX: usize = 4_096;
-/// So many of those are left to connections that have made a call, as a proxy before browsers has.
+/// So many of those are left to connections that have shown a token, as a proxy before browsers has.
 const PAGES_KEPT_FOR_CLIENTS: usize = FURTHER_PAGES_MAX / 4;
+/// What a client has to read between two looks for each of its old pages in those places, once half of them are taken.
+const PAGE_READ_BYTES_MIN: usize = 4 * 1024;
 /// How many clients are looked at to find an idle one.
 const IDLE_TRIES: usize = 32;
 
@@ -173,12 +175,13 @@ impl Places {
             failed_checks: FailedChecks::default(),
             keeps_failing: Notify::new(),
             is_used: AtomicBool::new(false),
+            has_token: AtomicBool::new(false),
             open_calls: Arc::default(),
             open_pages: Arc::default(),
             recent_data: Mutex::default(),
             answers: Arc::default(),
             recent_answers: Mutex::default(),
-            reads: AtomicUsize::new(0),
+            sent_bytes: AtomicUsize::new(0),
             has_unread_answers: Notify::new(),
             requests: Arc::new(Semaphore::new(requests_max)),
             public_calls: Arc::new(Semaphore::new(PUBLIC_CALLS_MAX)),
@@ -200,7 +203,8 @@ impl Places {
         let is_full = visitor == Visitor::Client && taken.clients.len() >= clients_max;
         let has_room = !is_full
             || taken.displace_idle_client()
-            || taken.displace_large_organiser(connection, clients_max / ORGANISER_PARTS);
+            || (connection.has_token()
+                && taken.displace_large_organiser(connection, clients_max / ORGANISER_PARTS));
         if !has_room || !remove(&mut taken.strangers, connection) {
             return false;
         }
@@ -250,6 +254,8 @@ pub(crate) struct Connection {
     keeps_failing: Notify,
     /// Whether a call was admitted since this was last looked at.
     is_used: AtomicBool,
+    /// Whether a call came with a valid token or session. To be a client it is enough to ask for a page.
+    has_token: AtomicBool,
     /// Each call has a clone until its response was sent.
     open_calls: Arc<()>,
     /// The same for pages and resources. Anybody may ask for those, so they keep no place from others.
@@ -260,8 +266,8 @@ pub(crate) struct Connection {
     answers: Arc<()>,
     /// The same for those since this was last replaced.
     recent_answers: Mutex<Arc<()>>,
-    /// Answers, and pieces of long ones, that the client has read since this was last looked at.
-    reads: AtomicUsize,
+    /// What the client has read since this was last looked at.
+    sent_bytes: AtomicUsize,
     has_unread_answers: Notify,
     requests: Arc<Semaphore>,
     public_calls: Arc<Semaphore>,
@@ -272,6 +278,15 @@ impl Connection {
     pub(super) fn admit(self: &Arc<Self>, visitor: Visitor) -> bool {
         self.is_used.store(true, Ordering::Relaxed);
         self.visitor.get().is_some() || self.places.admit(self, visitor)
+    }
+
+    /// Records that a caller has shown a valid token or session.
+    pub(super) fn record_token(&self) {
+        self.has_token.store(true, Ordering::Relaxed);
+    }
+
+    fn has_token(&self) -> bool {
+        self.has_token.load(Ordering::Relaxed)
     }
 
     /// Counts it among the connections of an organiser, unless it has one.
@@ -309,8 +324,7 @@ impl Connection {
         // The connection has one of the clones.
         let further = if Arc::strong_count(&open) - 1 > OWN_PAGES_MAX {
             self.has_unread_answers.notify_one();
-            let is_stranger = self.visitor.get().is_none();
-            if is_stranger && self.places.further_pages.available_permits() <= PAGES_KEPT_FOR_CLIENTS {
+            if !self.has_token() && self.places.further_pages.available_permits() <= PAGES_KEPT_FOR_CLIENTS {
                 return None;
             }
             Some(Arc::clone(&self.places.further_pages).try_acquire_owned().ok()?)
@@ -326,7 +340,7 @@ impl Connection {
     }
 
     /// Counts an answer as unread until this is dropped, with its end.
-    pub(super) fn begin_answer(self: &Arc<Self>) -> UnreadAnswer {
+    pub(super) fn begin_answer(&self) -> UnreadAnswer {
         let own = Arc::clone(&self.answers);
         if Arc::strong_count(&own) > FEW_ANSWERS {
             self.has_unread_answers.notify_one();
@@ -336,13 +350,12 @@ impl Connection {
             _recent: Arc::clone(&self.recent_answers.lock()),
             _of_all: Arc::clone(&self.places.unread_answers),
             _data: self.begin_data(),
-            connection: Arc::clone(self),
         }
     }
 
-    /// Records that the client has read an answer, or a part of a long one.
-    pub(super) fn record_read(&self) {
-        self.reads.fetch_add(1, Ordering::Relaxed);
+    /// Counts bytes that the socket has taken. Data that is dropped because its client resets the stream was not read.
+    pub(super) fn count_sent(&self, bytes: usize) {
+        self.sent_bytes.fetch_add(bytes, Ordering::Relaxed);
     }
 
     /// Counts a request until its response begins; none when the connection has too many.
@@ -403,7 +416,7 @@ impl Connection {
         loop {
             self.has_unread_answers.notified().await;
             *self.recent_answers.lock() = Arc::default();
-            self.reads.store(0, Ordering::Relaxed);
+            self.sent_bytes.store(0, Ordering::Relaxed);
             tokio::time::sleep(max).await;
             let recent = Arc::strong_count(&self.recent_answers.lock());
             let old = Arc::strong_count(&self.answers).saturating_sub(recent);
@@ -414,12 +427,14 @@ impl Connection {
             if !(has_old_answers || further_pages > 0) || self.visitor.get() == Some(&Visitor::Node) {
                 continue;
             }
-            let reads = if old <= MANY_ANSWERS { self.reads.load(Ordering::Relaxed) } else { 0 };
+            let read_bytes = if old <= MANY_ANSWERS { self.sent_bytes.load(Ordering::Relaxed) } else { 0 };
             let answers_pile_up =
                 has_old_answers && Arc::strong_count(&self.places.unread_answers) > UNREAD_ANSWERS_MAX;
             let pages_pile_up = self.places.further_pages.available_permits() < FURTHER_PAGES_MAX / 2;
             // One short answer now and then does not pay for many shared places.
-            if (answers_pile_up && reads == 0) || (pages_pile_up && reads < further_pages) {
+            if (answers_pile_up && read_bytes == 0)
+                || (pages_pile_up && read_bytes < further_pages * PAGE_READ_BYTES_MIN)
+            {
                 return;
             }
             // Look again, even if there are no further answers.
@@ -440,13 +455,6 @@ pub(super) struct UnreadAnswer {
     _recent: Arc<()>,
     _of_all: Arc<()>,
     _data: Arc<()>,
-    connection: Arc<Connection>,
-}
-
-impl Drop for UnreadAnswer {
-    fn drop(&mut self) {
-        self.connection.record_read();
-    }
 }
 
 /// The network that counts as one address. The user of an IPv6 address has the whole network of 64 bits around it.

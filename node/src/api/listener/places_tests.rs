@@ -75,7 +75,7 @@ async fn who_leaves_many_answers_unread_is_found() {
     let piles_up_while_it_reads = async || {
         let read = async {
             loop {
-                drop(client.0.begin_answer());
+                client.0.count_sent(100);
                 tokio::task::yield_now().await;
             }
         };
@@ -148,10 +148,12 @@ fn a_large_organiser_makes_room_for_others() {
     let connect = |organiser: &str| {
         let place = take(&places).expect("a free place");
         place.0.count_for_organiser(organiser);
+        place.0.record_token();
         place.0.admit(Visitor::Client).then(|| (place.0.open_call(), place))
     };
     let watches: Vec<_> = (0..27).map(|_| connect("blue").expect("there is room")).collect();
     assert!(connect("blue").is_none());
+    assert!(!take(&places).expect("a free place").0.admit(Visitor::Client), "it has only asked for a page");
     // One buyer of another organiser comes and goes, and whoever was cut off comes back.
     let mut _newest = None;
     for _ in 0..20 {
@@ -177,13 +179,16 @@ async fn many_who_each_leave_a_few_pages_unread_are_closed() {
     let crowd: Vec<_> = (0..300).map(|_| ask(FEW_ANSWERS)).collect();
     crowd[0].0.0.wait_until_answers_pile_up(MAX).await;
     assert!(!piles_up(&modest.0).await);
-    let piles_up_after = async |place: &Place, reads: usize| {
+    let piles_up_after = async |place: &Place, bytes: usize| {
         let mut found = std::pin::pin!(place.0.wait_until_answers_pile_up(MAX));
         assert!((&mut found).now_or_never().is_none());
-        (0..reads).for_each(|_| place.0.record_read());
+        place.0.count_sent(bytes);
         tokio::time::sleep(MAX * 2).await;
         found.now_or_never().is_some()
     };
-    assert!(piles_up_after(&crowd[1].0, 1).await, "it asks for something short beside them");
-    assert!(!piles_up_after(&crowd[2].0, FEW_ANSWERS).await, "it is a proxy with some slow buyers");
+    assert!(piles_up_after(&crowd[1].0, 200).await, "it asks for something short beside them");
+    assert!(
+        !piles_up_after(&crowd[2].0, FEW_ANSWERS * PAGE_READ_BYTES_MIN).await,
+        "it is a proxy with some slow buyers"
+    );
 }

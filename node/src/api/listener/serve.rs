@@ -19,6 +19,7 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use hyper_util::service::TowerToHyperService;
 use tokio::net::{TcpListener, TcpStream};
+use tokio_util::io::InspectWriter;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tonic::body::Body;
@@ -148,6 +149,8 @@ impl ConnectionServer {
         let service = service_fn(move |request: Request<Incoming>| {
             intake.count_request(request.version(), hyper::service::Service::call(&service, request))
         });
+        let reader = Arc::clone(connection);
+        let stream = InspectWriter::new(stream, move |sent: &[u8]| reader.count_sent(sent.len()));
         let served = self.http.serve_connection(TokioIo::new(stream), service);
         let mut served = std::pin::pin!(served);
         tokio::select! {
