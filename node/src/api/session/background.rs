@@ -162,6 +162,10 @@ impl Session {
             PerformanceOwner::Peer(peer) => {
                 let address = Arc::clone(&peer.address);
                 route.state = RouteState::Peer(peer);
+                if route.is_all_decided() {
+                    self.last_round = self.last_round.wrapping_add(1);
+                    route.enter_round(Some(self.last_round));
+                }
                 Some(address)
             }
         };

@@ -24,9 +24,7 @@ use super::Session;
 use super::awaiting_grade::CommandAwaitingGrade;
 use super::background;
 use super::in_flight::{CommandStage, InFlightCommand};
-use super::routes::{
-    ReadyCommand, RouteState, WaitingCommand, is_settled_later, may_free_seats, may_overtake_holds,
-};
+use super::routes::{ReadyCommand, RouteState, WaitingCommand, is_settled_later, may_overtake_holds};
 use super::wire;
 use crate::api::errors::Problem;
 use crate::api::grade::GradeLookup;
@@ -35,7 +33,7 @@ use crate::api::request::{CheckFields as _, CheckedRequest};
 use crate::api::wire::deadline;
 use crate::api::wire::fingerprint::Fingerprinter;
 use crate::runtime::traces::{Part, Span, draw_call, is_recording};
-use crate::sale::reply::{ReplyTicket, ReplyTo};
+use crate::sale::reply::{ReplyTicket, ReplyTo, Unavailable};
 use crate::sale::shard::QueuedCommand;
 
 /// A command as the client sent it.
@@ -155,6 +153,11 @@ impl Session {
         match self.check_command(request.command) {
             Ok(checked) => {
                 let route = self.routes.find_or_insert(checked.performance());
+                if self.origin.is_forwarded
+                    && let Some(route) = self.routes.get_mut(route)
+                {
+                    route.enter_round(wire::round_of(&message));
+                }
                 let span = self.begin_forwarded_span(&message, &checked);
                 let (tag, timeout_ms) = (request.tag, request.timeout_ms);
                 let received = ReceivedCommand { tag, timeout_ms, message, now, timed, span };
@@ -326,6 +329,9 @@ impl Session {
         expires_at: Instant,
     ) {
         let Some(route) = self.routes.get_mut(index) else { return };
+        if route.is_round_refused() {
+            return self.send_result(slot, Err(Unavailable::NotOwner.into()));
+        }
         let Some(shard) = &route.shard else { return };
         match checked.into_command(&shard.performance().layout) {
             Ok(command) => {
@@ -344,13 +350,14 @@ impl Session {
         let Some(route) = self.routes.get_mut(index).filter(|route| !route.batch.is_empty()) else { return };
         let Some(shard) = route.shard.clone() else { return };
         // 1. In a rush most holds are for seats that are taken. The preview rejects them on this task, so that the shard's
-        //    queue is left to commands that change something. It is skipped while a command that may free seats is undecided. One that only
-        //    waits for its commit does not count: in a burst, some release of each session always does.
+        //    queue is left to commands that change something. Holds of seats that an undecided command may free are left to the
+        //    shard, but not all others with them: in a burst, each session always has some release in flight.
         let requests = route.batch.iter().filter_map(|ready| ready.command.request.map(|stamp| stamp.id));
-        let batch_may_free_seats = !route.may_look_ahead()
-            && route.batch.iter().any(|ready| may_free_seats(CommandKind::of_action(&ready.command.action)));
-        let preview = (!batch_may_free_seats && shard.is_open()).then(|| shard.preview_holds(requests));
-        let preview = preview.filter(|preview| route.may_look_ahead() || preview.knows_all_returns());
+        let mut preview = shard.is_open().then(|| shard.preview_holds(requests));
+        if !route.may_look_ahead() {
+            let actions = route.batch.iter().map(|ready| &ready.command.action);
+            preview = preview.and_then(|preview| preview.behind_returns(actions));
+        }
         let mut rejected = std::mem::take(&mut self.rejected);
         let is_forwarded = self.origin.is_forwarded;
         if let Some(preview) = preview {

@@ -9,7 +9,7 @@ use super::RouteIndex;
 use super::commands::{ReceivedCommand, read_request_id};
 use super::in_flight::CommandStage;
 use super::peer_links::LinkEvent;
-use super::routes::{RouteState, WaitingCommand};
+use super::routes::{Route, RouteState, WaitingCommand};
 use super::wire::{CommandHeader, ForwardedCommand, PeerReply};
 use super::{Session, background, wire};
 use crate::api::errors::Problem;
@@ -88,7 +88,9 @@ impl Session {
         let timeout_ms = u32::try_from(left.as_millis()).unwrap_or(u32::MAX).max(1);
         let way = command.message.as_deref().map_or_else(Span::default, begin_span);
         let (message, span) = (command.message.clone(), way.id());
-        let forwarded = message.map(|command| ForwardedCommand { command, tag: slot, timeout_ms, span });
+        let round = self.routes.get(index).map_or(0, Route::round);
+        let forwarded =
+            message.map(|command| ForwardedCommand { command, tag: slot, timeout_ms, round, span });
         let sent = forwarded.and_then(|forwarded| self.links.send_command(address, forwarded, connect));
         match sent {
             Some(link) => {
@@ -166,6 +168,9 @@ impl Session {
         // 3. It waits at its old position among the commands of the performance. If it was the last undecided one, and
         //    the new owner is known by now, all of them go there.
         self.forward_or_queue(index, slot, now, refused_by);
+        if let Some(Route { state: RouteState::Searching(search), .. }) = self.routes.get_mut(index) {
+            search.record_refusal();
+        }
         self.resume_waiting(index);
         true
     }

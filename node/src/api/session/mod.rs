@@ -69,6 +69,8 @@ pub(crate) struct Session {
     counted_bytes: usize,
     /// Commands since the session began, which numbers them.
     commands_read: u64,
+    /// The newest round of any route, so that one which was forgotten repeats none.
+    last_round: u32,
     links: PeerLinks,
     /// For commands that no shard of this node has, which enforces deadlines itself.
     deadline_timer: DeadlineTimer,
@@ -109,6 +111,7 @@ impl Session {
             call,
             counted_bytes: 0,
             commands_read: 0,
+            last_round: 0,
             links: PeerLinks::default(),
             deadline_timer: DeadlineTimer::default(),
             origin,

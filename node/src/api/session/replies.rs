@@ -12,7 +12,7 @@ use super::in_flight::{CommandStage, InFlightCommand};
 use super::reply_queue::QueuedReply;
 use super::wire::ClientReply;
 use super::{RouteIndex, Session, background};
-use crate::api::errors::Problem;
+use crate::api::errors::{Problem, is_owner_change};
 use crate::api::metrics::{CommandKind, CommandOutcome};
 use crate::api::request::take_buyer;
 use crate::api::response::{ApiReply, write_reply};
@@ -118,6 +118,14 @@ impl Session {
 
     /// Ends a command in flight: counts it, and sends its result or error.
     pub(super) fn send_result(&mut self, slot: u32, message: Result<Message, Problem>) {
+        // Before the slot is freed, which lets waiting commands go on.
+        if self.origin.is_forwarded
+            && message.as_ref().is_err_and(|problem| is_owner_change(problem.reason.as_str_name()))
+            && let Some(route) =
+                self.in_flight.get(slot).and_then(|command| self.routes.get_mut(command.route))
+        {
+            route.refuse_round();
+        }
         let Some(command) = self.free_slot(slot) else { return };
         if let Some(since) = command.timed_since {
             let time = since.elapsed();

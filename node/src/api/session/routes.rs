@@ -11,6 +11,10 @@
 //! Invariant: commands of one performance are decided in the order in which the client sent them, except payments and
 //! refunds, which are settled later. After a change of owner, waiting commands are therefore sent only when every
 //! command that went to the old owner has been decided or refused.
+//!
+//! A handoff that is given up makes its node refuse some commands and then accept again, perhaps in the middle of a backlog. So commands are
+//! forwarded in numbered rounds. A node that has refused one refuses the rest of its round, and the sender begins the next round, with the
+//! oldest command, only when none is undecided.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -56,7 +60,7 @@ pub(super) struct OwnerSearch {
     waiting: BTreeMap<u64, WaitingCommand>,
     /// The owner, if it was found while commands at the previous owner were still undecided.
     owner: Option<PerformanceOwner>,
-    /// The address of the previous owner, if that was a peer.
+    /// The address of the previous owner, if that was a peer and has refused nothing.
     before: Option<Arc<str>>,
 }
 
@@ -64,6 +68,11 @@ impl OwnerSearch {
     /// Queues a command: at the end, or at its old position if an owner refused it.
     pub(super) fn push(&mut self, command: WaitingCommand) {
         self.waiting.insert(command.number, command);
+    }
+
+    /// Has the commands wait until none is undecided, whoever the owner is.
+    pub(super) fn record_refusal(&mut self) {
+        self.before = None;
     }
 
     /// Removes a command that got its reply by its number.
@@ -92,6 +101,10 @@ pub(super) struct Route {
     returns_in_flight: usize,
     /// Commands that are at a shard or a peer and must be decided before later ones go to another owner.
     undecided: usize,
+    /// The round in which commands are forwarded, or in which another node forwards them to this one.
+    round: Option<u32>,
+    /// Whether this node has refused a command of that round.
+    is_round_refused: bool,
 }
 
 /// A command that can be submitted to a shard.
@@ -139,6 +152,8 @@ impl Routes {
             in_flight: 0,
             returns_in_flight: 0,
             undecided: 0,
+            round: None,
+            is_round_refused: false,
         };
         let index = self.vacant.pop().unwrap_or_else(|| {
             self.routes.push(None);
@@ -198,7 +213,7 @@ pub(super) fn may_overtake_holds(kind: CommandKind) -> bool {
 }
 
 /// Whether a later hold may succeed only because of this command.
-pub(super) fn may_free_seats(kind: CommandKind) -> bool {
+fn may_free_seats(kind: CommandKind) -> bool {
     matches!(kind, CommandKind::ReleaseHold | CommandKind::RefundOrder)
 }
 
@@ -220,6 +235,26 @@ impl Route {
 
     pub(super) fn is_all_decided(&self) -> bool {
         self.undecided == 0
+    }
+
+    pub(super) fn round(&self) -> u32 {
+        self.round.unwrap_or_default()
+    }
+
+    /// Goes on with a round, or begins it.
+    pub(super) fn enter_round(&mut self, round: Option<u32>) {
+        if self.round != round {
+            (self.round, self.is_round_refused) = (round, false);
+        }
+    }
+
+    /// Refuses the rest of the round. A sender that knows no rounds would never begin another.
+    pub(super) fn refuse_round(&mut self) {
+        self.is_round_refused = self.round.is_some();
+    }
+
+    pub(super) fn is_round_refused(&self) -> bool {
+        self.is_round_refused
     }
 
     /// Begins a search, in which commands wait. The caller starts the task that ends it.
@@ -326,6 +361,33 @@ mod tests {
 
     fn numbers(found: Option<(PerformanceOwner, Vec<WaitingCommand>)>) -> Option<Vec<u64>> {
         found.map(|(_, waiting)| waiting.iter().map(|command| command.number).collect())
+    }
+
+    /// The owner gives a handoff up in the middle of a backlog, and would accept its tail before its head.
+    #[test]
+    fn a_refused_round_is_refused_to_its_end_and_sent_again_as_a_whole() {
+        let mut routes = Routes::default();
+        let [sender, owner] = ["sender", "owner"].map(|id| routes.find_or_insert(id));
+        let route = routes.get_mut(owner).expect("a route");
+        for (round, is_refused) in [(None, false), (Some(1), true), (Some(2), true)] {
+            route.enter_round(round);
+            assert!(!route.is_round_refused());
+            route.refuse_round();
+            route.enter_round(round);
+            assert_eq!(route.is_round_refused(), is_refused, "{round:?}");
+        }
+
+        let route = routes.get_mut(sender).expect("a route");
+        let PerformanceOwner::Peer(same) = peer("a") else { panic!("it is a peer") };
+        route.state = RouteState::Peer(same);
+        route.add_undecided(CommandKind::JoinWaitlist);
+        route.search_owner();
+        let RouteState::Searching(search) = &mut route.state else { panic!("it looks for the owner") };
+        search.push(waiting(1));
+        search.record_refusal();
+        assert_eq!(numbers(route.take_waiting(peer("a"))), None, "2 is to come back first");
+        route.remove_undecided(CommandKind::JoinWaitlist);
+        assert_eq!(numbers(route.take_waiting_if_decided()), Some(vec![1]));
     }
 
     #[test]

@@ -35,9 +35,11 @@ const NAME: u32 = 1;
 
 /// In a forwarded `SessionRequest` alone: the span that the command comes below. No field of the API may have this number.
 const SPAN_ABOVE: u32 = 2_047;
+/// Likewise: the round in which it is sent, see `routes.rs`.
+const ROUND: u32 = 2_046;
 
-/// Bytes that forwarding may add to a command: a tag, a time-out and a span.
-pub(super) const FORWARDED_BYTES_MAX: usize = (1 + 10) + (1 + 5) + (2 + 10);
+/// Bytes that forwarding may add to a command: a tag, a time-out, a round and a span.
+pub(super) const FORWARDED_BYTES_MAX: usize = (1 + 10) + (1 + 5) + (2 + 5) + (2 + 10);
 
 /// The command that a field number of `SessionRequest` stands for.
 fn kind_of(field: u32) -> Option<CommandKind> {
@@ -107,6 +109,15 @@ pub(super) fn span_above(command: &[u8]) -> Option<u64> {
     }
 }
 
+/// The round of a forwarded command; none if a release has sent it that knows no rounds.
+pub(super) fn round_of(command: &[u8]) -> Option<u32> {
+    let rounds = Fields(command).map_while(Result::ok).filter_map(|field| match field {
+        (ROUND, Value::Varint(round)) => u32::try_from(round).ok(),
+        _ => None,
+    });
+    rounds.last()
+}
+
 /// A command that is forwarded to its owner.
 #[derive(Debug)]
 pub(super) struct ForwardedCommand {
@@ -116,6 +127,7 @@ pub(super) struct ForwardedCommand {
     pub(super) tag: u32,
     /// The time that is left until the client's deadline.
     pub(super) timeout_ms: u32,
+    pub(super) round: u32,
     /// The id of the span of its way; none if nobody records it.
     pub(super) span: Option<u64>,
 }
@@ -271,6 +283,7 @@ fn write_command(sent: &ForwardedCommand, buffer: &mut impl BufMut) {
     buffer.put_slice(&sent.command);
     uint64::encode(TAG, &sent.tag.into(), buffer);
     uint32::encode(TIMEOUT_MS, &sent.timeout_ms, buffer);
+    uint32::encode(ROUND, &sent.round, buffer);
     if let Some(span) = &sent.span {
         uint64::encode(SPAN_ABOVE, span, buffer);
     }
@@ -373,10 +386,17 @@ mod tests {
                 let mut sent = Vec::new();
                 let span = Some(u64::MAX);
                 write_command(
-                    &ForwardedCommand { command: came.clone(), tag: u32::MAX, timeout_ms: u32::MAX, span },
+                    &ForwardedCommand {
+                        command: came.clone(),
+                        tag: u32::MAX,
+                        timeout_ms: u32::MAX,
+                        round: u32::MAX,
+                        span,
+                    },
                     &mut sent,
                 );
                 assert!(sent.len() <= came.len() + FORWARDED_BYTES_MAX);
+                assert_eq!((round_of(&came), round_of(&sent)), (None, Some(u32::MAX)));
                 assert_eq!(span_above(&sent), span);
                 let read = v1::SessionRequest::decode(&*sent).expect("it can be read");
                 let expected =
@@ -395,7 +415,7 @@ mod tests {
         uint64::encode(SPAN_ABOVE, &3, &mut came);
         let mut sent = Vec::new();
         write_command(
-            &ForwardedCommand { command: came.into(), tag: 0, timeout_ms: 1, span: None },
+            &ForwardedCommand { command: came.into(), tag: 0, timeout_ms: 1, round: 1, span: None },
             &mut sent,
         );
         assert_eq!(span_above(&sent), None);

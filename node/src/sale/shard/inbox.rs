@@ -208,9 +208,9 @@ impl Inbox {
         requests.filter(|request| queues.waiting_holds.contains_key(request)).collect()
     }
 
-    /// Whether commands wait that go before holds, such as releases.
-    pub(super) fn has_urgent(&self) -> bool {
-        !self.queues.lock().urgent.is_empty()
+    /// Shows the actions that wait and go before holds, such as releases.
+    pub(super) fn visit_urgent(&self, visit: impl FnMut(&Action)) {
+        self.queues.lock().urgent.iter().map(|queued| &queued.command.action).for_each(visit);
     }
 
     /// The commands that were taken out are decided, and their entries are with the lane.

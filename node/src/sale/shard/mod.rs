@@ -260,7 +260,7 @@ impl Shard {
         self.used_ms.store(now.0, Ordering::Relaxed);
         let state = self.state.read();
         let waiting = self.inbox.find_waiting(requests);
-        HoldPreview { shard: self, state, now, waiting }
+        HoldPreview { shard: self, state, now, waiting, returning: None }
     }
 
     /// Whether a rejection may be sent now: it does not rest on entries that a crash could take back.

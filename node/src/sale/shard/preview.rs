@@ -1,9 +1,12 @@
 //! Rejects holds that cannot succeed before they are queued.
 
-use earlybird_engine::{Action, Command, Millis, Rejection, RequestId, State, Timestamp, decide};
+use earlybird_engine::{Action, Command, Millis, Rejection, RequestId, SeatIndex, State, Timestamp, decide};
 use parking_lot::RwLockReadGuard;
 
 use super::Shard;
+
+/// Most seats on their way back that each rejection is compared with.
+const RETURNING_MAX: usize = 256;
 
 /// The state under a read lock, for a batch of commands. Must be dropped soon, since the actor waits.
 ///
@@ -16,20 +19,39 @@ pub struct HoldPreview<'s> {
     /// Requests of the batch that were sent before and are undecided. An earlier attempt may succeed in its turn, and one request
     /// gets one answer (I8).
     pub(super) waiting: Vec<RequestId>,
+    /// The seats of releases that are undecided, if there are some.
+    pub(super) returning: Option<Vec<SeatIndex>>,
 }
 
 impl HoldPreview<'_> {
-    /// Whether all releases and refunds that were submitted before are decided. The actor takes commands under the lock of the state, so
-    /// each is in the state or still in the inbox.
+    /// The preview for a caller who has sent releases or refunds. Each is in its batch, in the inbox, or in the state: the actor takes commands
+    /// under the lock of the state. None if it is not known, or too much to look at, which seats they give back.
     #[must_use]
-    pub fn knows_all_returns(&self) -> bool {
-        !self.shard.inbox.has_urgent()
+    pub fn behind_returns<'a>(mut self, batch: impl Iterator<Item = &'a Action>) -> Option<Self> {
+        let (mut seats, mut has_release, mut has_refund) = (Vec::new(), false, false);
+        let mut visit = |action: &Action| match action {
+            Action::ReleaseHold { hold, .. } => {
+                has_release = true;
+                if let Some(hold) = self.state.hold(*hold).filter(|_| seats.len() <= RETURNING_MAX) {
+                    seats.extend_from_slice(hold.seats);
+                }
+            }
+            Action::BeginRefund { .. } => has_refund = true,
+            _ => {}
+        };
+        batch.for_each(&mut visit);
+        self.shard.inbox.visit_urgent(visit);
+        if has_refund || seats.len() > RETURNING_MAX {
+            return None;
+        }
+        self.returning = has_release.then_some(seats);
+        Some(self)
     }
 
     /// Why a hold of named seats is rejected now. None if the actor has to answer it, and for all other commands.
     ///
     /// Commands that the same caller sent before may still be undecided. Only those that give seats back could turn a rejection
-    /// into a success, so the caller must not ask while one of them is waiting.
+    /// into a success, so a caller with one of them in flight asks [`Self::behind_returns`] first.
     #[must_use]
     pub fn find_rejection(&self, command: &Command) -> Option<Rejection> {
         let Action::Hold { .. } = command.action else { return None };
@@ -41,6 +63,12 @@ impl HoldPreview<'_> {
             clock_lead => decide(&self.state, self.now, &Command { clock_lead, ..command.clone() }),
         };
         let rejection = rejection.err()?;
+        // A release also changes what its buyer may hold, so only other seats are certain to stay taken.
+        if let Some(returning) = &self.returning
+            && !matches!(&rejection, Rejection::SeatTaken(seats) if !seats.iter().any(|seat| returning.contains(seat)))
+        {
+            return None;
+        }
         self.shard.may_be_told(&self.state, &rejection).then_some(rejection)
     }
 }

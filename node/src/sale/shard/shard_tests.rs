@@ -206,6 +206,7 @@ async fn what_buyers_hear_of_their_own_is_durable() {
 async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
     let (node, shard) = House::new().start(&Config::default()).await;
     held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    held(shard.submit_and_wait(hold(5, "dan", 2), None).await);
     // Nobody decides what waits at this one.
     let clock = ShardClock::not_before(Timestamp(0), Arc::new(Clock::unsynchronised()));
     let state = shard.read_state(State::clone);
@@ -217,11 +218,23 @@ async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
     assert_eq!(preview(&busy, &hold(2, "ben", 1)), None, "I8: one request, one answer");
     assert!(preview(&busy, &hold(3, "cleo", 1)).is_some());
 
-    assert!(busy.preview_holds(std::iter::empty()).knows_all_returns());
+    // Whether holds of the seats of ann and of dan are rejected, in a batch with these.
+    let rejects = |batch: &[&Action]| {
+        let preview = busy.preview_holds(std::iter::empty()).behind_returns(batch.iter().copied())?;
+        Some([1, 2].map(|seat| preview.find_rejection(&hold(6, "eve", seat)).is_some()))
+    };
+    assert_eq!(rejects(&[]), Some([true, true]));
+    let (by, seats) = (earlybird_engine::RefundBy::Cancellation, earlybird_engine::Seats::new());
+    let order = earlybird_engine::OrderId(1);
+    assert_eq!(
+        rejects(&[&Action::BeginRefund { by, order, seats, note: "".into(), to_account: false }]),
+        None
+    );
     let release = command(4, Action::ReleaseHold { buyer: "ann".into(), hold: earlybird_engine::HoldId(1) });
+    assert_eq!(rejects(&[&release.action]), Some([false, true]));
     let (reply, _released) = oneshot::channel();
     busy.submit_command(QueuedCommand::new(release, None, ReplyTo::Unary(reply)));
-    assert!(!busy.preview_holds(std::iter::empty()).knows_all_returns());
+    assert_eq!(rejects(&[]), Some([false, true]), "it waits in the inbox");
     node.drain().await;
 }
 
