@@ -9,6 +9,7 @@ use toss_sim::Behaviour;
 use super::depositing;
 use super::house::*;
 use super::paying::Shop;
+use crate::support::workspace_program;
 
 async fn report(shop: &Shop, request: v1::GetReportRequest) -> v1::Report {
     let report = PaymentsClient::new(shop.house.server.channel()).get_report(request).await;
@@ -45,6 +46,30 @@ async fn what_is_kept_agrees_with_the_providers_books() {
     shop.by_hand("key/cancel", &by_hand).await;
     let books = report(&shop, all).await.comparison.expect("the provider has books");
     assert_eq!((books.differing, &books.payment_keys[..]), (1, &["key".to_owned()][..]));
+}
+
+#[tokio::test]
+async fn the_accountant_is_told_whether_all_three_books_agree() {
+    let shop = Shop::open().await;
+    let hold = shop.house.hold("alice", &[0, 1]).await.expect("free seats");
+    let order = shop.pay(&hold, "key").await.expect("it is paid");
+    shop.house.orders.clone().refund_order(refund(&order, &[0])).await.expect("one goes back");
+    let endpoint = format!("http://{}", shop.house.server.grpc());
+    let print_report = async || {
+        let mut command = workspace_program("earlybirdctl");
+        let output = command.args(["--endpoint", &endpoint, "report"]).output().await.expect("it runs");
+        (output.status.success(), String::from_utf8_lossy(&output.stdout).into_owned())
+    };
+    let (agrees, printed) = print_report().await;
+    let verdicts = [
+        "agrees with the journals of 1 performances",
+        "agrees with the payment provider's books: 1 payments",
+    ];
+    assert!(agrees && verdicts.iter().all(|verdict| printed.contains(verdict)), "{printed}");
+
+    shop.by_hand("key/cancel", &serde_json::json!({ "cancelReason": "by hand", "cancelAmount": 1 })).await;
+    let (agrees, printed) = print_report().await;
+    assert!(!agrees && printed.contains("DIFFERS from the payment provider's books in 1 of 1"), "{printed}");
 }
 
 /// The provider's books have these otherwise than the orders: the bank took a deposit back, and support has refunded by hand.
