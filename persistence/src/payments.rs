@@ -29,7 +29,7 @@ pub struct DepositAccountRow {
     pub account_number: Box<str>,
     /// What the provider's word of a deposit comes with.
     pub secret: Box<str>,
-    /// Until when it is to be paid.
+    /// Until when the provider takes money for it.
     pub deadline: UnixMillis,
 }
 

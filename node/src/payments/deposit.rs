@@ -47,6 +47,16 @@ enum AwaitOutcome {
     Over,
 }
 
+/// By when the deposit of an order must be paid: the deadline that it was given, or the start if that was brought forward since.
+pub(crate) fn read_deposit_deadline(shard: &Shard, order: OrderId) -> Option<Timestamp> {
+    let starts_at = shard.start_time();
+    shard.read_state(|state| {
+        let order = state.order(order)?;
+        let starts_at = starts_at.filter(|starts_at| *starts_at > order.began_at);
+        Some(order.deposit_deadline?.min(starts_at.unwrap_or(NO_DEADLINE)))
+    })
+}
+
 impl Payments {
     /// Waits for the deposit until the provider's answer is definite. Returns none when the order is no longer this node's
     /// task.
@@ -111,7 +121,7 @@ impl Payments {
         // at the door.
         let starts_at = starts_at.filter(|starts_at| *starts_at > self.clock.now());
         let deadline = deposit.deadline.unwrap_or(NO_DEADLINE).min(starts_at.unwrap_or(NO_DEADLINE));
-        self.store_deposit_account(performance, bill, deposit, deadline).await;
+        self.store_deposit_account(performance, bill, deposit).await;
         match self.write_to_journal(performance, Action::AwaitDeposit { order: bill.order, deadline }).await {
             JournalOutcome::Rejected(Rejection::VirtualAccountNotAllowed) => AwaitOutcome::NotAllowed,
             JournalOutcome::Written | JournalOutcome::Rejected(Rejection::DepositAwaited { .. }) => {
@@ -128,9 +138,8 @@ impl Payments {
         bill: &Bill,
     ) -> Option<(Timestamp, &'static str)> {
         let look = |shard: &Arc<Shard>| {
+            let deadline = read_deposit_deadline(shard, bill.order)?;
             shard.read_state(|state| {
-                // The performance's own deadline may be sooner than the provider's.
-                let deadline = state.order(bill.order)?.deposit_deadline?;
                 Some(match state.cancelled_at() {
                     Some(_) => (Timestamp(0), "PERFORMANCE_CANCELLED"),
                     None => (deadline, "DEPOSIT_NOT_PAID"),
@@ -140,13 +149,7 @@ impl Payments {
         self.read_shard(performance, look).await.ok().flatten()
     }
 
-    async fn store_deposit_account(
-        &self,
-        performance: &PerformanceId,
-        bill: &Bill,
-        deposit: Deposit,
-        deadline: Timestamp,
-    ) {
+    async fn store_deposit_account(&self, performance: &PerformanceId, bill: &Bill, deposit: Deposit) {
         let row = DepositAccountRow {
             performance: performance.clone(),
             order: store::OrderId(bill.order.0),
@@ -154,7 +157,7 @@ impl Payments {
             bank_code: deposit.bank_code.into(),
             account_number: deposit.account_number.into(),
             secret: deposit.secret.into(),
-            deadline: to_store(deadline),
+            deadline: to_store(deposit.deadline.unwrap_or(NO_DEADLINE)),
         };
         self.retry_store(|| self.store.put_deposit_account(&row)).await;
     }

@@ -66,6 +66,7 @@ use parking_lot::Mutex;
 use tokio::sync::{Semaphore, watch};
 
 pub use compare::{Difference, DifferenceKind};
+pub(crate) use deposit::read_deposit_deadline;
 pub use gateway::{
     CancelRecord, CancelState, Cancellation, Charge, Confirmation, Deposit, Direction, GatewayError,
     PaymentGateway, PaymentName, PaymentRecord, PaymentState, Transaction, TransactionPage,
@@ -211,7 +212,7 @@ impl Payments {
         Ok(())
     }
 
-    /// Has all payments of a performance that wait for deposits check whether it was cancelled.
+    /// Has all payments of a performance that wait for deposits check whether it was cancelled, or starts sooner.
     pub(crate) fn wake_deposits(&self, performance: &PerformanceId) {
         self.tasks.wake_parked_payments(performance);
     }

@@ -190,7 +190,10 @@ impl Payments {
                     if refusal.count >= REFUSALS_REPORTED {
                         let (order, payment) = (repayment.name_order(), &repayment.cancellation.payment);
                         self.retry_store(|| self.report_another_account(order.clone(), payment)).await;
-                        self.reopen_earlier_difference(repayment).await;
+                        // To close it ends nothing, so it does not stay closed while the refund is under way.
+                        let now = to_store(self.clock.now());
+                        self.retry_store(|| self.store.reopen_difference(&payment.payment_key, now, now))
+                            .await;
                     }
                 }
                 Ok(Standing::Open) if self.is_refused_for_good(repayment, &refusal).await => {

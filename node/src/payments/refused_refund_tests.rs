@@ -14,6 +14,7 @@ use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, pay, provider, until};
 use crate::payments::compare::{Difference, DifferenceKind};
 use crate::payments::{PaymentName, order_reference};
+use crate::runtime::time::to_store;
 use crate::sale::shard::Shard;
 
 const NEVER_REFUNDED: &str = "sim.cancel-COMMON_ERROR-always.1";
@@ -128,6 +129,12 @@ async fn a_refund_of_a_payment_that_is_not_found_is_left_to_people() {
     let (simulator, node, shard) = sell(&house, key).await;
     refund(&shard, 3).await;
     wait_for_refusals(&simulator, &shard, 6).await;
+    let closure = DifferenceClosure {
+        closed_at: to_store(node.clock.now()),
+        closed_by: "ops".into(),
+        note: "seen".into(),
+    };
+    assert!(node.store.close_difference(key, &closure).await.expect("the store answers"));
     node.clock.advance(Duration::from_secs(25 * 3_600));
     let before = simulator.provider().counts().get("cancel").copied().unwrap_or(0);
     wait_for_refusals(&simulator, &shard, before + 2).await;

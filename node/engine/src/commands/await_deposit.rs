@@ -18,10 +18,11 @@ pub(super) fn decide(
     deadline: Timestamp,
 ) -> Result<Events, Rejection> {
     let order = paying_order(state, id)?;
-    let ttl = state.settings().deposit_ttl_ms.ok_or(Rejection::VirtualAccountNotAllowed)?;
+    // Every activation asks again, and an account that was issued stays, also if the performance takes no new ones.
     if let Some(deadline) = order.deposit_deadline {
         return Err(Rejection::DepositAwaited { deadline });
     }
+    let ttl = state.settings().deposit_ttl_ms.ok_or(Rejection::VirtualAccountNotAllowed)?;
     if state.buyers.get(order.buyer).unpaid_deposits >= UNPAID_DEPOSITS_MAX {
         return Err(Rejection::VirtualAccountNotAllowed);
     }

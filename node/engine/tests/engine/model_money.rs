@@ -115,10 +115,10 @@ impl Model {
         if self.order_of(id)?.state != OrderStateName::Paying {
             return Err(Rejection::OrderState(self.order_of(id)?.state));
         }
-        let Some(ttl) = ttl else { return Err(Rejection::VirtualAccountNotAllowed) };
         if let Some(deadline) = self.order_of(id)?.deposit_deadline {
             return Err(Rejection::DepositAwaited { deadline });
         }
+        let Some(ttl) = ttl else { return Err(Rejection::VirtualAccountNotAllowed) };
         let buyer = self.order_of(id)?.buyer.clone();
         let is_unpaid = |order: &&Order| {
             order.buyer == buyer && order.deposit_deadline.is_some() && order.paid_at.is_none()

@@ -10,6 +10,7 @@ use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
 use crate::changes::seat_numbers;
 use crate::node::Node;
+use crate::payments::read_deposit_deadline;
 use crate::runtime::time::from_store;
 use crate::sale::shard::{Shard, order_details, order_state_name};
 
@@ -26,7 +27,7 @@ pub(crate) async fn read_durable_order(
     if message.state() == v1::order::State::AwaitingDeposit {
         let account = node.store.deposit_account(&shard.performance().id, store::OrderId(order.0)).await?;
         // The performance may close the order before the provider closes the virtual account.
-        let deadline = shard.read_state(|state| state.order(order)?.deposit_deadline);
+        let deadline = read_deposit_deadline(shard, order);
         message.virtual_account = account.map(|account| wire_account(account, deadline));
     }
     show_awaited_account(node, &shard.performance().id, order, &mut message);

@@ -6,6 +6,7 @@ use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::order::State;
 use earlybird_proto::v1::payment_difference::Kind;
 use earlybird_proto::v1::refund::Reason as RefundReason;
+use tonic::Code;
 use toss_sim::Behaviour;
 
 use super::house::*;
@@ -91,6 +92,16 @@ impl Shop {
         assert!(deposited.is_err(), "the account of {key} is open");
     }
 
+    /// Changes a field of the performance that takes virtual accounts.
+    async fn change_field(&self, field: &str, performance: v1::Performance) {
+        let request = v1::UpdatePerformanceRequest {
+            performance: Some(v1::Performance { name: WITH_DEPOSITS.into(), ..performance }),
+            update_mask: Some(prost_types::FieldMask { paths: vec![field.into()] }),
+            request_id: request_id(),
+        };
+        self.house.admin.clone().update_performance(request).await.expect("it may change");
+    }
+
     /// Bob queues for a seat.
     async fn bob_waits_for(&self, seat: u32) {
         let join = v1::JoinWaitlistRequest { performance: WITH_DEPOSITS.into(), ..join_request("bob", seat) };
@@ -168,6 +179,36 @@ async fn a_deposit_that_comes_while_the_node_is_away_is_found() {
 async fn a_hint_of_a_deposit_outlives_questions_without_an_answer() {
     let shop = open(Behaviour::default()).await;
     shop.deposited(&[0], "sim.virtual-account.find-COMMON_ERROR-6.1").await;
+}
+
+#[tokio::test]
+async fn an_account_that_was_issued_stays_when_no_new_ones_are_taken() {
+    let (mut shop, key) = (open(Behaviour::default()).await, "sim.virtual-account.1");
+    let request = v1::HoldSeatsRequest { performance: WITH_DEPOSITS.into(), ..hold_request("ann", &[0]) };
+    let hold = shop.house.seating.clone().hold_seats(request).await.expect("a free seat").into_inner();
+    let payment = pay_request(&hold, key);
+    let order = shop.house.orders.clone().pay_hold(payment.clone()).await.expect("an account").into_inner();
+    shop.change_field("deposit_ttl", v1::Performance::default()).await;
+    shop.house.server.kill9().await;
+    shop.house.server.restart().await;
+    // The same request again is answered once the new run has taken the payment up.
+    let repeat = async || match shop.house.orders.clone().pay_hold(payment.clone()).await {
+        Err(status) if matches!(status.code(), Code::Unavailable | Code::Unknown) => None,
+        answer => Some(answer.expect("it is not declined").into_inner()),
+    };
+    assert_eq!(eventually("the node is back", repeat).await.state(), State::AwaitingDeposit);
+    shop.simulator.provider().deposit(&key.into()).expect("it is open");
+    shop.until_it_is(&order, State::Paid).await;
+}
+
+#[tokio::test]
+async fn an_account_is_closed_at_a_start_that_was_brought_forward() {
+    let (shop, key) = (open(Behaviour::default()).await, "sim.virtual-account.1");
+    let order = shop.await_deposit(&[0], key).await;
+    shop.change_field("start_time", v1::Performance { start_time: Some(from_now(2)), ..Default::default() })
+        .await;
+    shop.until_it_is(&order, State::Declined).await;
+    shop.assert_closed(key);
 }
 
 #[tokio::test]

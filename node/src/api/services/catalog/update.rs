@@ -79,6 +79,9 @@ impl Api {
                 Ok(_) => break,
             }
         }
+        if fields.iter().any(|field| field == "start_time") {
+            self.node.payments.wake_deposits(&info.id);
+        }
         Ok(self.read_durably(&shard, |state| wire_present(info, state)).await?)
     }
 }
