@@ -7,7 +7,7 @@ use tonic::Status;
 use tonic::codec::{BufferSettings, Codec, EncodeBuf, Encoder};
 use tonic_prost::ProstDecoder;
 
-/// What the buffers of a call begin with. Nearly all messages are shorter, and tonic's 8 KiB would soon push each other out of the cache.
+/// What the buffers of a call begin with. Nearly all messages are shorter; tonic's default is 8 KiB.
 const BUFFER_BYTES: usize = 1024;
 /// So much of a stream is encoded before it is sent.
 const BATCH_BYTES: usize = 32 * 1024;

@@ -36,7 +36,7 @@ impl Api {
     /// refund it waits for the provider first.
     ///
     /// If the client goes away, this future is dropped. A command that is still queued at the shard is then not executed.
-    /// What few calls wait for is boxed, here and below: the future of every hold would have room for it, and be copied with it.
+    /// Rare steps, such as reserving a coupon, are boxed, so that the future of an ordinary hold stays small.
     pub(super) async fn run_mutation<R, T>(
         &self,
         request: Request<R>,

@@ -63,7 +63,7 @@ pub(crate) struct ChangeReader {
     filter: ChangeFilter,
     /// Whether much may have happened since its cursor.
     is_behind: bool,
-    /// Whoever does not follow reads commits below this number: all that was acknowledged before it came.
+    /// Whoever does not follow reads commits below this number: all that was durable when it came. None for who follows.
     until: Option<u64>,
     cursor: Cursor,
     /// What was read of the journals, and which row is next.

@@ -22,7 +22,7 @@ use super::reconcile::payment_name;
 use super::{PaymentName, Payments};
 use crate::runtime::time::to_store;
 
-/// Stands in the difference in the place of a code of the provider.
+/// The `provider_code` of such a difference. It is ours, not the provider's.
 const ANOTHER_ACCOUNT: &str = "ANOTHER_MERCHANT_ACCOUNT";
 /// States of orders whose money was captured, as their rows name them.
 const CAPTURED_STATES: [&str; 4] = ["PAID", "PARTIALLY_REFUNDED", "REFUNDING", "REFUNDED"];
@@ -36,7 +36,7 @@ impl Payments {
         let Ok(account) = self.store.deposit_account(performance, store::OrderId(bill.order.0)).await else {
             return false;
         };
-        // The provider has issued a virtual account for it, so it would find it with the right key.
+        // A payment with a virtual account needs no neighbour: with the right key the provider would have found it.
         if account.is_none() {
             let Ok(neighbour) = self.find_captured_neighbour(performance, bill).await else { return false };
             let Some(neighbour) = neighbour else { return true };
@@ -49,7 +49,8 @@ impl Payments {
         self.leave_to_people(performance, bill, deadline.unwrap_or(UnixMillis(0))).await.unwrap_or(false)
     }
 
-    /// Lists the payment as a difference. Returns whether somebody has closed that since `open_until`, when money could last be paid in.
+    /// Lists the payment as a difference, and returns whether somebody has closed it. Money can be paid in until `open_until`, so a difference
+    /// that was closed before then is opened again.
     async fn leave_to_people(
         &self,
         performance: &PerformanceId,
@@ -79,11 +80,11 @@ impl Payments {
         metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
         tracing::error!(%performance, %order, "the provider does not find the payment: is the key that of another merchant account?");
         let difference = Difference { provider_code: ANOTHER_ACCOUNT.into(), ..Difference::not_compared() };
-        self.keep_unseen(Some((performance, order)), payment, &difference).await
+        self.keep_difference_without_record(Some((performance, order)), payment, &difference).await
     }
 
     /// The organiser whose own merchant account a performance is paid into; none for the house's.
-    fn account_of<'p>(&self, performance: &'p PerformanceId) -> Option<&'p str> {
+    fn find_account_owner<'p>(&self, performance: &'p PerformanceId) -> Option<&'p str> {
         let organiser = organiser_of(performance.as_str());
         organiser.filter(|organiser| self.config.toss.organiser_key_files.contains_key(*organiser))
     }
@@ -101,7 +102,7 @@ impl Payments {
             Err(error) => return Err(error),
         };
         let place = OrderCursor { created_at, performance: performance.clone(), order };
-        let organiser = self.account_of(performance);
+        let organiser = self.find_account_owner(performance);
         let earlier = OrderFilter {
             performance_prefix: organiser.map(|organiser| organiser_prefix(organiser).into()),
             states: CAPTURED_STATES.into(),
@@ -112,7 +113,7 @@ impl Payments {
         let later = OrderFilter { oldest_first: true, ..earlier.clone() };
         let is_neighbour = |row: &OrderRow| {
             let is_captured_by_provider = row.amount_minor > 0 && row.details.settle_by_ms.is_none();
-            is_captured_by_provider && self.account_of(&row.performance) == organiser
+            is_captured_by_provider && self.find_account_owner(&row.performance) == organiser
         };
         for filter in [earlier, of_performance, later] {
             let mut after = place.clone();

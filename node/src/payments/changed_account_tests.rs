@@ -14,7 +14,7 @@ use crate::sale::shard::Shard;
 
 const IN_DOUBT: &str = "key-in-doubt";
 
-/// A house with a captured payment of an organiser who sells into its account, and then an order in doubt that is the first of its own.
+/// Two orders into the house's account: an organiser's that was captured, and then the house's first own, which is in doubt.
 struct Doubt {
     house: House,
     ours: (Simulator, Config),
@@ -39,13 +39,20 @@ impl Doubt {
         doubt
     }
 
+    /// Waits until the order was charged twice more at the other account, so that one whole attempt lies in between, or is settled.
+    async fn wait_for_two_charges(&self, shard: &Shard) {
+        let charges = || self.other.0.provider().counts().get("confirm").copied().unwrap_or(0);
+        let before = charges();
+        until("it is tried again", || charges() >= before + 2 || state(shard) != OrderStateName::Paying)
+            .await;
+    }
+
     /// Starts a node with the key of the other account, which decides nothing and lists the payment.
     async fn start_with_other_key(&self) -> (Arc<Node>, Arc<Shard>) {
         let mut config = self.other.1.clone();
         config.payments.retry_after = Duration::from_millis(1);
         let (node, shard) = self.house.start(&config).await;
-        let charges = || self.other.0.provider().counts().get("confirm").copied().unwrap_or(0);
-        until("it is tried again", || charges() >= 2 || state(&shard) != OrderStateName::Paying).await;
+        self.wait_for_two_charges(&shard).await;
         assert_eq!(state(&shard), OrderStateName::Paying);
         node.payments.review_differences().await.expect("the store answers");
         let listed = node.store.difference(IN_DOUBT).await.expect("the store answers").expect("it is listed");
@@ -100,12 +107,6 @@ async fn nobody_ends_a_payment_whose_virtual_account_is_open() {
         deadline: UnixMillis(node.clock.now().0 + 3_600_000),
     };
     node.store.put_deposit_account(&account).await.expect("the store answers");
-    let charges = || doubt.other.0.provider().counts().get("confirm").copied().unwrap_or(0);
-    let try_twice_more = async || {
-        let before = charges();
-        until("it is tried again", || charges() >= before + 2 || state(&shard) != OrderStateName::Paying)
-            .await;
-    };
     let close = async || {
         let closed_at = to_store(node.clock.now());
         let closure = DifferenceClosure { closed_at, closed_by: "ops".into(), note: "not paid".into() };
@@ -114,11 +115,11 @@ async fn nobody_ends_a_payment_whose_virtual_account_is_open() {
             "it is open"
         );
     };
-    try_twice_more().await;
+    doubt.wait_for_two_charges(&shard).await;
     close().await;
-    try_twice_more().await;
+    doubt.wait_for_two_charges(&shard).await;
     node.clock.advance(Duration::from_secs(3_600));
-    try_twice_more().await;
+    doubt.wait_for_two_charges(&shard).await;
     assert_eq!(state(&shard), OrderStateName::Paying);
     close().await;
     until("it is declined", || state(&shard) == OrderStateName::Declined).await;

@@ -82,7 +82,7 @@ impl Payments {
             }
             // 3. The money may have been captured all the same: the payment's record tells. "Not found" declines the order
             //    only when the provider has answered both questions so for a minute, without a time-out in between.
-            let unknown_because = match (self.ask_about_charge(&bill.charge).await, declined) {
+            let decline_reason = match (self.ask_about_charge(&bill.charge).await, declined) {
                 (Ok(ProviderAnswer::Definite(answer)), _) => return Some(answer),
                 (Ok(ProviderAnswer::Open), Some(reason)) => return Some(ChargeAnswer::Declined(reason)),
                 (Ok(ProviderAnswer::NotFound), Some(reason)) => Some(reason),
@@ -95,7 +95,7 @@ impl Payments {
                 }
             };
             // 4. An earlier run may have charged it with the key of another merchant account, where this one finds nothing.
-            if let Some(reason) = unknown_because
+            if let Some(reason) = decline_reason
                 && (!asks_first || self.believes_not_found(guard.task().performance(), bill).await)
             {
                 return Some(ChargeAnswer::Declined(reason));

@@ -36,7 +36,7 @@ impl Payments {
         match &compared.comparison {
             // While a refund is under way nothing is compared.
             Comparison::Agree if facts.state == OrderStateName::Refunding => {}
-            // Its settlement may have listed it, since the provider does not find it.
+            // A difference that `changed_account.rs` has listed stays until the payment is settled.
             Comparison::Agree if facts.state == OrderStateName::Paying && !compared.is_found => {}
             // Nearly all orders agree, so the store is only called while there are differences.
             Comparison::Agree if !self.has_differences.load(Ordering::Relaxed) => {}
@@ -54,7 +54,10 @@ impl Payments {
                     self.retry_store(|| self.keep_difference(order.clone(), &facts.payment, difference))
                         .await;
                 } else {
-                    self.retry_store(|| self.keep_unseen(order.clone(), &facts.payment, difference)).await;
+                    self.retry_store(|| {
+                        self.keep_difference_without_record(order.clone(), &facts.payment, difference)
+                    })
+                    .await;
                 }
             }
             Comparison::Differ(_) => {}
@@ -91,7 +94,7 @@ impl Payments {
     ///
     /// # Errors
     /// The store does not answer.
-    pub(super) async fn keep_unseen(
+    pub(super) async fn keep_difference_without_record(
         &self,
         order: Option<(PerformanceId, OrderId)>,
         payment: &PaymentName,

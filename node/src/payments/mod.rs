@@ -11,7 +11,7 @@
 //! | to read about | begin with |
 //! |---|---|
 //! | a payment or refund from beginning to end | `settlement.rs` |
-//! | the calls to the provider for it | `charge.rs`, `refund.rs`, `deposit.rs`; whose account it is: `merchant_accounts.rs`, `changed_account.rs` |
+//! | the calls to the provider for it | `charge.rs`, `refund.rs`, `refused_refund.rs`, `deposit.rs`; whose account it is: `merchant_accounts.rs`, `changed_account.rs` |
 //! | money that does not fit its order | `late_capture.rs`, `wrong_amount.rs`, `repeated_key.rs`, `forgotten_orders.rs` |
 //! | money that the provider has no part in | `outside.rs` |
 //! | orders beside the provider's books | `compare.rs`, `review.rs`, `reconcile/`, `differences.rs` |
@@ -46,6 +46,7 @@ mod reference;
 mod refund;
 mod refund_accounts;
 mod refund_to_account;
+mod refused_refund;
 mod repeated_key;
 pub(crate) mod report;
 mod review;

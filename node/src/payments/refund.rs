@@ -13,17 +13,13 @@
 //! provider may have forgotten the idempotency key of an earlier attempt. Only the first attempt of a refund that the house begins is sent at
 //! once, since there may be thousands together, and only if it is for all that the provider should have: that refuses more than it has.
 
-use std::time::Duration;
-
 use earlybird_engine::{OrderId, RefundId, RefundReason, Sequence, Timestamp};
 use earlybird_persistence::{HoldToken, PerformanceId};
 
 use super::compare::{Difference, DifferenceKind};
 use super::reference::{cancel_key, old_refund_mark};
+use super::refused_refund::RepeatedRefusal;
 use super::tasks::TaskGuard;
-use crate::runtime::clock::millis;
-use crate::runtime::time::{from_store, to_store};
-
 use super::{CancelRecord, CancelState, Cancellation, GatewayError, PaymentRecord, PaymentState, Payments};
 
 /// Why a refund fails that needs an account when none was named. It is the provider's own code.
@@ -47,10 +43,6 @@ const NOT_COMPARED: &str = "NOT_COMPARED";
 pub(super) const DEPOSIT_REVERTED: &str = "DEPOSIT_REVERTED";
 /// What the reason of a refund begins with that a person has ended.
 pub(super) const ENDED_BY_HAND: &str = "ENDED_BY_HAND";
-/// How long the provider may refuse a refund with the same code before it is taken for definite.
-const REFUSED_MAX: Duration = Duration::from_secs(24 * 3_600);
-/// Refusals with the same code, one after the other, that are reported to people.
-const REFUSALS_REPORTED: u32 = 5;
 /// How often a provider that gives no answer is asked before a refund in cash is booked without it.
 const QUESTIONS_MAX: usize = 3;
 
@@ -79,34 +71,6 @@ enum Standing {
     PaidByHand,
     /// It was not made, so it may be sent.
     Open,
-}
-
-/// The provider's last refusal that was not definite.
-#[derive(Default)]
-pub(super) struct RepeatedRefusal {
-    code: String,
-    /// How many refusals had this code, one after the other.
-    count: u32,
-    /// When the provider first refused, with whatever code.
-    first_at: Option<Timestamp>,
-}
-
-impl RepeatedRefusal {
-    /// Counts an answer; without a code the provider has said nothing.
-    pub(super) fn count_refusal(&mut self, code: String, now: Timestamp) {
-        if code.is_empty() {
-            return;
-        }
-        self.first_at.get_or_insert(now);
-        self.count = if code == self.code { self.count + 1 } else { 1 };
-        self.code = code;
-    }
-
-    /// Whether the provider has gone on refusing for so long that it counts as definite.
-    pub(super) fn is_for_good(&self, now: Timestamp) -> bool {
-        let is_old = self.first_at.is_some_and(|first_at| now.since(first_at).0 >= millis(REFUSED_MAX));
-        is_old && self.count >= REFUSALS_REPORTED
-    }
 }
 
 /// A refund to be made at the provider; each attempt sets its idempotency key.
@@ -186,15 +150,8 @@ impl Payments {
                 Ok(Standing::Open) if lacks_account => return Some(RefundAnswer::AccountNeeded),
                 // It may have been made with the key of another merchant account, so only people end it.
                 Ok(Standing::Open) if is_missing => {
+                    self.report_missing_payment(repayment, &refusal).await;
                     may_cancel = true;
-                    if refusal.count >= REFUSALS_REPORTED {
-                        let (order, payment) = (repayment.name_order(), &repayment.cancellation.payment);
-                        self.retry_store(|| self.report_another_account(order.clone(), payment)).await;
-                        // To close it ends nothing, so it does not stay closed while the refund is under way.
-                        let now = to_store(self.clock.now());
-                        self.retry_store(|| self.store.reopen_difference(&payment.payment_key, now, now))
-                            .await;
-                    }
                 }
                 Ok(Standing::Open) if self.is_refused_for_good(repayment, &refusal).await => {
                     return Some(RefundAnswer::Refused(refusal.code));
@@ -238,13 +195,14 @@ impl Payments {
         }
         let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
         // With a missing or wrong key the node cannot see a refund that was made in the provider's console. If the key is gone for good,
-        // people say so by closing the difference that tells of it. One of another kind that they have closed says nothing of the key.
+        // people say so by closing the difference that tells of it. One of another kind that they have closed says nothing of the key,
+        // nor does one with a code, which is about a payment or refund that was under way.
         if let Some(kind) = unseen_as {
             let closed = known.as_ref().filter(|known| known.closure.is_some());
             if closed.is_none_or(|closed| &*closed.kind != kind.as_str() || !closed.provider_code.is_empty())
             {
                 if closed.is_some() {
-                    let order = Some(repayment.name_order());
+                    let order = Some(repayment.performance_and_order());
                     let reopened = Difference::not_compared();
                     self.retry_store(|| self.keep_difference(order.clone(), payment, &reopened)).await;
                 }
@@ -302,40 +260,6 @@ impl Payments {
     }
 }
 
-impl Payments {
-    /// Whether the provider has refused a refund with the same code for a day. When it began to is kept in the store, as a difference for
-    /// people, so that a restart changes nothing. An earlier refund of the payment may have left that difference.
-    async fn is_refused_for_good(&self, repayment: &Repayment, refusal: &RepeatedRefusal) -> bool {
-        let (now, code) = (self.clock.now(), refusal.code.as_str());
-        if refusal.count < REFUSALS_REPORTED {
-            return false;
-        }
-        // The record has just shown that nothing went back unbooked, so whatever was known of the payment is outdated.
-        let (payment, difference) = (&repayment.cancellation.payment, repayment.describe_refusal(code));
-        self.retry_store(|| self.keep_difference(Some(repayment.name_order()), payment, &difference)).await;
-        self.reopen_earlier_difference(repayment).await;
-        let known = self.store.difference(&payment.payment_key).await;
-        known.ok().flatten().is_some_and(|known| {
-            let refused_since = from_store(known.found_at).max(repayment.began_at);
-            known.provider_code.as_ref() == code && now.since(refused_since).0 >= millis(REFUSED_MAX)
-        })
-    }
-
-    /// Keeps for people that the provider has refused a refund, whose record was not read since.
-    pub(super) async fn keep_refusal(&self, repayment: &Repayment, code: &str) {
-        let (payment, difference) = (&repayment.cancellation.payment, repayment.describe_refusal(code));
-        self.retry_store(|| self.keep_unseen(Some(repayment.name_order()), payment, &difference)).await;
-        self.reopen_earlier_difference(repayment).await;
-    }
-
-    /// If people have closed the difference before the refund began, it was about another one, and is open again.
-    async fn reopen_earlier_difference(&self, repayment: &Repayment) {
-        let (began_at, now) = (to_store(repayment.began_at), to_store(self.clock.now()));
-        let payment_key = &repayment.cancellation.payment.payment_key;
-        self.retry_store(|| self.store.reopen_difference(payment_key, began_at, now)).await;
-    }
-}
-
 impl RefundAnswer {
     /// Whether it is a refusal because the provider may have less of the payment than the order says.
     pub(super) fn doubts_balance(&self) -> bool {
@@ -344,21 +268,12 @@ impl RefundAnswer {
 }
 
 impl Repayment {
-    fn name_order(&self) -> (PerformanceId, OrderId) {
+    pub(super) fn performance_and_order(&self) -> (PerformanceId, OrderId) {
         (self.hold.performance.clone(), self.order)
     }
 
-    fn describe_refusal(&self, code: &str) -> Difference {
-        Difference {
-            kind: DifferenceKind::RefundRefused,
-            ours_minor: self.balance_after_minor,
-            theirs_minor: self.balance_before_minor(),
-            provider_code: code.into(),
-        }
-    }
-
     /// What the provider should have of the payment until this refund, in minor units.
-    fn balance_before_minor(&self) -> i64 {
+    pub(super) fn balance_before_minor(&self) -> i64 {
         self.balance_after_minor.saturating_add(self.cancellation.amount_minor.unwrap_or(0))
     }
 
@@ -415,10 +330,6 @@ impl Repayment {
         }
     }
 }
-
-#[cfg(test)]
-#[path = "refused_refund_tests.rs"]
-mod refused_refund_tests;
 
 #[cfg(test)]
 mod tests {

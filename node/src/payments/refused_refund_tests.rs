@@ -44,7 +44,7 @@ async fn each_refund_is_tried_for_a_day() {
     let payment = Action::BeginPayment { buyer, hold: id, tickets, amount_minor, payment_key, coupon };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     old.payments.settle_payment(&shard, OrderId(1)).await;
-    let refusals = || simulator.provider().counts().get("cancel").copied().unwrap_or(0);
+    let refusals = || count_refusals(&simulator);
     refund(&shard, 3).await;
     // The fifth is kept for people before there is a sixth.
     until("the refusals are reported", || refusals() >= 6).await;
@@ -85,9 +85,15 @@ async fn sell(house: &House, key: &str) -> (Simulator, Arc<Node>, Arc<Shard>) {
     (simulator, node, shard)
 }
 
+fn count_refusals(simulator: &Simulator) -> u64 {
+    simulator.provider().counts().get("cancel").copied().unwrap_or(0)
+}
+
 async fn wait_for_refusals(simulator: &Simulator, shard: &Shard, count: u64) {
-    let refusals = || simulator.provider().counts().get("cancel").copied().unwrap_or(0);
-    until("it is refused", || refusals() >= count || state(shard) != Some(OrderStateName::Refunding)).await;
+    until("it is refused", || {
+        count_refusals(simulator) >= count || state(shard) != Some(OrderStateName::Refunding)
+    })
+    .await;
 }
 
 /// Lists the payment as refunded in the provider's console.
@@ -113,8 +119,7 @@ async fn an_outdated_difference_keeps_no_refund_from_ending() {
     let (simulator, node, shard) = sell(&house, NEVER_REFUNDED).await;
     refund(&shard, 3).await;
     list_refund_by_hand(&node, &shard, NEVER_REFUNDED).await;
-    let before = simulator.provider().counts().get("cancel").copied().unwrap_or(0);
-    wait_for_refusals(&simulator, &shard, before.max(5) + 2).await;
+    wait_for_refusals(&simulator, &shard, count_refusals(&simulator).max(5) + 2).await;
     assert_eq!(read_open(&node).await, ["REFUND_REFUSED COMMON_ERROR"]);
     node.clock.advance(Duration::from_secs(25 * 3_600));
     until("the refund ends", || state(&shard) == Some(OrderStateName::Paid)).await;
@@ -136,8 +141,7 @@ async fn a_refund_of_a_payment_that_is_not_found_is_left_to_people() {
     };
     assert!(node.store.close_difference(key, &closure).await.expect("the store answers"));
     node.clock.advance(Duration::from_secs(25 * 3_600));
-    let before = simulator.provider().counts().get("cancel").copied().unwrap_or(0);
-    wait_for_refusals(&simulator, &shard, before + 2).await;
+    wait_for_refusals(&simulator, &shard, count_refusals(&simulator) + 2).await;
     assert_eq!(state(&shard), Some(OrderStateName::Refunding));
     assert_eq!(read_open(&node).await, ["NOT_COMPARED ANOTHER_MERCHANT_ACCOUNT"]);
     node.payments.end_refund(&shard, OrderId(1), "a test").await.expect("it is under way");

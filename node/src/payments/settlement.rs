@@ -69,8 +69,8 @@ impl Payments {
         }
         // 5. Compare the order with the provider's record once more where the money may still need a decision: the wrong
         //    amount may be the price of another order with the same payment key, and a webhook that came after the last
-        //    question may tell of a late capture or of a deposit that the bank took back. What an earlier run has listed as a
-        //    difference agrees now.
+        //    question may tell of a late capture or of a deposit that the bank took back. A difference that an earlier run
+        //    has listed is removed by that, too.
         if is_wrong_amount
             || (!is_captured_at_once && guard.has_news())
             || (asks_first && self.may_have_difference(&bill.charge.payment).await)

@@ -83,7 +83,7 @@ mod tests {
     use futures::FutureExt as _;
     use http_body_util::BodyExt as _;
 
-    use super::super::places::Places;
+    use super::super::places::{Places, Visitor};
     use super::*;
 
     #[test]
@@ -92,7 +92,7 @@ mod tests {
         let [greedy, other] = [(); 2].map(|()| places.take(IpAddr::V4(Ipv4Addr::LOCALHOST), 1).unwrap());
         let open_all =
             |connection| std::iter::from_fn(|| OpenPage::new(connection)).take(10_000).collect::<Vec<_>>();
-        assert!(greedy.0.admit(super::super::places::Visitor::Client), "as everybody is who asks for a page");
+        assert!(greedy.0.admit(Visitor::Client), "as everybody is who asks for a page");
         let unread = open_all(&greedy.0);
         assert_eq!((unread.len(), open_all(&other.0).len()), (3_074, 2));
         other.0.record_token();

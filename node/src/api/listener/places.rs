@@ -42,8 +42,9 @@ const MANY_ANSWERS: usize = 1_000;
 const OWN_PAGES_MAX: usize = 2;
 const FURTHER_PAGES_MAX: usize = 4_096;
 /// So many of those are left to connections that have shown a token, as a proxy before browsers has.
-const PAGES_KEPT_FOR_CLIENTS: usize = FURTHER_PAGES_MAX / 4;
-/// What a client has to read between two looks for each of its old pages in those places, once half of them are taken.
+const PAGES_KEPT_FOR_TOKENS: usize = FURTHER_PAGES_MAX / 4;
+/// Once half of the further places are taken, a client is closed unless it reads so much for each page that it keeps there, between two
+/// checks of [`Connection::wait_until_answers_pile_up`].
 const PAGE_READ_BYTES_MIN: usize = 4 * 1024;
 /// How many clients are looked at to find an idle one.
 const IDLE_TRIES: usize = 32;
@@ -73,7 +74,7 @@ struct Taken {
     clients: Vec<Arc<Connection>>,
     nodes: usize,
     /// How many connections have been given a place so far.
-    count: u64,
+    places_given: u64,
     by_network: HashMap<IpAddr, usize>,
     /// Each connection of an organiser holds a clone, so the count of references tells how many they have. Only signed tokens add a name.
     by_organiser: HashMap<Box<str>, Arc<()>>,
@@ -162,9 +163,9 @@ impl Places {
         if is_full && !taken.displace_one() {
             return None;
         }
-        taken.count += 1;
+        taken.places_given += 1;
         let connection = Arc::new(Connection {
-            number: taken.count,
+            number: taken.places_given,
             places: Arc::clone(self),
             address,
             network,
@@ -324,7 +325,7 @@ impl Connection {
         // The connection has one of the clones.
         let further = if Arc::strong_count(&open) - 1 > OWN_PAGES_MAX {
             self.has_unread_answers.notify_one();
-            if !self.has_token() && self.places.further_pages.available_permits() <= PAGES_KEPT_FOR_CLIENTS {
+            if !self.has_token() && self.places.further_pages.available_permits() <= PAGES_KEPT_FOR_TOKENS {
                 return None;
             }
             Some(Arc::clone(&self.places.further_pages).try_acquire_owned().ok()?)

@@ -1,3 +1,5 @@
+use std::task::Poll;
+
 use futures::FutureExt as _;
 use tokio::time::timeout;
 
@@ -181,10 +183,16 @@ async fn many_who_each_leave_a_few_pages_unread_are_closed() {
     assert!(!piles_up(&modest.0).await);
     let piles_up_after = async |place: &Place, bytes: usize| {
         let mut found = std::pin::pin!(place.0.wait_until_answers_pile_up(MAX));
-        assert!((&mut found).now_or_never().is_none());
-        place.0.count_sent(bytes);
-        tokio::time::sleep(MAX * 2).await;
-        found.now_or_never().is_some()
+        // The first poll starts its timer. When that wakes this task, it looks at what was read meanwhile.
+        let mut is_woken = false;
+        std::future::poll_fn(|context| match found.as_mut().poll(context) {
+            Poll::Pending if !std::mem::replace(&mut is_woken, true) => {
+                place.0.count_sent(bytes);
+                Poll::Pending
+            }
+            looked => Poll::Ready(looked.is_ready()),
+        })
+        .await
     };
     assert!(piles_up_after(&crowd[1].0, 200).await, "it asks for something short beside them");
     assert!(

@@ -356,12 +356,12 @@ impl Session {
         let mut preview = shard.is_open().then(|| shard.preview_holds(requests));
         if !route.may_look_ahead() {
             let actions = route.batch.iter().map(|ready| &ready.command.action);
-            preview = preview.and_then(|preview| preview.behind_returns(actions));
+            preview = preview.and_then(|preview| preview.allow_for_returns(actions));
         }
         let mut rejected = std::mem::take(&mut self.rejected);
         let is_forwarded = self.origin.is_forwarded;
         if let Some(preview) = preview {
-            // It holds a lock on the state, which the shard needs, and ends here.
+            // The preview holds a lock on the state, which the shard needs. It is dropped at the end of this block.
             route.batch.retain(|ready| {
                 let Some(rejection) = preview.find_rejection(&ready.command) else { return true };
                 rejected.push((ready.slot, rejection));

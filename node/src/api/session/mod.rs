@@ -69,7 +69,7 @@ pub(crate) struct Session {
     counted_bytes: usize,
     /// Commands since the session began, which numbers them.
     commands_read: u64,
-    /// The newest round of any route, so that one which was forgotten repeats none.
+    /// The newest round of forwarding (see `routes.rs`). It is counted here since an idle route is forgotten, and must repeat no number.
     last_round: u32,
     links: PeerLinks,
     /// For commands that no shard of this node has, which enforces deadlines itself.
@@ -86,7 +86,7 @@ pub(crate) struct Session {
     /// Replies that the client has not taken yet.
     ready: VecDeque<ClientReply>,
     fingerprinter: Fingerprinter,
-    /// Routes that have counted commands in this round.
+    /// Routes that have counted commands in this poll.
     counted: Vec<RouteIndex>,
     /// Messages that belong to no route.
     tally: CommandTally,
@@ -141,7 +141,7 @@ impl Session {
         }
     }
 
-    /// Adds the counts of a round to the shared counters.
+    /// Adds the counts of a poll to the shared counters.
     fn flush_tallies(&mut self) {
         self.tally.flush(&self.api.meters, None);
         for index in self.counted.drain(..) {
@@ -180,7 +180,7 @@ impl Stream for Session {
             session.poll_background(context);
             session.poll_deadlines(context);
             session.flush_tallies();
-            // 5. End, wait to be woken, or go round again for the replies that this round has made.
+            // 5. End, wait to be woken, or begin again for the replies that were just made.
             if session.is_finished() {
                 return Poll::Ready(session.ending.take().map(Err));
             }

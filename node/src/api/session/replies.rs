@@ -158,7 +158,7 @@ impl Session {
         self.ready.push_back(ClientReply::of_problem(tag, problem));
     }
 
-    /// Counts the end of a command for this round.
+    /// Counts the end of a command for this poll.
     fn count_command(&mut self, route: Option<RouteIndex>, kind: CommandKind, outcome: CommandOutcome) {
         if let Some(index) = route
             && let Some(route) = self.routes.get_mut(index)

@@ -241,7 +241,7 @@ impl Route {
         self.round.unwrap_or_default()
     }
 
-    /// Goes on with a round, or begins it.
+    /// Sets the round of forwarding. A new one is not refused.
     pub(super) fn enter_round(&mut self, round: Option<u32>) {
         if self.round != round {
             (self.round, self.is_round_refused) = (round, false);

@@ -24,10 +24,10 @@ pub struct HoldPreview<'s> {
 }
 
 impl HoldPreview<'_> {
-    /// The preview for a caller who has sent releases or refunds. Each is in its batch, in the inbox, or in the state: the actor takes commands
-    /// under the lock of the state. None if it is not known, or too much to look at, which seats they give back.
+    /// Keeps the preview from rejecting holds of seats that an undecided release gives back. Each release is in the batch, in the inbox, or
+    /// already in the state, since the actor takes commands under the state's lock. None if a refund is undecided, or too many seats come back.
     #[must_use]
-    pub fn behind_returns<'a>(mut self, batch: impl Iterator<Item = &'a Action>) -> Option<Self> {
+    pub fn allow_for_returns<'a>(mut self, batch: impl Iterator<Item = &'a Action>) -> Option<Self> {
         let (mut seats, mut has_release, mut has_refund) = (Vec::new(), false, false);
         let mut visit = |action: &Action| match action {
             Action::ReleaseHold { hold, .. } => {
@@ -51,7 +51,7 @@ impl HoldPreview<'_> {
     /// Why a hold of named seats is rejected now. None if the actor has to answer it, and for all other commands.
     ///
     /// Commands that the same caller sent before may still be undecided. Only those that give seats back could turn a rejection
-    /// into a success, so a caller with one of them in flight asks [`Self::behind_returns`] first.
+    /// into a success, so a caller with one of them in flight asks [`Self::allow_for_returns`] first.
     #[must_use]
     pub fn find_rejection(&self, command: &Command) -> Option<Rejection> {
         let Action::Hold { .. } = command.action else { return None };

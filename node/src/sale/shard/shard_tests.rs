@@ -220,7 +220,7 @@ async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
 
     // Whether holds of the seats of ann and of dan are rejected, in a batch with these.
     let rejects = |batch: &[&Action]| {
-        let preview = busy.preview_holds(std::iter::empty()).behind_returns(batch.iter().copied())?;
+        let preview = busy.preview_holds(std::iter::empty()).allow_for_returns(batch.iter().copied())?;
         Some([1, 2].map(|seat| preview.find_rejection(&hold(6, "eve", seat)).is_some()))
     };
     assert_eq!(rejects(&[]), Some([true, true]));

@@ -1,0 +1,111 @@
+//! A refund that the provider refuses: it is listed for people as a difference, and ends by itself after a day of the same refusal.
+
+use std::time::Duration;
+
+use earlybird_engine::Timestamp;
+
+use super::Payments;
+use super::compare::{Difference, DifferenceKind};
+use super::refund::Repayment;
+use crate::runtime::clock::millis;
+use crate::runtime::time::{from_store, to_store};
+
+/// How long the provider may refuse a refund with the same code before it is taken for definite.
+const REFUSED_MAX: Duration = Duration::from_secs(24 * 3_600);
+/// Refusals with the same code, one after the other, that are reported to people.
+const REFUSALS_REPORTED: u32 = 5;
+
+/// The provider's last refusal that was not definite.
+#[derive(Default)]
+pub(super) struct RepeatedRefusal {
+    pub(super) code: String,
+    /// How many refusals had this code, one after the other.
+    count: u32,
+    /// When the provider first refused, with whatever code.
+    first_at: Option<Timestamp>,
+}
+
+impl RepeatedRefusal {
+    /// Counts an answer; without a code the provider has said nothing.
+    pub(super) fn count_refusal(&mut self, code: String, now: Timestamp) {
+        if code.is_empty() {
+            return;
+        }
+        self.first_at.get_or_insert(now);
+        self.count = if code == self.code { self.count + 1 } else { 1 };
+        self.code = code;
+    }
+
+    /// Whether the provider has gone on refusing for so long that it counts as definite.
+    pub(super) fn is_for_good(&self, now: Timestamp) -> bool {
+        let is_old = self.first_at.is_some_and(|first_at| now.since(first_at).0 >= millis(REFUSED_MAX));
+        is_old && self.count >= REFUSALS_REPORTED
+    }
+}
+
+impl Payments {
+    /// Whether the provider has refused a refund with the same code for a day. When it began to is kept in the store, as a difference for
+    /// people, so that a restart changes nothing. An earlier refund of the payment may have left that difference.
+    pub(super) async fn is_refused_for_good(&self, repayment: &Repayment, refusal: &RepeatedRefusal) -> bool {
+        let (now, code) = (self.clock.now(), refusal.code.as_str());
+        if refusal.count < REFUSALS_REPORTED {
+            return false;
+        }
+        // The record has just shown that nothing went back unbooked, so whatever was known of the payment is outdated.
+        let (payment, difference) = (&repayment.cancellation.payment, repayment.describe_refusal(code));
+        self.retry_store(|| {
+            self.keep_difference(Some(repayment.performance_and_order()), payment, &difference)
+        })
+        .await;
+        self.reopen_earlier_difference(repayment).await;
+        let known = self.store.difference(&payment.payment_key).await;
+        known.ok().flatten().is_some_and(|known| {
+            let refused_since = from_store(known.found_at).max(repayment.began_at);
+            known.provider_code.as_ref() == code && now.since(refused_since).0 >= millis(REFUSED_MAX)
+        })
+    }
+
+    /// Lists a refund that is refused again and again for a payment which the provider does not find. Closing that difference does not end
+    /// the refund, so it is opened again.
+    pub(super) async fn report_missing_payment(&self, repayment: &Repayment, refusal: &RepeatedRefusal) {
+        if refusal.count < REFUSALS_REPORTED {
+            return;
+        }
+        let payment = &repayment.cancellation.payment;
+        self.retry_store(|| self.report_another_account(repayment.performance_and_order(), payment)).await;
+        let now = to_store(self.clock.now());
+        self.retry_store(|| self.store.reopen_difference(&payment.payment_key, now, now)).await;
+    }
+
+    /// Lists a refund that the provider has refused for good. The payment's record may have changed since it was read.
+    pub(super) async fn keep_refusal(&self, repayment: &Repayment, code: &str) {
+        let (payment, difference) = (&repayment.cancellation.payment, repayment.describe_refusal(code));
+        self.retry_store(|| {
+            self.keep_difference_without_record(Some(repayment.performance_and_order()), payment, &difference)
+        })
+        .await;
+        self.reopen_earlier_difference(repayment).await;
+    }
+
+    /// If people have closed the difference before the refund began, it was about another one, and is open again.
+    async fn reopen_earlier_difference(&self, repayment: &Repayment) {
+        let (began_at, now) = (to_store(repayment.began_at), to_store(self.clock.now()));
+        let payment_key = &repayment.cancellation.payment.payment_key;
+        self.retry_store(|| self.store.reopen_difference(payment_key, began_at, now)).await;
+    }
+}
+
+impl Repayment {
+    fn describe_refusal(&self, code: &str) -> Difference {
+        Difference {
+            kind: DifferenceKind::RefundRefused,
+            ours_minor: self.balance_after_minor,
+            theirs_minor: self.balance_before_minor(),
+            provider_code: code.into(),
+        }
+    }
+}
+
+#[cfg(test)]
+#[path = "refused_refund_tests.rs"]
+mod tests;
