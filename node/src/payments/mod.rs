@@ -48,6 +48,7 @@ mod refund_accounts;
 mod refund_to_account;
 mod refused_refund;
 mod repeated_key;
+mod repeated_refusal;
 pub(crate) mod report;
 mod review;
 mod settlement;

@@ -18,7 +18,7 @@ use earlybird_persistence::{HoldToken, PerformanceId};
 
 use super::compare::{Difference, DifferenceKind};
 use super::reference::{cancel_key, old_refund_mark};
-use super::refused_refund::RepeatedRefusal;
+use super::repeated_refusal::RepeatedRefusal;
 use super::tasks::TaskGuard;
 use super::{CancelRecord, CancelState, Cancellation, GatewayError, PaymentRecord, PaymentState, Payments};
 

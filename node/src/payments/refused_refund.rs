@@ -1,54 +1,18 @@
 //! A refund that the provider refuses: it is listed for people as a difference, and ends by itself after a day of the same refusal.
 
-use std::time::Duration;
-
-use earlybird_engine::Timestamp;
-
 use super::Payments;
 use super::compare::{Difference, DifferenceKind};
 use super::refund::Repayment;
+use super::repeated_refusal::{REFUSED_MAX, RepeatedRefusal};
 use crate::runtime::clock::millis;
 use crate::runtime::time::{from_store, to_store};
-
-/// How long the provider may refuse a refund with the same code before it is taken for definite.
-const REFUSED_MAX: Duration = Duration::from_secs(24 * 3_600);
-/// Refusals with the same code, one after the other, that are reported to people.
-const REFUSALS_REPORTED: u32 = 5;
-
-/// The provider's last refusal that was not definite.
-#[derive(Default)]
-pub(super) struct RepeatedRefusal {
-    pub(super) code: String,
-    /// How many refusals had this code, one after the other.
-    count: u32,
-    /// When the provider first refused, with whatever code.
-    first_at: Option<Timestamp>,
-}
-
-impl RepeatedRefusal {
-    /// Counts an answer; without a code the provider has said nothing.
-    pub(super) fn count_refusal(&mut self, code: String, now: Timestamp) {
-        if code.is_empty() {
-            return;
-        }
-        self.first_at.get_or_insert(now);
-        self.count = if code == self.code { self.count + 1 } else { 1 };
-        self.code = code;
-    }
-
-    /// Whether the provider has gone on refusing for so long that it counts as definite.
-    pub(super) fn is_for_good(&self, now: Timestamp) -> bool {
-        let is_old = self.first_at.is_some_and(|first_at| now.since(first_at).0 >= millis(REFUSED_MAX));
-        is_old && self.count >= REFUSALS_REPORTED
-    }
-}
 
 impl Payments {
     /// Whether the provider has refused a refund with the same code for a day. When it began to is kept in the store, as a difference for
     /// people, so that a restart changes nothing. An earlier refund of the payment may have left that difference.
     pub(super) async fn is_refused_for_good(&self, repayment: &Repayment, refusal: &RepeatedRefusal) -> bool {
         let (now, code) = (self.clock.now(), refusal.code.as_str());
-        if refusal.count < REFUSALS_REPORTED {
+        if !refusal.is_worth_reporting() {
             return false;
         }
         // The record has just shown that nothing went back unbooked, so whatever was known of the payment is outdated.
@@ -68,7 +32,7 @@ impl Payments {
     /// Lists a refund that is refused again and again for a payment which the provider does not find. Closing that difference does not end
     /// the refund, so it is opened again.
     pub(super) async fn report_missing_payment(&self, repayment: &Repayment, refusal: &RepeatedRefusal) {
-        if refusal.count < REFUSALS_REPORTED {
+        if !refusal.is_worth_reporting() {
             return;
         }
         let payment = &repayment.cancellation.payment;

@@ -22,7 +22,7 @@ use earlybird_persistence::PerformanceId;
 use super::bill::{Bill, is_unclaimed_for_good, read_bill};
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer, ProviderAnswer};
 use super::reference::return_key;
-use super::refused_refund::RepeatedRefusal;
+use super::repeated_refusal::RepeatedRefusal;
 use super::tasks::TaskGuard;
 use super::{Cancellation, GatewayError, PaymentRecord, Payments};
 use crate::runtime::failpoint::crash_here_in_tests;
