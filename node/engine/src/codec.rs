@@ -89,7 +89,8 @@ pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
         Form::V2 => encode(&SnapshotV2::from(SnapshotV3::from(SnapshotV4::from(snapshot.clone())))),
         Form::V3 => encode(&SnapshotV3::from(SnapshotV4::from(snapshot.clone()))),
         Form::V4 => encode(&SnapshotV4::from(snapshot.clone())),
-        _ => encode(snapshot),
+        Form::V5 => encode(snapshot),
+        _ => encode(&(snapshot, snapshot.last_paused_hold)),
     }
 }
 
@@ -100,7 +101,11 @@ pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
 pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
-        [5 | 6, ..] => decode(bytes),
+        [6, ..] => decode::<(Snapshot, u64)>(bytes).map(|(mut snapshot, last_paused_hold)| {
+            snapshot.last_paused_hold = last_paused_hold;
+            snapshot
+        }),
+        [5, ..] => decode(bytes),
         [4, ..] => decode::<SnapshotV4>(bytes).map(Into::into),
         [3, ..] => decode::<SnapshotV3>(bytes).map(SnapshotV4::from).map(Into::into),
         [2, ..] => decode::<SnapshotV2>(bytes).map(SnapshotV3::from).map(SnapshotV4::from).map(Into::into),

@@ -225,6 +225,9 @@ impl Application<'_> {
     fn sale_resumed(&mut self) {
         let waited_ms = self.at.since(self.state.hold_time(self.at));
         self.state.pause = None;
+        if self.state.form >= Form::V6 {
+            self.state.last_paused_hold = HoldId(self.state.holds.accepted());
+        }
         if waited_ms == Millis(0) {
             return;
         }

@@ -52,6 +52,9 @@ pub struct Snapshot {
     terms: Option<Terms>,
     past_terms: Vec<PastTerms>,
     is_deleted: bool,
+    /// Written behind the rest, from form 6 on: see `codec.rs`.
+    #[serde(skip)]
+    pub(crate) last_paused_hold: u64,
 }
 
 impl Snapshot {
@@ -156,6 +159,7 @@ impl State {
             terms: self.terms.as_deref().cloned(),
             past_terms: self.terms_in_force.past.iter().map(|past| PastTerms::clone(past)).collect(),
             is_deleted: self.is_deleted,
+            last_paused_hold: self.last_paused_hold.0,
         }
     }
 
@@ -203,6 +207,7 @@ impl State {
         restoration.state.cancelled_at = snapshot.cancelled_at;
         restoration.state.is_deleted = snapshot.is_deleted;
         restoration.state.pause = snapshot.pause;
+        restoration.state.last_paused_hold = HoldId(snapshot.last_paused_hold);
         restoration.add_orders(snapshot.orders, &snapshot.order_jumps)?;
         restoration.add_holds(snapshot.holds)?;
         restoration.add_waitlists(&snapshot.waitlists)?;

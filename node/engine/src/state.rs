@@ -58,6 +58,8 @@ pub struct State {
     pub(crate) cancelled_at: Option<Timestamp>,
     pub(crate) is_deleted: bool,
     pub(crate) pause: Option<SalePause>,
+    /// The last hold that was made before a pause ended: those up to it that live have lived through one. From form 6 on.
+    pub(crate) last_paused_hold: HoldId,
     /// The terms as they were changed last; none while those of the creation hold.
     pub(crate) terms: Option<Arc<Terms>>,
 }
@@ -221,6 +223,7 @@ impl State {
             cancelled_at: None,
             is_deleted: false,
             pause: None,
+            last_paused_hold: HoldId(0),
             terms: None,
             layout,
             terms_in_force: TermsInForce { settings, past: Arc::default() },

@@ -94,7 +94,12 @@ mod tests {
         let over_time =
             LimitsOverTime { unpaid_seat_time_ms_per_day_max: Millis(max), ..LimitsOverTime::NONE };
         // An older node reads entries of form 4, and must come to the same as this one.
-        let cases = [(Form::V5, 899_999, false), (Form::V5, 900_000, true), (Form::V4, 900_000, false)];
+        let cases = [
+            (Form::V6, 899_999, false),
+            (Form::V6, 900_000, true),
+            (Form::V5, 900_000, true),
+            (Form::V4, 900_000, false),
+        ];
         for (form, settle_within_ms, is_reached) in cases {
             let mut stage = Stage::new(Limits { over_time, ..Limits::default() });
             stage.state.write_in_form(form);
@@ -106,6 +111,26 @@ mod tests {
             let (limit, wait) = (LimitOverTimeKind::UnpaidSeatTimePerDay, Millis(86_400_000));
             let refused = Rejection::LimitReachedForNow { limit, max, wait };
             assert_eq!(stage.act(hold("ann", &[3])).err(), is_reached.then_some(refused));
+        }
+    }
+
+    #[test]
+    fn the_time_of_a_payment_that_is_declined_is_not() {
+        let over_time = LimitsOverTime { unpaid_seat_time_ms_per_day_max: Millis(1), ..LimitsOverTime::NONE };
+        let cases =
+            [(Form::V6, "no cover", false), (Form::V6, "NOT_SETTLED", true), (Form::V5, "no cover", true)];
+        for (form, reason, is_reached) in cases {
+            // With the hold's time left, and without.
+            for declined_after_ms in [300_000, 800_000] {
+                let mut stage = Stage::new(Limits { over_time, ..Limits::default() });
+                stage.state.write_in_form(form);
+                let id = stage.hold("ann", &[1, 2]);
+                stage.must(pay(id, 200, 900_000));
+                stage.pass(Millis(declined_after_ms));
+                stage.must(Action::DeclinePayment { order: OrderId(1), reason: reason.into() });
+                drop(stage.act(Action::ReleaseHold { buyer: "ann".into(), hold: id }));
+                assert_eq!(stage.act(hold("ann", &[3])).is_err(), is_reached, "{form:?} {reason}");
+            }
         }
     }
 

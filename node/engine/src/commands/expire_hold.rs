@@ -4,10 +4,8 @@
 use super::decline_payment;
 use crate::event::Events;
 use crate::promote::{free_and_offer, give_back};
+use crate::state::orders::NOT_SETTLED;
 use crate::{Chance, Event, HoldId, OrderId, Rejection, State, Timestamp};
-
-/// Why an order was declined whose caller has not said in time what became of the money.
-const NOT_SETTLED: &str = "NOT_SETTLED";
 
 pub(super) fn decide(state: &State, now: Timestamp, chance: Chance, id: HoldId) -> Result<Events, Rejection> {
     let hold = state.holds.find(id).ok_or(Rejection::HoldNotFound)?;

@@ -205,6 +205,29 @@ mod tests {
         assert_eq!(stage.act(hold("ann", &[1])), Err(day));
     }
 
+    #[test]
+    fn a_hold_that_meets_a_pause_of_the_sale_uses_up_nothing() {
+        let limits = LimitsOverTime {
+            unpaid_holds_per_day_max: 1,
+            unpaid_seat_time_ms_per_day_max: Millis(1_000),
+            ..LimitsOverTime::NONE
+        };
+        for holds_wait in [false, true] {
+            let mut stage = stage(limits);
+            let (ends_in_it, ends_after_it) = (stage.hold("ann", &[1]), stage.hold("ann", &[2]));
+            stage.must(Action::PauseSale { reason: "".into(), holds_wait });
+            stage.pass(Millis(300_000));
+            stage.must(release("ann", ends_in_it));
+            stage.must(Action::ResumeSale);
+            let later = stage.hold("ann", &[3]);
+            stage.pass(Millis(600_000));
+            stage.must(Action::ExpireHold { hold: ends_after_it });
+            stage.hold("ann", &[4]);
+            stage.must(Action::ExpireHold { hold: later });
+            assert!(matches!(stage.act(hold("ann", &[5])), Err(Rejection::LimitReachedForNow { .. })));
+        }
+    }
+
     /// Each accepted command is in the journal for ever.
     #[test]
     fn commands_are_limited_for_a_minute() {

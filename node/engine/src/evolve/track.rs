@@ -1,7 +1,7 @@
 //! What buyers give back, into their track records.
 
 use crate::state::holds::Hold;
-use crate::state::orders::{Order, Orders};
+use crate::state::orders::{NOT_SETTLED, Order, Orders};
 use crate::state::track_records::TrackRecord;
 use crate::{Entry, Event, Form, Millis, OrderStateName, State, Timestamp};
 
@@ -9,7 +9,7 @@ use crate::{Entry, Event, Form, Millis, OrderStateName, State, Timestamp};
 pub(super) fn track_buyers(state: &mut State, entry: &Entry) {
     let asked_for = entry.events.first();
     let (limits, hold_time) = (state.settings().limits_over_time(), state.hold_time(entry.at));
-    let State { track_records, holds, buyers, orders, requests, .. } = state;
+    let State { track_records, holds, buyers, orders, requests, pause, last_paused_hold, .. } = state;
     let ended = match asked_for {
         Some(Event::Released { hold } | Event::Expired { hold }) => holds.find(*hold),
         Some(Event::PaymentDeclined { order, freed: true, .. }) => {
@@ -19,8 +19,12 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) {
     };
     if let Some(hold) = ended {
         let kept = time_to_pay(orders, hold, entry, hold_time);
+        // A pause is the house's doing, and buyers who see one wait for its end.
+        let has_met_pause = entry.form >= Form::V6 && (pause.is_some() || hold.id <= *last_paused_hold);
         track_records.change(&buyers.get(hold.buyer).name, entry.at, |record| {
-            record.count_unpaid_hold(hold.seats.len(), kept);
+            if !has_met_pause {
+                record.count_unpaid_hold(hold.seats.len(), kept);
+            }
             record.bar_seats(entry.at, &hold.seats, &limits);
         });
     }
@@ -44,11 +48,17 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) {
     track_records.forget_outdated(entry.at);
 }
 
-/// For how long the buyer could have paid a hold that this entry ends. The time in which the provider was asked does not count,
-/// nor that in which the store took nothing, or holds waited. Where no provider is asked, all of it counts, until nobody has settled;
-/// entries before form 5 were decided without that.
+/// For how long the buyer could have paid a hold that this entry ends. The time of a payment does not count, nor that in which the store took
+/// nothing, or holds waited. A payment that nobody has settled was none, and all of its time counts.
 fn time_to_pay(orders: &Orders, hold: &Hold, entry: &Entry, hold_time: Timestamp) -> Millis {
-    let settle_by = |order: &Order| order.settle_by.filter(|_| entry.form >= Form::V5);
+    let is_unsettled = |order: &Order| match (order.state, entry.events.first()) {
+        (OrderStateName::Paying, Some(Event::PaymentDeclined { reason, .. })) => &**reason == NOT_SETTLED,
+        _ => order.decline_reason.as_deref() == Some(NOT_SETTLED),
+    };
+    // Entries of form 4 count no payment that the business settles, and those of form 5 count all of them.
+    let settle_by = |order: &Order| {
+        order.settle_by.filter(|_| entry.form == Form::V5 || (entry.form > Form::V5 && is_unsettled(order)))
+    };
     let unsettled = hold.paying.and_then(|order| orders.find(order.into())).and_then(settle_by);
     let deadline = unsettled.into_iter().fold(hold.deadline, Ord::max);
     let end = entry.store_away_since.into_iter().fold(hold_time.min(deadline), Ord::min);

@@ -16,6 +16,9 @@ use crate::{
     Seats, Sequence, Timestamp,
 };
 
+/// Why an order was declined whose caller has not said in time what became of the money.
+pub(crate) const NOT_SETTLED: &str = "NOT_SETTLED";
+
 /// Numbers of orders on a page. To copy so many orders takes microseconds.
 const PAGE_NUMBERS: u64 = 256;
 

@@ -27,6 +27,8 @@ pub(crate) struct Hold {
     pub(crate) created_at: Timestamp,
     pub(crate) extensions: u32,
     pub(crate) is_offer: bool,
+    /// Whether a pause of the sale has ended while it lived, from form 6 on.
+    pub(crate) was_paused: bool,
     pub(crate) order: Option<OrderId>,
     /// Those that it was made under: it keeps its prices.
     pub(crate) terms: Arc<Settings>,
@@ -354,6 +356,7 @@ impl Model {
         let (buyer, seats, created_at) = (buyer.clone(), seats.clone(), now);
         self.set(&seats, Seat::Hold(id));
         self.holds.push(Hold {
+            was_paused: false,
             id,
             buyer,
             seats,

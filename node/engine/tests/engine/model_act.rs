@@ -131,6 +131,9 @@ impl Model {
 
     fn resume(&mut self, now: Timestamp) -> Result<Answer, Rejection> {
         let pause = self.pause.take().ok_or(Rejection::SaleNotPaused)?;
+        for hold in &mut self.holds {
+            hold.was_paused = self.form >= Form::V6;
+        }
         if pause.holds_wait {
             let length = now.0 - pause.since.0;
             for hold in &mut self.holds {

@@ -51,9 +51,17 @@ impl Model {
         if hold.buyer.is_nobody() {
             return;
         }
+        self.bar_seats(now, &hold.buyer, &hold.seats);
+        if hold.was_paused || (self.pause.is_some() && self.form >= Form::V6) {
+            return;
+        }
         let id = hold.id;
         let of_hold = || self.orders.iter().filter(move |order| order.hold == id);
-        let settle_by = |order: &Order| order.settle_by.filter(|_| self.form >= Form::V5);
+        let settle_by = |order: &Order| match self.form {
+            Form::V4 => None,
+            Form::V5 => order.settle_by,
+            _ => order.settle_by.filter(|_| order.decline_reason.as_deref() == Some("NOT_SETTLED")),
+        };
         let declined_now = of_hold().filter(|order| order.declined_at == Some(now));
         let deadline = declined_now.filter_map(settle_by).fold(hold.deadline, Ord::max);
         let end = self.hold_time(now).min(deadline);
@@ -65,7 +73,6 @@ impl Model {
         let record = self.record_mut(now, &hold.buyer);
         record.unpaid_holds += 1;
         record.unpaid_seat_time_ms += kept * hold.seats.len() as u64;
-        self.bar_seats(now, &hold.buyer, &hold.seats);
     }
 
     pub(crate) fn bar_seats(&mut self, now: Timestamp, buyer: &BuyerId, seats: &[SeatIndex]) {
