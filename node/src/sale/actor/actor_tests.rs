@@ -35,3 +35,20 @@ async fn a_full_lane_is_no_outage_of_the_store() {
     assert_eq!((actor.due_holds.len(), actor.store_away_since), (1, None));
     node.drain().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cancellation_keeps_no_reader_waiting() {
+    let (node, shard) = House::new().start(&Config::default()).await;
+    held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    let lock = parking_lot::RwLock::new(shard.state.write().fork());
+    node.drain().await;
+    let (state, old) = change_beside_readers(lock.write(), |copy| {
+        let Ok(Decision::Commit(entry)) = decide(copy, shard.now(), &Action::CancelPerformance.into()) else {
+            panic!("it is on sale")
+        };
+        evolve(copy, &entry, &mut Vec::new());
+        assert_eq!(lock.try_read().map(|state| state.counts().held), Some(1));
+        assert!(lock.try_write().is_none());
+    });
+    assert_eq!((state.counts().held, old.counts().held), (0, 1));
+}

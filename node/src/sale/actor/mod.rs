@@ -18,6 +18,7 @@ use earlybird_engine::{
 use earlybird_engine::{decide, encode_entry, evolve};
 use earlybird_persistence as store;
 use metrics::Histogram;
+use parking_lot::{RwLockUpgradableReadGuard, RwLockWriteGuard};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -170,6 +171,7 @@ impl ActorState {
 
         let (mut commands, mut outcome) = BATCH_BUFFERS.take();
         let (now, has_more);
+        let mut replaced = None;
         {
             // 1. Take the commands out of the inbox, under the lock of the state: whoever looks at the state finds a command
             //    either decided or in the inbox. One clock reading serves all of them.
@@ -184,6 +186,12 @@ impl ActorState {
             let refusal = self.refusal_reason();
             for queued in commands.drain(..) {
                 match refusal {
+                    None if queued.changes_all_holds() => {
+                        let decide =
+                            |copy: &mut State| self.decide_command(copy, now, instant, queued, &mut outcome);
+                        let (locked, old) = change_beside_readers(state, decide);
+                        (state, replaced) = (locked, Some(old));
+                    }
                     None => self.decide_command(&mut state, now, instant, queued, &mut outcome),
                     Some(reason) => {
                         let refusal = Err(Failure::Unavailable(reason));
@@ -202,6 +210,7 @@ impl ActorState {
         ReplyTo::send_all(&mut outcome.replies);
         BATCH_BUFFERS.set((commands, outcome));
         shard.inbox.finish_batch();
+        drop(replaced);
 
         // 5. Show changed seats to watchers, and tell the ticker when the next deadline is.
         self.publish_seat_map_when_due(now);
@@ -466,6 +475,20 @@ impl ActorState {
         };
         self.shard.due_ms.store(expiry.min(overdue).min(publication), Ordering::Release);
     }
+}
+
+/// Changes a copy of the state while others go on reading the old one, and then puts it in that one's place. Nobody else can write in
+/// between. Returns the lock, and the old state: to free it takes long, too.
+fn change_beside_readers<'s>(
+    mut state: RwLockWriteGuard<'s, State>,
+    change: impl FnOnce(&mut State),
+) -> (RwLockWriteGuard<'s, State>, State) {
+    let mut copy = state.fork();
+    let shared = RwLockWriteGuard::downgrade_to_upgradable(state);
+    change(&mut copy);
+    let mut state = RwLockUpgradableReadGuard::upgrade(shared);
+    let old = std::mem::replace(&mut *state, copy);
+    (state, old)
 }
 
 #[cfg(test)]

@@ -31,6 +31,11 @@ impl QueuedCommand {
     pub(crate) fn new(command: Command, expires_at: Option<Instant>, reply: ReplyTo) -> Self {
         Self { command, expires_at, reply, span: Span::begin(Part::Decision) }
     }
+
+    /// Whether it changes all holds, which takes longer than a batch of other commands. It is a batch by itself.
+    pub(crate) fn changes_all_holds(&self) -> bool {
+        matches!(self.command.action, Action::CancelPerformance | Action::ResumeSale)
+    }
 }
 
 /// The order in which commands are decided, and whether they may be refused.
@@ -186,6 +191,8 @@ impl Inbox {
             // The actor is woken when they may be decided again.
             return false;
         }
+        let long = queues.urgent.iter().take(limit).position(QueuedCommand::changes_all_holds);
+        let limit = long.map_or(limit, |before| before.max(1));
         let urgent = queues.urgent.len().min(limit);
         into.extend(queues.urgent.drain(..urgent));
         let normal = queues.normal.len().min(limit - urgent);
@@ -316,6 +323,21 @@ mod tests {
         inbox.take_commands(10, &mut taken);
         let order: Vec<Action> = taken.into_iter().map(|queued| queued.command.action).collect();
         assert_eq!(order, [release, join, leave]);
+    }
+
+    #[test]
+    fn what_changes_all_holds_is_a_batch_by_itself() {
+        let release = || Action::ReleaseHold { buyer: "ann".into(), hold: HoldId(1) };
+        let leave = Action::LeaveWaitlist { buyer: "ann".into(), seat: SeatIndex(1) };
+        let sent = [release(), release(), Action::ResumeSale, Action::CancelPerformance, release(), leave];
+        let inbox = Inbox::new(10);
+        inbox.push(sent.into_iter().map(queued), &mut Vec::new());
+        let batches = [(); 4].map(|()| {
+            let mut taken = Vec::new();
+            let has_more = inbox.take_commands(10, &mut taken);
+            (taken.len(), has_more)
+        });
+        assert_eq!(batches, [(2, true), (1, true), (1, true), (2, false)]);
     }
 
     #[test]
