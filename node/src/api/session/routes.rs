@@ -32,6 +32,8 @@ use crate::sale::shard::{QueuedCommand, Shard};
 
 /// Routes that are kept while no command of theirs is in flight.
 const ROUTES_IDLE_MAX: usize = 64;
+/// Among so many, those are kept as well whose round was refused: the rest of it may still be on its way.
+const ROUTES_REFUSED_MAX: usize = 4_096;
 
 /// A command that waits until the owner of its performance is known, or its shard loaded.
 pub(super) struct WaitingCommand {
@@ -167,8 +169,11 @@ impl Routes {
     /// Removes routes without commands. The others stay, since replies refer to them by index: there are at most as
     /// many as commands in flight.
     fn forget_idle(&mut self) {
-        let is_idle =
-            |route: &mut Route| route.in_flight == 0 && route.batch.is_empty() && route.tally.is_empty();
+        let keeps_refused = self.by_id.len() < ROUTES_REFUSED_MAX;
+        let is_idle = |route: &mut Route| {
+            let is_refusing = route.is_round_refused && keeps_refused;
+            route.in_flight == 0 && route.batch.is_empty() && route.tally.is_empty() && !is_refusing
+        };
         for (index, entry) in self.routes.iter_mut().enumerate() {
             if let Some(route) = entry.take_if(is_idle) {
                 self.by_id.remove(&route.id);
@@ -349,6 +354,20 @@ mod tests {
         routes.count_answered(busy, CommandKind::HoldSeats);
         routes.forget_idle();
         assert!(routes.by_id.is_empty());
+    }
+
+    #[test]
+    fn a_refused_round_outlives_commands_for_other_performances() {
+        let mut routes = Routes::default();
+        let refused = routes.find_or_insert("refused");
+        let route = routes.get_mut(refused).expect("a route");
+        route.enter_round(Some(1));
+        route.refuse_round();
+        for number in 0..2 * ROUTES_IDLE_MAX {
+            routes.find_or_insert(&format!("p{number}"));
+        }
+        let refused = routes.find_or_insert("refused");
+        assert!(routes.get(refused).is_some_and(Route::is_round_refused));
     }
 
     fn peer(address: &str) -> PerformanceOwner {
