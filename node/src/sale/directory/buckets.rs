@@ -152,3 +152,22 @@ impl Directory {
             .await;
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::Config;
+    use crate::node::node_tests::{House, held, hold};
+
+    /// An append of an earlier turn of this node may be refused when the bucket has come back already.
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_bucket_that_was_lost_under_an_earlier_epoch_stays() {
+        let (node, shard) = House::new().start(&Config::default()).await;
+        let (bucket, epoch) = (shard.performance().bucket, shard.epoch());
+        node.directory.drop_buckets(&[(bucket, Epoch(epoch.0 - 1))]);
+        held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+        node.directory.drop_buckets(&[(bucket, epoch)]);
+        assert!(shard.is_invalidated());
+        node.drain().await;
+    }
+}
