@@ -22,9 +22,8 @@ pub(super) struct OpenPage {
 }
 
 impl OpenPage {
-    /// None when clients have too many open.
-    pub(super) fn new(connection: &Arc<Connection>) -> Option<Self> {
-        Some(Self { connection: Arc::clone(connection), _place: Arc::new(connection.open_page()?) })
+    pub(super) fn new(connection: Arc<Connection>, place: PagePlace) -> Self {
+        Self { connection, _place: Arc::new(place) }
     }
 }
 
@@ -90,8 +89,9 @@ mod tests {
     fn who_reads_no_pages_gets_no_more_and_leaves_others_a_few() {
         let places = Arc::new(Places::new(2, 0));
         let [greedy, other] = [(); 2].map(|()| places.take(IpAddr::V4(Ipv4Addr::LOCALHOST), 1).unwrap());
-        let open_all =
-            |connection| std::iter::from_fn(|| OpenPage::new(connection)).take(10_000).collect::<Vec<_>>();
+        let open_all = |connection: &Connection| {
+            std::iter::from_fn(|| connection.open_page()).take(10_000).collect::<Vec<_>>()
+        };
         assert!(greedy.0.admit(Visitor::Client), "as everybody is who asks for a page");
         let unread = open_all(&greedy.0);
         assert_eq!((unread.len(), open_all(&other.0).len()), (3_074, 2));
@@ -106,7 +106,8 @@ mod tests {
         let places = Arc::new(Places::new(1, 0));
         let place = places.take(IpAddr::V4(Ipv4Addr::LOCALHOST), 1).unwrap();
         let content: Bytes = (0..PIECE_BYTES_MAX * 2 + 1).map(|number| number as u8).collect();
-        let body = PageBody::new(content.clone(), OpenPage::new(&place.0).unwrap());
+        let body =
+            PageBody::new(content.clone(), OpenPage::new(Arc::clone(&place.0), place.0.open_page().unwrap()));
         assert_eq!(body.size_hint().exact(), Some(content.len() as u64));
         let unsent = body.collect().now_or_never().unwrap().unwrap();
         assert!(place.0.is_busy());

@@ -22,6 +22,7 @@ use std::time::Duration;
 use hashbrown::HashMap;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 
 use super::organisers::ORGANISER_PARTS;
 use crate::api::auth::FailedChecks;
@@ -43,6 +44,8 @@ const OWN_PAGES_MAX: usize = 2;
 const FURTHER_PAGES_MAX: usize = 4_096;
 /// So many of those are left to connections that have shown a token, as a proxy before browsers has.
 const PAGES_KEPT_FOR_TOKENS: usize = FURTHER_PAGES_MAX / 4;
+/// How long a request waits for a place. It keeps its task meanwhile, so this limits the memory of a flood.
+const PAGE_WAIT_MAX: Duration = Duration::from_millis(200);
 /// Once half of the further places are taken, a client is closed unless it reads so much for each page that it keeps there, between two
 /// checks of [`Connection::wait_until_answers_pile_up`].
 const PAGE_READ_BYTES_MIN: usize = 4 * 1024;
@@ -179,6 +182,7 @@ impl Places {
             has_token: AtomicBool::new(false),
             open_calls: Arc::default(),
             open_pages: Arc::default(),
+            own_pages: Arc::new(Semaphore::new(OWN_PAGES_MAX)),
             recent_data: Mutex::default(),
             answers: Arc::default(),
             recent_answers: Mutex::default(),
@@ -261,6 +265,7 @@ pub(crate) struct Connection {
     open_calls: Arc<()>,
     /// The same for pages and resources. Anybody may ask for those, so they keep no place from others.
     open_pages: Arc<()>,
+    own_pages: Arc<Semaphore>,
     /// Each piece of unsent data has a clone. Replaced now and then, so that old data can be told from new.
     recent_data: Mutex<Arc<()>>,
     /// Each unread answer has a clone.
@@ -321,18 +326,23 @@ impl Connection {
 
     /// Counts a page or a resource as open until this is dropped; none when there are too many.
     pub(super) fn open_page(&self) -> Option<PagePlace> {
-        let open = Arc::clone(&self.open_pages);
-        // The connection has one of the clones.
-        let further = if Arc::strong_count(&open) - 1 > OWN_PAGES_MAX {
+        let place = Arc::clone(&self.own_pages).try_acquire_owned().ok().or_else(|| {
             self.has_unread_answers.notify_one();
-            if !self.has_token() && self.places.further_pages.available_permits() <= PAGES_KEPT_FOR_TOKENS {
-                return None;
-            }
-            Some(Arc::clone(&self.places.further_pages).try_acquire_owned().ok()?)
-        } else {
-            None
-        };
-        Some(PagePlace { _open: open, _further: further })
+            let further = &self.places.further_pages;
+            let may_take = self.has_token() || further.available_permits() > PAGES_KEPT_FOR_TOKENS;
+            may_take.then(|| Arc::clone(further).try_acquire_owned().ok())?
+        })?;
+        Some(PagePlace { _open: Arc::clone(&self.open_pages), _place: place })
+    }
+
+    /// The same, but it waits a moment for one of the connection's own places. Those of a client that reads come free at once, so it gets its
+    /// pages whoever has the shared places.
+    pub(super) async fn wait_for_page(&self) -> Option<PagePlace> {
+        if let Some(place) = self.open_page() {
+            return Some(place);
+        }
+        let place = timeout(PAGE_WAIT_MAX, Arc::clone(&self.own_pages).acquire_owned()).await.ok()?.ok()?;
+        Some(PagePlace { _open: Arc::clone(&self.open_pages), _place: place })
     }
 
     /// Counts data as unread until this is dropped.
@@ -447,7 +457,7 @@ impl Connection {
 /// The place of a page that is open.
 pub(super) struct PagePlace {
     _open: Arc<()>,
-    _further: Option<OwnedSemaphorePermit>,
+    _place: OwnedSemaphorePermit,
 }
 
 /// An answer that the client has not read.

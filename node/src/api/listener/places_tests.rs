@@ -1,7 +1,6 @@
 use std::task::Poll;
 
 use futures::FutureExt as _;
-use tokio::time::timeout;
 
 use super::*;
 
@@ -56,6 +55,21 @@ async fn who_keeps_all_pages_unread_is_found() {
     let _unread: Vec<_> = std::iter::from_fn(open).collect();
     let found = greedy.0.wait_until_answers_pile_up(Duration::from_millis(10));
     timeout(Duration::from_secs(20), found).await.expect("it is closed");
+}
+
+/// Whoever resets unread pages and asks for new ones is never found, and a CDN shows no token.
+#[tokio::test]
+async fn who_reads_gets_all_pages_while_another_has_the_shared_places() {
+    let places = Arc::new(Places::new(2, 0));
+    let [greedy, reader] = [(); 2].map(|()| take(&places).expect("a free place"));
+    let _unread: Vec<_> = std::iter::from_fn(|| greedy.0.open_page()).collect();
+    let read = async || {
+        let page = reader.0.wait_for_page().await;
+        tokio::task::yield_now().await;
+        page.is_some()
+    };
+    assert_eq!(futures::future::join_all((0..10).map(|_| read())).await, [true; 10]);
+    assert!(greedy.0.wait_for_page().await.is_none());
 }
 
 #[tokio::test]

@@ -1,11 +1,9 @@
 //! What the ports for pages have in common: a GET reads a resource, and everything else is a call by gRPC-Web.
 
 use std::convert::Infallible;
-use std::future::ready;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use futures::FutureExt as _;
 use futures::future::Either;
 use http::header::RETRY_AFTER;
 use http::{HeaderValue, Method, Request, Response, StatusCode};
@@ -35,11 +33,12 @@ where
         if request.method() != Method::GET {
             return Either::Right(calls.clone().oneshot(request));
         }
-        let Some(page) = OpenPage::new(&connection) else {
-            return Either::Left(Either::Left(ready(Ok(refuse_page()))));
-        };
-        let send = |found: Response<Bytes>| found.map(|content| Body::new(PageBody::new(content, page)));
-        Either::Left(Either::Right(read(request.map(drop)).map(send).map(Ok)))
+        let (connection, read, request) = (Arc::clone(&connection), read.clone(), request.map(drop));
+        Either::Left(async move {
+            let Some(place) = connection.wait_for_page().await else { return Ok(refuse_page()) };
+            let page = OpenPage::new(connection, place);
+            Ok(read(request).await.map(|content| Body::new(PageBody::new(content, page))))
+        })
     })
 }
 
