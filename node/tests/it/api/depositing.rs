@@ -205,8 +205,14 @@ async fn an_account_that_was_issued_stays_when_no_new_ones_are_taken() {
 async fn an_account_is_closed_at_a_start_that_was_brought_forward() {
     let (shop, key) = (open(Behaviour::default()).await, "sim.virtual-account.1");
     let order = shop.await_deposit(&[0], key).await;
-    shop.change_field("start_time", v1::Performance { start_time: Some(from_now(2)), ..Default::default() })
-        .await;
+    let start_at = async |start_time| {
+        shop.change_field("start_time", v1::Performance { start_time, ..Default::default() }).await;
+    };
+    let soon = from_now(600);
+    start_at(Some(soon)).await;
+    let deadline = shop.get(&order).await.and_then(|order| order.deposit_deadline);
+    assert_eq!(deadline.map(|at| at.seconds), Some(soon.seconds));
+    start_at(Some(from_now(2))).await;
     shop.until_it_is(&order, State::Declined).await;
     shop.assert_closed(key);
 }
