@@ -29,7 +29,9 @@ pub(crate) async fn report(
     as_csv: bool,
 ) -> Result<(), Failure> {
     let (from_time, to_time) = scope.period.unzip();
-    let request = GetReportRequest { performance: scope.performance, from_time, to_time, compare: !is_quick };
+    // The journals are compared below, one after the other, so that progress can be shown.
+    let (performance, compare, compare_journals) = (scope.performance, !is_quick, false);
+    let request = GetReportRequest { performance, from_time, to_time, compare, compare_journals };
     let mut report = Report::from(on.payments().get_report(on.patient(request)).await?.into_inner());
     if !is_quick {
         let names = report.performances();

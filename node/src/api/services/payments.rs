@@ -1,5 +1,6 @@
 //! The `Payments` service.
 
+use std::collections::BTreeSet;
 use std::pin::Pin;
 use std::sync::Arc;
 
@@ -70,7 +71,25 @@ impl Api {
         let compares = request.compare && self.node.payments.has_books();
         let report =
             self.node.payments.report_period(performance.as_ref(), Window { from, to }, compares).await?;
-        Ok(wire_report(report))
+        let journals = match request.compare_journals {
+            true => Some(self.compare_with_journals(&report).await?),
+            false => None,
+        };
+        Ok(wire_report(report, journals))
+    }
+
+    /// Audits each performance of a report. That also compares its orders, which the report comes from.
+    async fn compare_with_journals(&self, report: &Report) -> Result<v1::JournalComparison, Problem> {
+        let performances: BTreeSet<_> = report.lines.keys().map(|(performance, ..)| performance).collect();
+        let mut differing = Vec::new();
+        for &performance in &performances {
+            let _one_at_a_time = self.audits.acquire().await;
+            let audit = self.node.audit_performance(performance).await?;
+            if !audit.clean {
+                differing.push(names::of_performance(performance));
+            }
+        }
+        Ok(v1::JournalComparison { performances: performances.len() as u64, differing })
     }
 
     async fn close_difference(
@@ -170,7 +189,7 @@ async fn send_summary(sender: &mpsc::Sender<Result<v1::ReconcileResponse, Status
     drop(sender.send(Ok(wire_event(Event::Summary(outcome)))).await);
 }
 
-fn wire_report(report: Report) -> v1::Report {
+fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::Report {
     let minor = |sum: i128| sum.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
     let lines = report.lines.into_iter().map(|((performance, currency, category), sums)| v1::ReportLine {
         performance: names::of_performance(&performance),
@@ -191,7 +210,7 @@ fn wire_report(report: Report) -> v1::Report {
         payment_keys: books.named,
         other_sums: books.other_sums,
     });
-    v1::Report { lines: lines.collect(), comparison, damaged_orders: name_orders(&report.damaged) }
+    v1::Report { lines: lines.collect(), comparison, damaged_orders: name_orders(&report.damaged), journals }
 }
 
 fn name_orders(orders: &[(PerformanceId, OrderId)]) -> Vec<String> {

@@ -1,5 +1,6 @@
 //! What the accountant gets: sums of sales and refunds that agree with the provider's books, or say that they do not.
 
+use earlybird_persistence::testing::TempPostgres;
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::order::State;
@@ -9,7 +10,7 @@ use toss_sim::Behaviour;
 use super::depositing;
 use super::house::*;
 use super::paying::Shop;
-use crate::support::workspace_program;
+use crate::support::{Options, workspace_program};
 
 async fn report(shop: &Shop, request: v1::GetReportRequest) -> v1::Report {
     let report = PaymentsClient::new(shop.house.server.channel()).get_report(request).await;
@@ -70,6 +71,25 @@ async fn the_accountant_is_told_whether_all_three_books_agree() {
     shop.by_hand("key/cancel", &serde_json::json!({ "cancelReason": "by hand", "cancelAmount": 1 })).await;
     let (agrees, printed) = print_report().await;
     assert!(!agrees && printed.contains("DIFFERS from the payment provider's books in 1 of 1"), "{printed}");
+}
+
+#[tokio::test]
+async fn a_report_says_when_an_order_differs_from_its_journal() {
+    let Some(server) = Options::on_postgres().await else { return };
+    let shop = Shop::build(Behaviour::default(), Plan { server, ..Plan::default() }).await;
+    let hold = shop.house.hold("alice", &[0, 1]).await.expect("free seats");
+    shop.pay(&hold, "key").await.expect("it is paid");
+    let compare = async |compare_journals| {
+        let made = report(&shop, v1::GetReportRequest { compare_journals, ..Default::default() }).await;
+        made.journals.map(|journals| (journals.performances, journals.differing))
+    };
+    assert_eq!((compare(false).await, compare(true).await), (None, Some((1, vec![]))));
+    let (postgres, store) = (TempPostgres::shared().expect("it runs"), shop.house.server.store());
+    postgres
+        .execute(&store, "UPDATE orders SET amount_minor = amount_minor - 1")
+        .await
+        .expect("it is changed");
+    assert_eq!(compare(true).await, Some((1, vec![NAME.to_owned()])));
 }
 
 /// The provider's books have these otherwise than the orders: the bank took a deposit back, and support has refunded by hand.
