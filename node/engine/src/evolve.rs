@@ -146,7 +146,11 @@ impl Application<'_> {
             Event::TermsChanged { terms } => {
                 let last_hold = HoldId(self.state.holds.accepted());
                 let last_order = self.state.orders.last_id();
+                let limit = self.state.settings().limits.seats_per_buyer_max;
                 self.state.terms_in_force.change(terms.settings.clone(), last_hold, last_order);
+                if limit != terms.settings.limits.seats_per_buyer_max {
+                    self.state.sort_all_lots();
+                }
                 self.state.terms = Some(Arc::new(Terms::clone(terms)));
                 Answer::Done
             }
@@ -176,9 +180,8 @@ impl Application<'_> {
             is_offer,
         });
         self.claim_all(seats, Claim::Free, Claim::Held(slot));
-        let record = self.state.buyers.get_mut(buyer);
-        record.holds.push(slot);
-        record.claims += count;
+        self.state.buyers.get_mut(buyer).add_hold(slot, count);
+        self.state.sort_lots_of(buyer);
     }
 
     fn extend_hold(&mut self, id: HoldId, deadline: Timestamp) -> Answer {
@@ -256,6 +259,7 @@ impl Application<'_> {
 
     fn give_up_claims(&mut self, buyer: BuyerSlot, count: u32) {
         self.state.buyers.get_mut(buyer).claims -= count;
+        self.state.sort_lots_of(buyer);
         self.state.buyers.forget_unused(buyer);
     }
 

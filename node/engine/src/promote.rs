@@ -5,24 +5,24 @@
 //!    │                                                          │
 //!    ├─ the freed seats rest, if the performance says so        │
 //!    ├─ or else, for each of them, ascending: ◄─────────────────┘   offer it to its first eligible waiter, or to one who is drawn
-//!    └─ for each FREE seat that the former owner waits for:         offer it to its first eligible waiter, who may be the owner now
+//!    └─ for each FREE seat that the former owner waits for:         offer it to that owner, if they are eligible now
 //! ```
 //!
-//! If the limits are changed, the last is done for every free seat that somebody waits for.
+//! If the limits are changed, every free seat that somebody waits for is offered to its first eligible waiter.
 //!
 //! A waiter is eligible while they have fewer seats than `seats_per_buyer_max`. Waiters who are not are passed over and
 //! keep their place. Between entries, therefore, nobody who waits for a free seat is eligible (I7).
 
 use foldhash::fast::FixedState;
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use smallvec::smallvec;
 
 use crate::event::Events;
 use crate::state::slots::BuyerSlot;
-use crate::{Chance, Draw, Event, Form, HoldId, Millis, ReturnPolicy, SeatIndex, Seats};
+use crate::{CategoryIndex, Chance, Draw, Event, Form, HoldId, Millis, ReturnPolicy, SeatIndex, Seats};
 use crate::{Settings, State, Timestamp};
 
-/// So often somebody is drawn who may not have the seat, before all are asked who may. Where half of the waiters may, that is one draw in
+/// So often somebody is drawn who may not have the seat, before a list is made of those who may. Where half of the waiters may, that is one draw in
 /// 65,536.
 const DRAWS_IN_VAIN_MAX: usize = 16;
 
@@ -46,7 +46,14 @@ pub(crate) fn give_back(
     }
     let waits = state.buyers.get(former).waits.iter().map(|wait| wait.seat);
     // The freed seats are not among these: until now they were claimed by the buyer themselves.
-    promotion.offer_in_order(waits.filter(|&seat| state.seats.is_free(seat)).collect());
+    let mut free: Seats = waits.filter(|&seat| state.seats.is_free(seat)).collect();
+    free.sort_unstable();
+    // Nobody else who waits for them is eligible (I7), so their waitlists need no walk.
+    for seat in free {
+        if promotion.is_eligible(former) {
+            promotion.offer(seat, former, None);
+        }
+    }
     promotion.events
 }
 
@@ -83,7 +90,9 @@ struct Promotion<'s> {
     /// Who had the freed seats, and how many these are.
     former: Option<(BuyerSlot, u32)>,
     /// For each buyer who was offered seats so far, those whose waitlists they have left by it: one for each offer.
-    offered: HashMap<BuyerSlot, Seats, FixedState>,
+    offered: HashMap<BuyerSlot, HashSet<SeatIndex, FixedState>, FixedState>,
+    /// Who is still in the draws of a category, once drawing from all of its lots has been in vain.
+    remaining: HashMap<CategoryIndex, Vec<BuyerSlot>, FixedState>,
     events: Events,
 }
 
@@ -98,6 +107,7 @@ impl<'s> Promotion<'s> {
             deadline: state.hold_time(now).plus(limits.offer_ttl_ms.min(limits.hold_total_ms_max)),
             former: None,
             offered: HashMap::with_hasher(FixedState::with_seed(0)),
+            remaining: HashMap::with_hasher(FixedState::with_seed(0)),
             events: smallvec![cause],
         }
     }
@@ -141,36 +151,59 @@ impl<'s> Promotion<'s> {
 
     /// Draws one of those who wait for a seat of the same category and may have this one, each as likely as the others.
     fn draw_waiter(&mut self, seat: SeatIndex) -> Option<(BuyerSlot, Draw)> {
-        let state = self.state;
-        let lots = state.waitlists.lots(state.layout.category_of(seat));
-        let waiters = lots.len() as u32;
-        for _ in 0..DRAWS_IN_VAIN_MAX {
-            let slot = *lots.get(self.chance.next_below(waiters.into()) as usize)?;
-            if let Some(waited_for) = self.place_given_up(slot, seat) {
-                return Some((slot, Draw { waited_for, waiters }));
+        let category = self.state.layout.category_of(seat);
+        let lots = self.state.waitlists.lots(category);
+        let waiters = lots.all.len() as u32;
+        // 1. Nearly always the first who is drawn may have it.
+        if !self.remaining.contains_key(&category) {
+            for _ in 0..DRAWS_IN_VAIN_MAX {
+                let lot = self.chance.next_below(lots.eligible.into());
+                let slot = *lots.all.get(lot as usize).filter(|_| lots.eligible > 0)?;
+                if let Some(waited_for) =
+                    self.place_given_up(slot, seat).filter(|place| self.may_have(slot, seat, *place))
+                {
+                    return Some((slot, Draw { waited_for, waiters }));
+                }
             }
         }
-        let may_have = |slot: &BuyerSlot| Some((*slot, self.place_given_up(*slot, seat)?));
-        let others: Vec<_> = lots.iter().filter_map(may_have).collect();
-        let (slot, waited_for) = *others.get(self.chance.next_below(others.len() as u64) as usize)?;
-        Some((slot, Draw { waited_for, waiters }))
+        // 2. Else draw from a list, which loses who can get nothing more in this entry. So many seats together cost one walk.
+        let list_all = || lots.all.iter().take(lots.eligible as usize).copied().collect();
+        let mut remaining: Vec<BuyerSlot> = self.remaining.remove(&category).unwrap_or_else(list_all);
+        let (mut barred, mut drawn) = (Vec::new(), None);
+        while drawn.is_none() && !remaining.is_empty() {
+            let lot = self.chance.next_below(remaining.len() as u64) as usize;
+            let slot = remaining[lot];
+            match self.place_given_up(slot, seat) {
+                Some(waited_for) if self.may_have(slot, seat, waited_for) => {
+                    drawn = Some((slot, Draw { waited_for, waiters }))
+                }
+                Some(_) => barred.push(remaining.swap_remove(lot)),
+                None => drop(remaining.swap_remove(lot)),
+            }
+        }
+        remaining.append(&mut barred);
+        self.remaining.insert(category, remaining);
+        drawn
     }
 
-    /// The seat whose waitlist a buyer leaves if they are drawn for another of its category: see [`Draw::waited_for`]. None if they may not
-    /// have the seat.
+    /// The seat whose waitlist a buyer leaves if they are drawn for another of its category: see [`Draw::waited_for`]. None if they may have
+    /// no seat of that category.
     fn place_given_up(&self, slot: BuyerSlot, seat: SeatIndex) -> Option<SeatIndex> {
         if !self.is_eligible(slot) {
             return None;
         }
         let layout = &self.state.layout;
         let category = layout.category_of(seat);
-        let is_left =
-            |other: &SeatIndex| self.offered.get(&slot).is_some_and(|places| places.contains(other));
+        let left = self.offered.get(&slot);
+        let is_left = |other: &SeatIndex| left.is_some_and(|places| places.contains(other));
         let waits = self.state.buyers.get(slot).waits.iter().map(|wait| wait.seat);
         let waits = waits.filter(|other| layout.category_of(*other) == category && !is_left(other));
-        let place = waits.min_by_key(|other| (*other != seat, *other))?;
-        // Nobody can queue for a seat that they may not hold yet, but for others.
-        (place == seat || !self.gave_back(slot, seat)).then_some(place)
+        waits.min_by_key(|other| (*other != seat, *other))
+    }
+
+    /// Whether a buyer may have this seat for their place. Nobody can queue for a seat that they may not hold yet, but for others.
+    fn may_have(&self, slot: BuyerSlot, seat: SeatIndex, place: SeatIndex) -> bool {
+        place == seat || !self.gave_back(slot, seat)
     }
 
     /// Whether the buyer gives the seat back now, or did so a moment ago, and so leaves it to others.
@@ -191,7 +224,7 @@ impl<'s> Promotion<'s> {
     fn offer(&mut self, seat: SeatIndex, slot: BuyerSlot, draw: Option<Draw>) {
         let (hold, buyer) = (self.next_hold(), self.state.buyers.get(slot).name.clone());
         self.events.push(Event::Offered { hold, buyer, seat, deadline: self.deadline, draw });
-        self.offered.entry(slot).or_default().push(draw.map_or(seat, |draw| draw.waited_for));
+        self.offered.entry(slot).or_default().insert(draw.map_or(seat, |draw| draw.waited_for));
     }
 
     fn next_hold(&self) -> HoldId {

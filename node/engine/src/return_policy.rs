@@ -148,6 +148,43 @@ mod tests {
         assert_eq!(waits, [SeatIndex(3), SeatIndex(4)]);
     }
 
+    /// Both were searched for each seat, and a hall full of them cost a node its lease.
+    #[test]
+    fn neither_rests_nor_waiters_without_room_are_looked_through() {
+        let mut stage = stage(
+            ReturnPolicy { is_drawn: true, ..RESTS },
+            Limits { seats_per_buyer_max: 1, ..Limits::default() },
+        );
+        let holds = [("ann", 1), ("ben", 2)].map(|(buyer, seat)| stage.hold(buyer, &[seat]));
+        for (buyer, seat) in [("ann", 2), ("ben", 1), ("cat", 1)] {
+            stage.wait(buyer, seat);
+        }
+        let eligible =
+            |stage: &Stage| stage.state.waitlists.lots(stage.state.layout.category_of(SeatIndex(1))).eligible;
+        assert_eq!(eligible(&stage), 1);
+        rest_of(&stage.must(release("ann", holds[0])));
+        assert_eq!(eligible(&stage), 2);
+        let nobody = stage.state.buyers.find(&crate::BuyerId::nobody()).expect("a seat rests");
+        assert_eq!((nobody.claims, nobody.holds.len()), (1, 0));
+    }
+
+    #[test]
+    fn many_seats_at_once_go_to_all_who_wait_and_to_each_once() {
+        let mut stage = stage(DRAWN, Limits::default());
+        stage.buy("ann", &[0]);
+        let blocked: Vec<u32> = (1..30).collect();
+        stage.must(Action::Block { seats: seats(&blocked) });
+        let mut names: Vec<_> = (0..25).map(|number| format!("b{number}")).collect();
+        for name in &names {
+            stage.wait(name, 0);
+        }
+        let events = stage.must(Action::Unblock { seats: seats(&blocked) });
+        let mut drawn: Vec<_> = offers(&events).into_iter().map(|(name, _)| name.to_owned()).collect();
+        drawn.sort_unstable();
+        names.sort_unstable();
+        assert_eq!(drawn, names);
+    }
+
     /// They keep their places, and however many they are, the seat goes to the one who may have it.
     #[test]
     fn a_draw_passes_over_who_has_all_their_seats() {

@@ -312,8 +312,7 @@ impl Restoration {
                 paying,
                 is_offer: hold.is_offer,
             });
-            self.state.buyers.get_mut(buyer).holds.push(slot);
-            self.state.buyers.get_mut(buyer).claims += seats.len() as u32;
+            self.state.buyers.get_mut(buyer).add_hold(slot, seats.len() as u32);
             self.claim(&seats, if paying.is_some() { Claim::Paying(slot) } else { Claim::Held(slot) })?;
         }
         Ok(())

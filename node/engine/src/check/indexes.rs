@@ -1,7 +1,7 @@
 //! That everything that is stored twice agrees.
 
 use super::Findings;
-use crate::{OrderStateName, RefundState, State};
+use crate::{BuyerId, OrderStateName, RefundState, State};
 
 pub(super) fn check(state: &State, findings: &mut Findings) {
     check_buyers(state, findings);
@@ -29,12 +29,16 @@ fn check_buyers(state: &State, findings: &mut Findings) {
         orders.push((order.buyer, order.seats_left.len(), order.has_unpaid_deposit()));
     }
     orders.sort_unstable();
+    let nobody = state.buyers.slot_of(&BuyerId::nobody());
+    let rests = || state.holds.iter().filter(|(_, hold)| Some(hold.buyer) == nobody);
     for (slot, buyer) in state.buyers.iter() {
         let name = &buyer.name.0;
         let bought = &orders[orders.partition_point(|(owner, ..)| *owner < slot)..];
         let bought = &bought[..bought.partition_point(|(owner, ..)| *owner == slot)];
         let held: usize = buyer.holds.iter().map(|&hold| state.holds.get(hold).seats.len()).sum();
-        let claims = held + bought.iter().map(|(_, seats, _)| seats).sum::<usize>();
+        let resting: usize =
+            if Some(slot) == nobody { rests().map(|(_, hold)| hold.seats.len()).sum() } else { 0 };
+        let claims = held + resting + bought.iter().map(|(_, seats, _)| seats).sum::<usize>();
         findings.require(buyer.claims as usize == claims, "index", || {
             format!("{name} has {claims} seats, and {} are counted", buyer.claims)
         });
@@ -55,13 +59,15 @@ fn check_buyers(state: &State, findings: &mut Findings) {
         findings.require(state.buyers.slot_of(&buyer.name) == Some(slot), "index", || {
             format!("{name} is not found")
         });
-        let used = !buyer.holds.is_empty() || !buyer.waits.is_empty() || buyer.orders > 0;
+        let used = claims > 0 || !buyer.waits.is_empty() || buyer.orders > 0;
         findings.require(used, "index", || format!("{name} is remembered for nothing"));
     }
     let (buyers, keys) = state.buyers.lengths();
     findings.require(buyers == keys, "index", || format!("{buyers} buyers and {keys} keys"));
     let listed: usize = state.buyers.iter().map(|(_, buyer)| buyer.holds.len()).sum();
-    findings.require(listed == state.holds.lengths().0, "index", || format!("buyers list {listed} holds"));
+    findings.require(listed + rests().count() == state.holds.lengths().0, "index", || {
+        format!("buyers list {listed} holds")
+    });
 }
 
 /// Orders, refunds and their lists of what awaits the provider agree.

@@ -31,7 +31,7 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
     check_lots(state, findings);
 }
 
-/// Everybody who waits for a seat of a category has one lot in its draws, and nobody else has one.
+/// Everybody who waits for a seat of a category has one lot in its draws, and nobody else has one. Those who may have a seat stand first.
 fn check_lots(state: &State, findings: &mut Findings) {
     let mut expected = 0;
     for (slot, buyer) in state.buyers.iter() {
@@ -41,7 +41,9 @@ fn check_lots(state: &State, findings: &mut Findings) {
         lots.dedup();
         expected += lots.len();
         let is_theirs = |(category, lot): &(CategoryIndex, u32)| {
-            state.waitlists.lots(*category).get(*lot as usize) == Some(&slot)
+            let lots = state.waitlists.lots(*category);
+            let is_eligible = buyer.claims < state.settings().limits.seats_per_buyer_max;
+            lots.all.get(*lot as usize) == Some(&slot) && is_eligible == (*lot < lots.eligible)
         };
         let is_one_each = lots.windows(2).all(|pair| pair[0].0 != pair[1].0);
         findings.require(is_one_each && lots.iter().all(is_theirs), "I7", || {
@@ -49,7 +51,7 @@ fn check_lots(state: &State, findings: &mut Findings) {
         });
     }
     let categories = (0..state.layout.categories.len() as u16).map(CategoryIndex);
-    let lots: usize = categories.map(|category| state.waitlists.lots(category).len()).sum();
+    let lots: usize = categories.map(|category| state.waitlists.lots(category).all.len()).sum();
     findings.require(lots == expected, "I7", || format!("{lots} lots, where {expected} are to be had"));
 }
 

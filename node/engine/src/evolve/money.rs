@@ -95,6 +95,7 @@ impl Application<'_> {
             }
             None => {
                 self.state.buyers.get_mut(buyer).claims += seats.len() as u32;
+                self.state.sort_lots_of(buyer);
                 Claim::Free
             }
         };

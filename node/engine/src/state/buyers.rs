@@ -19,6 +19,7 @@ pub(crate) struct Buyer {
     pub(crate) last_order: Option<OrderSlot>,
     /// Those of them that a deposit was awaited for which has not come.
     pub(crate) unpaid_deposits: u32,
+    /// Without the holds of resting seats: nobody may have as many of those as there are seats, and each would have to be searched for.
     pub(crate) holds: SmallVec<[HoldSlot; 4]>,
     /// At most `waitlist_entries_per_buyer_max`, so it is searched by a scan.
     pub(crate) waits: Vec<Wait>,
@@ -28,7 +29,7 @@ pub(crate) struct Buyer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Wait {
     pub(crate) seat: SeatIndex,
-    /// The buyer's lot in draws of the seat's category: see [`super::waiting::Waitlists::lots`].
+    /// The buyer's lot in draws of the seat's category: see [`super::waiting::Lots`].
     pub(crate) lot: u32,
     /// Where in the waitlist: see [`super::waitlist::Waitlist`].
     pub(crate) ticket: u64,
@@ -39,6 +40,14 @@ impl Buyer {
     pub(crate) fn add_order(&mut self, order: OrderId) -> Option<OrderSlot> {
         self.orders += 1;
         self.last_order.replace(order.into())
+    }
+
+    /// Counts a hold of so many seats.
+    pub(crate) fn add_hold(&mut self, hold: HoldSlot, seats: u32) {
+        if !self.name.is_nobody() {
+            self.holds.push(hold);
+        }
+        self.claims += seats;
     }
 
     pub(crate) fn wait_of(&self, seat: SeatIndex) -> Option<Wait> {
@@ -101,8 +110,8 @@ impl Buyers {
     /// Forgets the buyer if nothing refers to them any more.
     pub(crate) fn forget_unused(&mut self, slot: BuyerSlot) {
         let buyer = self.get(slot);
-        if buyer.holds.is_empty() && buyer.orders == 0 && buyer.waits.is_empty() {
-            assert_eq!(buyer.claims, 0, "claims come from holds and orders, and there are none");
+        if buyer.claims == 0 && buyer.orders == 0 && buyer.waits.is_empty() {
+            assert!(buyer.holds.is_empty(), "each hold has seats, and there are none");
             let forgotten = self.records.remove(slot.0);
             self.index.remove(&forgotten.name, slot.0);
         }

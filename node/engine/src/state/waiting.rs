@@ -15,14 +15,23 @@ pub(crate) struct Waitlists {
     by_seat: PagedList<Option<Arc<Waitlist>>>,
     waiters: u32,
     /// By category.
-    lots: Box<[PagedList<BuyerSlot>]>,
+    lots: Box<[Lots]>,
+}
+
+/// Everybody who waits for a seat of one category, once each: what a draw takes one from.
+#[derive(Clone, Debug)]
+pub(crate) struct Lots {
+    /// First those who may have another seat, so that a draw looks at nobody else. In no other meaningful order.
+    pub(crate) all: PagedList<BuyerSlot>,
+    /// How many those are.
+    pub(crate) eligible: u32,
 }
 
 impl Waitlists {
     pub(crate) fn new(layout: &Layout) -> Self {
         let mut by_seat = PagedList::new();
         (0..layout.capacity()).for_each(|_| by_seat.push(None));
-        let lots = layout.categories.iter().map(|_| PagedList::new()).collect();
+        let lots = layout.categories.iter().map(|_| Lots { all: PagedList::new(), eligible: 0 }).collect();
         Self { by_seat, waiters: 0, lots }
     }
 
@@ -35,15 +44,14 @@ impl Waitlists {
         self.waiters
     }
 
-    /// Everybody who waits for a seat of this category, once each and in no meaningful order: what a draw takes one from.
-    pub(crate) fn lots(&self, category: CategoryIndex) -> &PagedList<BuyerSlot> {
+    pub(crate) fn lots(&self, category: CategoryIndex) -> &Lots {
         &self.lots[usize::from(category.0)]
     }
 
     /// Lets the next clone share all that is large.
     pub(crate) fn share(&mut self) {
         self.by_seat.share();
-        self.lots.iter_mut().for_each(PagedList::share);
+        self.lots.iter_mut().for_each(|lots| lots.all.share());
     }
 
     /// The waitlists that have waiters, by seat.
@@ -68,6 +76,7 @@ impl State {
         let buyer = self.buyers.get_mut(slot);
         assert!(buyer.wait_of(seat).is_none(), "a buyer waits once for a seat");
         buyer.waits.push(Wait { seat, lot, ticket });
+        self.sort_lots_of(slot);
         position
     }
 
@@ -101,24 +110,65 @@ impl State {
         waits.find(|wait| self.layout.category_of(wait.seat) == category).map(|wait| wait.lot)
     }
 
+    /// Adds a lot behind those who may have a seat.
     fn add_lot(&mut self, seat: SeatIndex, slot: BuyerSlot) -> u32 {
-        let lots = &mut self.waitlists.lots[usize::from(self.layout.category_of(seat).0)];
+        let lots = &mut self.lots_mut(self.layout.category_of(seat)).all;
         lots.push(slot);
         lots.len() as u32 - 1
     }
 
-    /// Removes a lot from those for the seat's category. The last one takes its place.
+    /// Removes a lot from those for the seat's category.
     fn remove_lot(&mut self, seat: SeatIndex, lot: u32) {
         let category = self.layout.category_of(seat);
-        let lots = &mut self.waitlists.lots[usize::from(category.0)];
-        let last = lots.pop().expect("a lot is there until it is removed");
-        let Some(place) = lots.get_mut(lot as usize) else { return };
-        *place = last;
-        for wait in &mut self.buyers.get_mut(last).waits {
-            if self.layout.category_of(wait.seat) == category {
-                wait.lot = lot;
-            }
+        let lot = self.move_lot(category, lot, false);
+        let last = self.lots_mut(category).all.len() as u32 - 1;
+        self.swap_lots(category, lot, last);
+        self.lots_mut(category).all.pop();
+    }
+
+    /// Puts a buyer's lots among those who may have another seat, or behind them. Called whenever their seats become more or fewer.
+    pub(crate) fn sort_lots_of(&mut self, slot: BuyerSlot) {
+        let buyer = self.buyers.get(slot);
+        let is_eligible = buyer.claims < self.settings().limits.seats_per_buyer_max;
+        for place in 0..buyer.waits.len() {
+            let Wait { seat, lot, .. } = self.buyers.get(slot).waits[place];
+            self.move_lot(self.layout.category_of(seat), lot, is_eligible);
         }
+    }
+
+    /// The same for everybody, after a change of what a buyer may have.
+    pub(crate) fn sort_all_lots(&mut self) {
+        let waiters: Vec<_> = self.waitlists.lots.iter().flat_map(|lots| lots.all.iter().copied()).collect();
+        waiters.into_iter().for_each(|slot| self.sort_lots_of(slot));
+    }
+
+    /// Moves a lot to one side of the border, if it is on the other. Returns where it is then.
+    fn move_lot(&mut self, category: CategoryIndex, lot: u32, is_eligible: bool) -> u32 {
+        let eligible = &mut self.lots_mut(category).eligible;
+        if is_eligible == (lot < *eligible) {
+            return lot;
+        }
+        let border = if is_eligible { *eligible } else { *eligible - 1 };
+        *eligible = border + u32::from(is_eligible);
+        self.swap_lots(category, lot, border);
+        border
+    }
+
+    fn swap_lots(&mut self, category: CategoryIndex, one: u32, other: u32) {
+        let lots = &mut self.waitlists.lots[usize::from(category.0)].all;
+        let owners =
+            [one, other].map(|lot| *lots.get(lot as usize).expect("a lot is there until it is removed"));
+        for (lot, slot) in [other, one].into_iter().zip(owners) {
+            *lots.get_mut(lot as usize).expect("it was just read") = slot;
+            let waits = self.buyers.get_mut(slot).waits.iter_mut();
+            waits
+                .filter(|wait| self.layout.category_of(wait.seat) == category)
+                .for_each(|wait| wait.lot = lot);
+        }
+    }
+
+    fn lots_mut(&mut self, category: CategoryIndex) -> &mut Lots {
+        &mut self.waitlists.lots[usize::from(category.0)]
     }
 }
 

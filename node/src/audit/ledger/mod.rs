@@ -82,9 +82,10 @@ pub(super) struct Ledger {
     form: Form,
     /// Since when the store had taken nothing before it, if that delayed it.
     store_away_since: Option<Timestamp>,
-    /// Seats that may have to be offered to a waiter after the current entry: they became free, somebody joined their
-    /// waitlist, or a waiter has fewer seats than before.
+    /// Seats that may have to be offered to a waiter after the current entry: they became free, or the limits have changed.
     seats_to_offer: Vec<SeatIndex>,
+    /// Seats that may have to be offered to one waiter, who has joined their waitlist or has fewer seats than before.
+    places_to_offer: Vec<(SeatIndex, BuyerNumber)>,
 }
 
 impl Ledger {
@@ -112,6 +113,7 @@ impl Ledger {
             form: Form::OLDEST,
             store_away_since: None,
             seats_to_offer: Vec::new(),
+            places_to_offer: Vec::new(),
         }
     }
 
@@ -326,11 +328,11 @@ impl Ledger {
     fn count_returned_seats(&mut self, buyer: BuyerNumber, seats: &[SeatIndex]) {
         // Saturating, since a journal with contradictions may give back the same seat twice.
         self.claims = self.claims.saturating_sub(seats.len() as u64);
-        let buyer = self.buyers.get_mut(buyer);
-        buyer.claims = buyer.claims.saturating_sub(seats.len() as u32);
-        let by_buyer = !buyer.name.is_nobody();
+        let record = self.buyers.get_mut(buyer);
+        record.claims = record.claims.saturating_sub(seats.len() as u32);
+        let by_buyer = !record.name.is_nobody();
         self.seats_to_offer.extend_from_slice(seats);
-        self.seats_to_offer.extend(buyer.waits.iter().map(|wait| wait.0));
+        self.places_to_offer.extend(record.waits.iter().map(|wait| (wait.0, buyer)));
         self.record_freed_seats(seats, by_buyer);
     }
 

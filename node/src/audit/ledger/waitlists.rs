@@ -82,7 +82,7 @@ impl Ledger {
         findings.require(Rule::Limits, in_limits, || {
             format!("{} waits for {waits} seats, and {waiters} wait for seat {seat}", record.name.0)
         });
-        self.seats_to_offer.push(seat);
+        self.places_to_offer.push((seat, buyer));
     }
 
     pub(super) fn leave_waitlist(&mut self, seat: SeatIndex, buyer: &BuyerId, findings: &mut Findings) {
@@ -142,19 +142,24 @@ impl Ledger {
 
     /// Checks, after an entry, that no eligible buyer waits for a free seat.
     pub(super) fn require_nobody_eligible_waits(&mut self, findings: &mut Findings) {
-        let mut seats_to_offer = std::mem::take(&mut self.seats_to_offer);
-        for seat in seats_to_offer.drain(..) {
-            if self.seats.owner(seat) != Some(SeatOwner::Nobody) || self.queues.len(seat) == 0 {
-                continue;
-            }
-            let passed = self.queues.waiters_before(seat, u64::MAX).find(|&waiter| self.is_eligible(waiter));
+        let is_wanted =
+            |seat: SeatIndex| self.seats.owner(seat) == Some(SeatOwner::Nobody) && self.queues.len(seat) > 0;
+        let of_seats = self.seats_to_offer.iter().filter(|seat| is_wanted(**seat)).map(|&seat| {
+            (seat, self.queues.waiters_before(seat, u64::MAX).find(|&waiter| self.is_eligible(waiter)))
+        });
+        let of_places =
+            self.places_to_offer.iter().filter(|(seat, _)| is_wanted(*seat)).map(|&(seat, buyer)| {
+                let is_passed = self.is_eligible(buyer) && self.buyers.get(buyer).joining_of(seat).is_some();
+                (seat, is_passed.then_some(buyer))
+            });
+        for (seat, passed) in of_seats.chain(of_places) {
             findings.require(Rule::NobodyPassedOver, passed.is_none(), || {
                 let name = passed.map(|waiter| &*self.buyers.get(waiter).name.0).unwrap_or_default();
                 format!("seat {seat} is free and not offered to {name}, who waits for it and may have it")
             });
         }
-        // The vector is put back to reuse its memory.
-        self.seats_to_offer = seats_to_offer;
+        self.seats_to_offer.clear();
+        self.places_to_offer.clear();
     }
 
     /// Each seat that has waiters, with the waiters in order.
