@@ -3,6 +3,7 @@
 
 pub(crate) mod accept;
 pub(crate) mod backoff;
+pub(crate) mod blocking;
 pub mod clock;
 pub(crate) mod failpoint;
 pub(crate) mod https;

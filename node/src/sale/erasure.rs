@@ -246,7 +246,7 @@ async fn erase_suspended(
     // 4. Erase it in memory, too. If nobody knows whether it is erased in the store, load from there what is.
     match erased? {
         Ok(true) => {
-            shard.state.write().rename_buyer(&buyer, &alias);
+            shard.lock_state().rename_buyer(&buyer, &alias);
             Ok(ErasureOutcome::Erased)
         }
         Ok(false) => Err(StepError::NotOwner(shard.performance().id.clone())),

@@ -52,3 +52,23 @@ async fn a_cancellation_keeps_no_reader_waiting() {
     });
     assert_eq!((state.counts().held, old.counts().held), (0, 1));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_large_sale_goes_on_from_the_copy() {
+    let (node, shard) = House::new().start(&Config::default()).await;
+    held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    let join = |number| Action::JoinWaitlist {
+        buyer: format!("b{number}").as_str().into(),
+        grade: None,
+        seat: SeatIndex(1),
+    };
+    let joins = (0..=FEW_RECORDS_MAX).map(|number| shard.submit_and_wait(join(number).into(), None));
+    assert!(futures::future::join_all(joins).await.iter().all(Result::is_ok));
+    let pause = Action::PauseSale { reason: "".into(), holds_wait: true };
+    for action in [pause, Action::ResumeSale, hold(2, "ben", 2).action, Action::CancelPerformance] {
+        shard.submit_and_wait(action.into(), None).await.expect("it is accepted");
+    }
+    assert_eq!(shard.read_state(|state| (state.counts().held, state.counts().waiters)), (0, 0));
+    assert!(node.audit_performance(&shard.performance().id).await.expect("it is audited").clean);
+    node.drain().await;
+}

@@ -1,6 +1,7 @@
 //! The actor of a performance: it alone changes the state. It decides waiting commands, expires holds, and queues the entries
 //! for the journal. It never waits for the store, another node or a caller. The rules are in `node/engine`.
 
+mod long_commands;
 mod offers;
 mod rest;
 mod timers;
@@ -18,7 +19,6 @@ use earlybird_engine::{
 use earlybird_engine::{decide, encode_entry, evolve};
 use earlybird_persistence as store;
 use metrics::Histogram;
-use parking_lot::{RwLockUpgradableReadGuard, RwLockWriteGuard};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -29,9 +29,11 @@ use super::reply::{Failure, Reply, ReplyTo, Unavailable};
 use super::shard::inbox::QueuedCommand;
 use super::shard::projection::{changes_sale, project_entry};
 use super::shard::{NEVER_MS, Shard, ShardMessage, SnapshotRequest};
+use crate::runtime::blocking::block_here;
 use crate::runtime::clock::millis;
 use crate::runtime::time::to_store;
 use crate::runtime::traces::{Part, Span};
+use long_commands::{FEW_RECORDS_MAX, change_beside_readers};
 use offers::makes_offer;
 use timers::{HoldDeadline, Timers};
 
@@ -186,7 +188,7 @@ impl ActorState {
             let refusal = self.refusal_reason();
             for queued in commands.drain(..) {
                 match refusal {
-                    None if queued.changes_all_holds() => {
+                    None if queued.may_take_long() && state.records() > FEW_RECORDS_MAX => {
                         let decide =
                             |copy: &mut State| self.decide_command(copy, now, instant, queued, &mut outcome);
                         let (locked, old) = change_beside_readers(state, decide);
@@ -210,7 +212,9 @@ impl ActorState {
         ReplyTo::send_all(&mut outcome.replies);
         BATCH_BUFFERS.set((commands, outcome));
         shard.inbox.finish_batch();
-        drop(replaced);
+        if let Some(old) = replaced {
+            block_here(|| drop(old));
+        }
 
         // 5. Show changed seats to watchers, and tell the ticker when the next deadline is.
         self.publish_seat_map_when_due(now);
@@ -475,20 +479,6 @@ impl ActorState {
         };
         self.shard.due_ms.store(expiry.min(overdue).min(publication), Ordering::Release);
     }
-}
-
-/// Changes a copy of the state while others go on reading the old one, and then puts it in that one's place. Nobody else can write in
-/// between. Returns the lock, and the old state: to free it takes long, too.
-fn change_beside_readers<'s>(
-    mut state: RwLockWriteGuard<'s, State>,
-    change: impl FnOnce(&mut State),
-) -> (RwLockWriteGuard<'s, State>, State) {
-    let mut copy = state.fork();
-    let shared = RwLockWriteGuard::downgrade_to_upgradable(state);
-    change(&mut copy);
-    let mut state = RwLockUpgradableReadGuard::upgrade(shared);
-    let old = std::mem::replace(&mut *state, copy);
-    (state, old)
 }
 
 #[cfg(test)]

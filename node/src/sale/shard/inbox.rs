@@ -16,6 +16,9 @@ use tokio::time::Instant;
 use crate::runtime::traces::{Part, Span};
 use crate::sale::reply::{ReplyTo, Unavailable};
 
+/// To unblock so many seats costs less than a copy of the state.
+const FEW_SEATS_MAX: usize = 256;
+
 /// A command that waits to be decided.
 pub struct QueuedCommand {
     pub command: Command,
@@ -32,9 +35,13 @@ impl QueuedCommand {
         Self { command, expires_at, reply, span: Span::begin(Part::Decision) }
     }
 
-    /// Whether it changes all holds, which takes longer than a batch of other commands. It is a batch by itself.
-    pub(crate) fn changes_all_holds(&self) -> bool {
-        matches!(self.command.action, Action::CancelPerformance | Action::ResumeSale)
+    /// Whether it may touch all holds or waitlists, which takes longer than a batch of other commands. It is a batch by itself.
+    pub(crate) fn may_take_long(&self) -> bool {
+        match &self.command.action {
+            Action::CancelPerformance | Action::ResumeSale | Action::ChangeTerms { .. } => true,
+            Action::Unblock { seats } => seats.len() > FEW_SEATS_MAX,
+            _ => false,
+        }
     }
 }
 
@@ -191,7 +198,7 @@ impl Inbox {
             // The actor is woken when they may be decided again.
             return false;
         }
-        let long = queues.urgent.iter().take(limit).position(QueuedCommand::changes_all_holds);
+        let long = queues.urgent.iter().take(limit).position(QueuedCommand::may_take_long);
         let limit = long.map_or(limit, |before| before.max(1));
         let urgent = queues.urgent.len().min(limit);
         into.extend(queues.urgent.drain(..urgent));
@@ -326,10 +333,11 @@ mod tests {
     }
 
     #[test]
-    fn what_changes_all_holds_is_a_batch_by_itself() {
+    fn what_may_take_long_is_a_batch_by_itself() {
         let release = || Action::ReleaseHold { buyer: "ann".into(), hold: HoldId(1) };
         let leave = Action::LeaveWaitlist { buyer: "ann".into(), seat: SeatIndex(1) };
-        let sent = [release(), release(), Action::ResumeSale, Action::CancelPerformance, release(), leave];
+        let few = Action::Unblock { seats: [SeatIndex(1)].into_iter().collect() };
+        let sent = [release(), few, Action::ResumeSale, Action::CancelPerformance, release(), leave];
         let inbox = Inbox::new(10);
         inbox.push(sent.into_iter().map(queued), &mut Vec::new());
         let batches = [(); 4].map(|()| {

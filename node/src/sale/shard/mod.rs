@@ -29,6 +29,7 @@ mod sale_changes;
 mod seat_map;
 mod shard_clock;
 mod snapshot_request;
+mod state_lock;
 mod suspension;
 mod watcher_groups;
 
@@ -226,12 +227,6 @@ impl Shard {
     /// Reads the state, which may be a few milliseconds ahead of the durable journal. Must be quick, since the actor waits.
     pub fn read_state<R>(&self, look: impl FnOnce(&State) -> R) -> R {
         look(&self.state.read())
-    }
-
-    /// Copies the state. The lock that this takes is held for less than a millisecond, however large the state is.
-    #[must_use]
-    pub fn copy_state(&self) -> State {
-        self.state.write().fork()
     }
 
     /// Waits until all entries up to `sequence` are durable.
@@ -433,7 +428,7 @@ impl Shard {
     /// when this returns.
     pub(crate) fn seal_state(&self) {
         // The actor decides under this lock, and checks `sealed` after it has taken it.
-        let _no_batch_is_being_decided = self.state.write();
+        let _no_batch_is_being_decided = self.lock_state();
         self.sealed.store(true, Ordering::Release);
     }
 
