@@ -3,12 +3,13 @@
 //! HTTP/2 gives each request a task of some ten kilobytes, for 12 bytes sent, before anybody knows whose it is. Those tasks stand in the
 //! runtime's queue behind the connections, so a thousand connections would all be read before the first request is refused.
 
-use std::future::poll_fn;
-use std::pin::{Pin, pin};
-use std::sync::Arc;
+use std::io::{self, IoSlice};
+use std::pin::Pin;
+use std::sync::{Arc, Weak};
 use std::task::{Context, Poll};
 
 use http::Version;
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 /// Requests of one port whose tasks have not begun. The connections that are just being read may add theirs.
 const UNSEEN_MAX: usize = 2_048;
@@ -28,17 +29,59 @@ impl Intake {
         CountedRequest { answer, unseen: (version == Version::HTTP_2).then(|| Arc::clone(&self.0)) }
     }
 
-    /// Serves a connection, which lets the requests go first while there are too many. They wait for nothing but their turn.
-    pub(super) async fn serve_in_turn<F: Future>(&self, connection: F) -> F::Output {
-        let mut connection = pin!(connection);
-        poll_fn(|context| {
-            if Arc::strong_count(&self.0) > UNSEEN_MAX {
-                context.waker().wake_by_ref();
-                return Poll::Pending;
-            }
-            connection.as_mut().poll(context)
-        })
-        .await
+    /// A connection's socket, which lets the requests go first while there are too many. They wait for nothing but their turn. It is written
+    /// all the same: refusals that pile up unsent take memory, too.
+    pub(super) fn read_in_turn<S>(&self, socket: S) -> InTurn<S> {
+        InTurn { socket, unseen: Arc::downgrade(&self.0) }
+    }
+}
+
+pub(super) struct InTurn<S> {
+    socket: S,
+    unseen: Weak<()>,
+}
+
+impl<S: AsyncRead + Unpin> AsyncRead for InTurn<S> {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        if self.unseen.strong_count() > UNSEEN_MAX {
+            context.waker().wake_by_ref();
+            return Poll::Pending;
+        }
+        Pin::new(&mut self.socket).poll_read(context, buffer)
+    }
+}
+
+impl<S: AsyncWrite + Unpin> AsyncWrite for InTurn<S> {
+    fn poll_write(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        data: &[u8],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.socket).poll_write(context, data)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        data: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.socket).poll_write_vectored(context, data)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.socket.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.socket).poll_flush(context)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.socket).poll_shutdown(context)
     }
 }
 
@@ -62,9 +105,10 @@ impl<F: Future> Future for CountedRequest<F> {
 
 #[cfg(test)]
 mod tests {
-    use std::future::{pending, ready};
+    use std::future::pending;
 
     use futures::FutureExt as _;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
     use super::*;
 
@@ -78,8 +122,12 @@ mod tests {
         };
         let _without_tasks = read(Version::HTTP_11);
         let mut requests = read(Version::HTTP_2);
-        assert_eq!(intake.serve_in_turn(ready(1)).now_or_never(), None);
+        let (mut client, socket) = tokio::io::duplex(8);
+        let mut socket = intake.read_in_turn(socket);
+        assert!(client.write_u8(1).now_or_never().is_some());
+        assert!(socket.read_u8().now_or_never().is_none());
+        assert!(socket.write_u8(2).now_or_never().is_some(), "answers leave meanwhile");
         assert_eq!(requests[0].as_mut().now_or_never(), None, "it has no answer yet");
-        assert_eq!(intake.serve_in_turn(ready(1)).now_or_never(), Some(1));
+        assert_eq!(socket.read_u8().now_or_never().and_then(Result::ok), Some(1));
     }
 }

@@ -44,7 +44,8 @@ const OWN_PAGES_MAX: usize = 2;
 const FURTHER_PAGES_MAX: usize = 4_096;
 /// So many of those are left to connections that have shown a token, as a proxy before browsers has.
 const PAGES_KEPT_FOR_TOKENS: usize = FURTHER_PAGES_MAX / 4;
-/// How long a request waits for a place. It keeps its task meanwhile, so this limits the memory of a flood.
+/// How long a request waits for a place, and how many of all connections do: each keeps its task meanwhile.
+const WAITING_PAGES_MAX: usize = 4_096;
 const PAGE_WAIT_MAX: Duration = Duration::from_millis(200);
 /// Once half of the further places are taken, a client is closed unless it reads so much for each page that it keeps there, between two
 /// checks of [`Connection::wait_until_answers_pile_up`].
@@ -67,6 +68,7 @@ pub(super) struct Places {
     /// Answers that no client has read yet.
     unread_answers: Arc<()>,
     further_pages: Arc<Semaphore>,
+    waiting_pages: Semaphore,
 }
 
 #[derive(Default)]
@@ -150,7 +152,9 @@ impl Places {
     /// `max` places, of which connections from one network may have `per_network_max`, or all if that is 0.
     pub(super) fn new(max: usize, per_network_max: usize) -> Self {
         let further_pages = Arc::new(Semaphore::new(FURTHER_PAGES_MAX));
-        Self { max, per_network_max, taken: Mutex::default(), unread_answers: Arc::default(), further_pages }
+        let waiting_pages = Semaphore::new(WAITING_PAGES_MAX);
+        let (taken, unread_answers) = Default::default();
+        Self { max, per_network_max, taken, unread_answers, further_pages, waiting_pages }
     }
 
     /// Gives a new connection a place, and `requests_max` requests at once. None when busy clients and nodes have all places,
@@ -335,12 +339,13 @@ impl Connection {
         Some(PagePlace { _open: Arc::clone(&self.open_pages), _place: place })
     }
 
-    /// The same, but it waits a moment for one of the connection's own places. Those of a client that reads come free at once, so it gets its
-    /// pages whoever has the shared places.
+    /// The same, but it waits a moment for one of the connection's own places. Those of a client that reads quickly come free in time, whoever has the
+    /// shared places.
     pub(super) async fn wait_for_page(&self) -> Option<PagePlace> {
         if let Some(place) = self.open_page() {
             return Some(place);
         }
+        let _waiting = self.places.waiting_pages.try_acquire().ok()?;
         let place = timeout(PAGE_WAIT_MAX, Arc::clone(&self.own_pages).acquire_owned()).await.ok()?.ok()?;
         Some(PagePlace { _open: Arc::clone(&self.open_pages), _place: place })
     }
@@ -433,8 +438,8 @@ impl Connection {
             let old = Arc::strong_count(&self.answers).saturating_sub(recent);
             let has_old_answers = old > FEW_ANSWERS;
             // Pages beyond a connection's own take places that all share.
-            let further_pages =
-                old.min(Arc::strong_count(&self.open_pages) - 1).saturating_sub(OWN_PAGES_MAX);
+            let own_pages = OWN_PAGES_MAX - self.own_pages.available_permits();
+            let further_pages = old.min((Arc::strong_count(&self.open_pages) - 1).saturating_sub(own_pages));
             if !(has_old_answers || further_pages > 0) || self.visitor.get() == Some(&Visitor::Node) {
                 continue;
             }

@@ -73,6 +73,27 @@ async fn who_reads_gets_all_pages_while_another_has_the_shared_places() {
 }
 
 #[tokio::test]
+async fn who_keeps_shared_places_and_none_of_its_own_is_found() {
+    let places = Arc::new(Places::new(2, 0));
+    let [sly, crowd] = [(); 2].map(|()| take(&places).expect("a free place"));
+    let mut unread: Vec<_> = (0..4).map(|_| (sly.0.open_page(), sly.0.begin_answer())).collect();
+    unread.drain(..OWN_PAGES_MAX);
+    let _others: Vec<_> = std::iter::from_fn(|| crowd.0.open_page()).collect();
+    let found = sly.0.wait_until_answers_pile_up(Duration::from_millis(10));
+    timeout(Duration::from_secs(20), found).await.expect("it is closed");
+}
+
+#[tokio::test]
+async fn only_so_many_pages_wait() {
+    let places = Arc::new(Places::new(1, 0));
+    let greedy = take(&places).expect("a free place");
+    let _unread: Vec<_> = std::iter::from_fn(|| greedy.0.open_page()).collect();
+    let mut asked: Vec<_> = (0..=WAITING_PAGES_MAX).map(|_| Box::pin(greedy.0.wait_for_page())).collect();
+    let refused = asked.iter_mut().filter_map(|page| page.now_or_never());
+    assert_eq!(refused.filter(Option::is_none).count(), 1);
+}
+
+#[tokio::test]
 async fn who_leaves_many_answers_unread_is_found() {
     const MAX: Duration = Duration::from_millis(10);
     let places = Arc::new(Places::new(4, 0));

@@ -151,10 +151,10 @@ impl ConnectionServer {
         });
         let reader = Arc::clone(connection);
         let stream = InspectWriter::new(stream, move |sent: &[u8]| reader.count_sent(sent.len()));
-        let served = self.http.serve_connection(TokioIo::new(stream), service);
+        let served = self.http.serve_connection(TokioIo::new(self.intake.read_in_turn(stream)), service);
         let mut served = std::pin::pin!(served);
         tokio::select! {
-            ended = self.intake.serve_in_turn(served.as_mut()) => {
+            ended = served.as_mut() => {
                 if let Err(error) = ended {
                     tracing::debug!(%error, "a connection failed");
                 }
@@ -177,7 +177,7 @@ impl ConnectionServer {
             }
         };
         tokio::select! {
-            _ = self.intake.serve_in_turn(served.as_mut()) => {}
+            _ = served.as_mut() => {}
             () = last_call => {}
             () = connection.wait_until_unread(self.idle_timeout) => {}
         }
