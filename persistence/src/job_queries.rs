@@ -140,6 +140,17 @@ macro_rules! job_queries {
             Ok(readable(query.fetch_all(connection).await.map_err(store_error)?.into_iter().map(row)))
         }
 
+        pub(crate) async fn count_open_jobs(
+            connection: &mut $connection,
+            kind: &str,
+            arguments_start: &str,
+        ) -> Result<u64, StoreError> {
+            let query = sqlx::query_scalar(include_str!("../sql/shared/count_open_jobs.sql"))
+                .bind(kind)
+                .bind(arguments_start);
+            query.fetch_one(connection).await.map(i64::unsigned_abs).map_err(store_error)
+        }
+
         pub(crate) async fn take_job(
             connection: &mut $connection,
             kinds: &[&str],

@@ -136,6 +136,12 @@ pub trait JobStore {
     /// [`StoreError::Unavailable`].
     async fn begun_jobs(&self) -> Result<Vec<JobRow>, StoreError>;
 
+    /// How many jobs of a kind have not ended whose arguments begin so.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn count_open_jobs(&self, kind: &str, arguments_start: &str) -> Result<u64, StoreError>;
+
     /// Takes the job of these kinds that has waited longest and that nobody has: new, given up, or the `lapsed` one, if it was not
     /// renewed since.
     ///

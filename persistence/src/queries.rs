@@ -356,17 +356,22 @@ macro_rules! journal_queries {
 
         pub(crate) async fn changed_orders(
             connection: &mut $connection,
+            of: Option<&PerformanceId>,
             since: UnixMillis,
             after: Option<&(PerformanceId, OrderId)>,
             limit: usize,
         ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
-            let (performance, order) =
-                after.map_or(("", 0), |(performance, order)| (performance.as_str(), order.0));
+            let (performance, order) = after
+                .map_or((of.map_or("", PerformanceId::as_str), 0), |(performance, order)| {
+                    (performance.as_str(), order.0)
+                });
             let query = sqlx::query(include_str!("../sql/shared/changed_orders.sql"))
                 .bind(performance)
                 .bind(saturating(order))
                 .bind(saturating(since.0))
-                .bind(page_limit(limit));
+                .bind(page_limit(limit))
+                // No id sorts behind the last character that there is.
+                .bind(of.map_or("\u{10ffff}", PerformanceId::as_str));
             query.fetch_all(connection).await.map_err(store_error)?.iter().map(listed_order).collect()
         }
 

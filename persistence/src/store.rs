@@ -256,13 +256,14 @@ pub trait Store:
         limit: usize,
     ) -> Result<OrderPage, StoreError>;
 
-    /// Up to `limit` orders that changed at `since` or later, by performance and number, those behind `after`. A damaged one does not
+    /// Up to `limit` orders, of one performance or of all, that changed at `since` or later, by performance and number, those behind `after`. A damaged one does not
     /// keep the others from being listed.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn changed_orders(
         &self,
+        of: Option<&PerformanceId>,
         since: UnixMillis,
         after: Option<&(PerformanceId, OrderId)>,
         limit: usize,

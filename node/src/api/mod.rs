@@ -15,6 +15,7 @@
 //! Invariant: a session and a unary call get the same reply to the same command, since they share all code but the
 //! transport.
 
+mod audits;
 pub mod auth;
 mod durable_reads;
 pub mod errors;
@@ -34,11 +35,11 @@ pub mod wire;
 
 use std::sync::Arc;
 
-use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::GrpcConfig;
 use crate::node::Node;
+use audits::Audits;
 use metrics::Meters;
 
 /// The state that all services share.
@@ -48,8 +49,7 @@ pub struct Api {
     /// Ends watches and sessions when the node shuts down.
     draining: CancellationToken,
     meters: Meters,
-    /// Has one permit, so that one audit runs at a time.
-    audits: Semaphore,
+    audits: Audits,
 }
 
 /// One handle that implements every service but `Catalog`.
@@ -61,6 +61,6 @@ impl Services {
     /// sessions after the replies to all commands that they had read.
     #[must_use]
     pub fn new(node: Arc<Node>, config: GrpcConfig, draining: CancellationToken) -> Self {
-        Self(Arc::new(Api { node, config, draining, meters: Meters::default(), audits: Semaphore::new(1) }))
+        Self(Arc::new(Api { node, config, draining, meters: Meters::default(), audits: Audits::default() }))
     }
 }

@@ -13,6 +13,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_engine::{OrderId, OrderStateName, Receipt, RefundState, State};
+use earlybird_proto::names::organiser_of;
+use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use super::bill::{Bill, is_unclaimed_for_good};
@@ -60,7 +62,7 @@ impl Payments {
             bill.charge.idempotency_key = confirm_key(&bill.charge.payment, bill.order, attempt);
             // 2. Send the charge. Most payments end here.
             let is_first = !asks_first && answered + unanswered == 0;
-            let sent = self.call_provider(self.gateway.confirm_charge(&bill.charge)).await;
+            let sent = self.call_about_charge(&bill.charge, self.gateway.confirm_charge(&bill.charge)).await;
             let (is_answered, declined) = match sent {
                 Ok(Confirmation::Captured(receipt)) => return Some(ChargeAnswer::Captured(receipt)),
                 Ok(Confirmation::AwaitingDeposit(deposit)) => {
@@ -133,8 +135,23 @@ impl Payments {
 
     /// Reads the provider's record of a charge.
     pub(super) async fn ask_about_charge(&self, charge: &Charge) -> Result<ProviderAnswer, GatewayError> {
-        let record = self.call_provider(self.gateway.find_payment(&charge.payment)).await?;
+        let record = self.call_about_charge(charge, self.gateway.find_payment(&charge.payment)).await?;
         record.map_or(Ok(ProviderAnswer::NotFound), |record| interpret_record(charge, record))
+    }
+
+    /// Runs a call that a frontend can cause at will. Those of one organiser leave half of the calls to others.
+    async fn call_about_charge<T>(
+        &self,
+        charge: &Charge,
+        call: impl Future<Output = Result<T, GatewayError>>,
+    ) -> Result<T, GatewayError> {
+        let Some(organiser) = organiser_of(&charge.payment.order_reference) else {
+            return self.call_provider(call).await;
+        };
+        let new = || Arc::new(Semaphore::new(self.config.concurrency_max.div_ceil(2)));
+        let permits = Arc::clone(self.organiser_permits.lock().entry(organiser.into()).or_insert_with(new));
+        let _permit = permits.acquire().await.ok();
+        self.call_provider(call).await
     }
 
     /// Runs a call to the provider once fewer than `concurrency_max` are under way, and measures it.

@@ -147,7 +147,7 @@ impl fmt::Display for DifferenceKind {
 
 impl OrderFacts {
     /// What the provider should still have of the money, in minor units.
-    fn balance_minor(&self) -> i64 {
+    pub(super) fn balance_minor(&self) -> i64 {
         match self.state {
             OrderStateName::Paying | OrderStateName::Declined => 0,
             // What was paid back in cash before is lost, unless people get it back.

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, OrderStateName};
+use earlybird_engine::{OrderId, OrderStateName, Timestamp};
 use earlybird_persistence as store;
 use earlybird_persistence::{DifferenceCursor, DifferenceRow, PerformanceId, StoreError};
 use futures::StreamExt as _;
@@ -138,20 +138,24 @@ impl Payments {
             .await;
     }
 
-    /// Looks at the open differences again: since they were found, somebody may have set them right. What it does not get to, or
+    /// Looks again at the open differences that were found up to a moment: since they were found, somebody may have set them right. What it does not get to, or
     /// what the provider does not answer about, is left to the next run.
     ///
     /// # Errors
     /// The store does not answer.
-    pub(super) async fn review_differences(self: &Arc<Self>) -> Result<(), ReconcileError> {
-        timeout(REVIEWS_TIME_MAX, self.review_open_differences()).await.unwrap_or(Ok(()))
+    pub(crate) async fn review_differences(
+        self: &Arc<Self>,
+        before: Timestamp,
+    ) -> Result<(), ReconcileError> {
+        timeout(REVIEWS_TIME_MAX, self.review_open_differences(before)).await.unwrap_or(Ok(()))
     }
 
-    async fn review_open_differences(self: &Arc<Self>) -> Result<(), ReconcileError> {
+    async fn review_open_differences(self: &Arc<Self>, before: Timestamp) -> Result<(), ReconcileError> {
         let mut cursor = None;
         let mut left = REVIEWS_MAX;
         while left > 0 {
-            let page = self.store.list_differences(false, cursor.as_ref(), left.min(100)).await?;
+            let mut page = self.store.list_differences(false, cursor.as_ref(), left.min(100)).await?;
+            page.retain(|row| row.found_at <= to_store(before));
             let Some(last) = page.last() else { return Ok(()) };
             cursor =
                 Some(DifferenceCursor { found_at: last.found_at, payment_key: last.payment_key.clone() });

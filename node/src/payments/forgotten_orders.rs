@@ -147,7 +147,7 @@ mod tests {
         assert_eq!(read_difference(&node, key).await.as_deref(), Some("CAPTURED_OTHERWISE"));
 
         // The provider refuses only once.
-        node.payments.review_differences().await.expect("the store answers");
+        node.payments.review_differences(node.clock.now()).await.expect("the store answers");
         assert_eq!(simulator.provider().read(Ledger::totals).refunded_amount, 1_000);
         assert_eq!(read_difference(&node, key).await, None);
         node.drain().await;

@@ -243,4 +243,14 @@ pub trait PaymentGateway: Send + Sync + 'static {
         after: Option<&str>,
         limit: usize,
     ) -> Result<TransactionPage, GatewayError>;
+    /// The same, without merchant accounts that nothing of this performance is paid into.
+    async fn list_transactions_for(
+        &self,
+        _performance: &str,
+        window: Window,
+        after: Option<&str>,
+        limit: usize,
+    ) -> Result<TransactionPage, GatewayError> {
+        self.list_transactions(window, after, limit).await
+    }
 }

@@ -81,8 +81,51 @@ impl MerchantAccounts {
         listed.map_err(|error| GatewayError::silence(format!("whose account it is cannot be read: {error}")))
     }
 
+    /// Lists one account after the other, the house's first: all, or those that a performance is paid into.
+    /// A key is that of the account, behind the organiser's name and a slash.
+    async fn list_page(
+        &self,
+        performance: Option<&str>,
+        window: Window,
+        after: Option<&str>,
+        limit: usize,
+    ) -> Result<TransactionPage, GatewayError> {
+        let (organiser, key) = after.and_then(|after| after.split_once('/')).unwrap_or_default();
+        let account =
+            if organiser.is_empty() { Some(&self.house) } else { self.of_organisers.get(organiser) };
+        let key = Some(key).filter(|key| !key.is_empty());
+        let listed = match account {
+            Some(account) => account.list_transactions(window, key, limit).await,
+            None => Err(missing_key(organiser)),
+        };
+        let mut page = match listed {
+            // The accounts of the others are listed all the same.
+            Err(GatewayError::Misconfigured(_)) if !organiser.is_empty() => {
+                TransactionPage { refused_account: Some(organiser.to_owned()), ..TransactionPage::default() }
+            }
+            listed => listed?,
+        };
+        page.next_after = match page.next_after.take() {
+            Some(next) if key != Some(next.as_str()) => Some(format!("{organiser}/{next}")),
+            _ => self.next_account(performance, organiser).await?.map(|next| format!("{next}/")),
+        };
+        Ok(page)
+    }
+
     /// The organiser whose account is listed after this one's.
-    async fn next_organiser(&self, organiser: &str) -> Result<Option<String>, GatewayError> {
+    async fn next_account(
+        &self,
+        performance: Option<&str>,
+        organiser: &str,
+    ) -> Result<Option<String>, GatewayError> {
+        if let Some(performance) = performance {
+            let Some(own) = organiser_of(performance).filter(|_| organiser.is_empty()) else {
+                return Ok(None);
+            };
+            let has_account =
+                self.of_organisers.contains_key(own) || self.list_accounts(own, 1).await? == [own];
+            return Ok(has_account.then(|| own.to_owned()));
+        }
         let stored = self.list_accounts(organiser, 2).await?.into_iter().filter(|next| next != organiser);
         // A store that was restored from a backup may not know this node's own accounts.
         let own = self.of_organisers.range::<str, _>((Bound::Excluded(organiser), Bound::Unbounded));
@@ -143,32 +186,22 @@ impl PaymentGateway for MerchantAccounts {
         outcome
     }
 
-    /// Lists one account after the other, the house's first. A key is that of the account, behind the organiser's name and a slash.
     async fn list_transactions(
         &self,
         window: Window,
         after: Option<&str>,
         limit: usize,
     ) -> Result<TransactionPage, GatewayError> {
-        let (organiser, key) = after.and_then(|after| after.split_once('/')).unwrap_or_default();
-        let account =
-            if organiser.is_empty() { Some(&self.house) } else { self.of_organisers.get(organiser) };
-        let key = Some(key).filter(|key| !key.is_empty());
-        let listed = match account {
-            Some(account) => account.list_transactions(window, key, limit).await,
-            None => Err(missing_key(organiser)),
-        };
-        let mut page = match listed {
-            // The accounts of the others are listed all the same.
-            Err(GatewayError::Misconfigured(_)) if !organiser.is_empty() => {
-                TransactionPage { refused_account: Some(organiser.to_owned()), ..TransactionPage::default() }
-            }
-            listed => listed?,
-        };
-        page.next_after = match page.next_after.take() {
-            Some(next) if key != Some(next.as_str()) => Some(format!("{organiser}/{next}")),
-            _ => self.next_organiser(organiser).await?.map(|next| format!("{next}/")),
-        };
-        Ok(page)
+        self.list_page(None, window, after, limit).await
+    }
+
+    async fn list_transactions_for(
+        &self,
+        performance: &str,
+        window: Window,
+        after: Option<&str>,
+        limit: usize,
+    ) -> Result<TransactionPage, GatewayError> {
+        self.list_page(Some(performance), window, after, limit).await
     }
 }

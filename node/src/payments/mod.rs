@@ -57,7 +57,7 @@ mod toss;
 pub mod webhooks;
 mod wrong_amount;
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
@@ -125,6 +125,8 @@ pub struct Payments {
     gateway: Arc<dyn PaymentGateway>,
     config: PaymentsConfig,
     permits: Semaphore,
+    /// Half as many for the charges of each organiser.
+    organiser_permits: Mutex<HashMap<Box<str>, Arc<Semaphore>>>,
     store: Arc<dyn Store>,
     clock: Arc<Clock>,
     coupons: Arc<Coupons>,
@@ -150,6 +152,7 @@ impl Payments {
         Arc::new(Self {
             gateway,
             permits: Semaphore::new(config.concurrency_max.max(1)),
+            organiser_permits: Mutex::default(),
             config,
             store,
             clock,

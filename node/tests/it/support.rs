@@ -361,6 +361,11 @@ impl Server {
         self.child.kill().await.expect("it runs");
     }
 
+    /// Sets a variable for its next start.
+    pub(crate) fn set_variable(&mut self, name: &str, value: &str) {
+        self.options.environment.push((name.into(), value.into()));
+    }
+
     /// Starts it again on the same store and the same ports, after it has ended.
     pub(crate) async fn restart(&mut self) {
         let (child, ready) = launch(&self.folder, &self.options, &self.grpc, &self.http).await;

@@ -305,11 +305,12 @@ impl Store for PostgresStore {
 
     async fn changed_orders(
         &self,
+        of: Option<&PerformanceId>,
         since: UnixMillis,
         after: Option<&(PerformanceId, OrderId)>,
         limit: usize,
     ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
-        on!(self.readers, |connection| queries::changed_orders(connection, since, after, limit))
+        on!(self.readers, |connection| queries::changed_orders(connection, of, since, after, limit))
     }
 
     async fn list_orders(

@@ -148,6 +148,10 @@ impl JobStore for PostgresStore {
         on!(self.readers, |connection| jobs::begun_jobs(connection))
     }
 
+    async fn count_open_jobs(&self, kind: &str, arguments_start: &str) -> Result<u64, StoreError> {
+        on!(self.readers, |connection| jobs::count_open_jobs(connection, kind, arguments_start))
+    }
+
     async fn take_job(
         &self,
         kinds: &[&str],

@@ -276,12 +276,13 @@ impl Store for SqliteStore {
 
     async fn changed_orders(
         &self,
+        of: Option<&PerformanceId>,
         since: UnixMillis,
         after: Option<&(PerformanceId, OrderId)>,
         limit: usize,
     ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
         let mut connection = self.reader().await?;
-        self.answer(queries::changed_orders(&mut connection, since, after, limit)).await
+        self.answer(queries::changed_orders(&mut connection, of, since, after, limit)).await
     }
 
     async fn list_orders(

@@ -170,6 +170,11 @@ impl JobStore for SqliteStore {
         self.answer(jobs::begun_jobs(&mut connection)).await
     }
 
+    async fn count_open_jobs(&self, kind: &str, arguments_start: &str) -> Result<u64, StoreError> {
+        let mut connection = self.reader().await?;
+        self.answer(jobs::count_open_jobs(&mut connection, kind, arguments_start)).await
+    }
+
     async fn take_job(
         &self,
         kinds: &[&str],

@@ -36,6 +36,9 @@ pub(crate) async fn a_job_is_created_once(fixture: &Fixture) {
     assert_eq!(store.create_job(&daily).await.unwrap(), CreateOutcome::AlreadyExists);
     let asked = NewJob { request: Some((request_id(1), Fingerprint(u64::MAX))), ..job("asked", 1) };
     assert_eq!(store.create_job(&asked).await.unwrap(), CreateOutcome::Created);
+    for (kind, start, open) in [("sweep", "{\"a\":\"1", 2), ("sweep", "{\"a\":\"2", 0), ("count", "", 0)] {
+        assert_eq!(store.count_open_jobs(kind, start).await.unwrap(), open, "{kind} {start}");
+    }
     let row = store.job(&"asked".into()).await.unwrap().unwrap();
     assert_eq!((&row.job, row.state, row.attempt), (&asked, JobState::Pending, 0));
     let again = NewJob { id: "asked-again".into(), ..asked.clone() };

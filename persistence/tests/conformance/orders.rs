@@ -247,8 +247,10 @@ pub(crate) async fn a_damaged_order_hides_no_other(fixture: &Fixture) {
     let store = earlybird_persistence::open(&fixture.url).await.unwrap();
     let mut pages = [
         store.list_orders(&OrderFilter::default(), None, 10).await.unwrap().orders,
-        store.changed_orders(UnixMillis(0), None, 10).await.unwrap(),
+        store.changed_orders(None, UnixMillis(0), None, 10).await.unwrap(),
     ];
+    let of_another = store.changed_orders(Some(&"0".into()), UnixMillis(0), None, 10).await.unwrap();
+    assert_eq!(of_another.len(), 0, "it reads no further than its own orders");
     pages[0].reverse();
     for page in pages {
         let [Ok(first), Err(damaged), Ok(last)] = &page[..] else { panic!("{page:?}") };

@@ -1,13 +1,13 @@
 //! `report`.
 
 use std::io::Write as _;
+use std::time::Duration;
 
-use earlybird_proto::v1::{AuditPerformanceRequest, GetReportRequest};
+use earlybird_proto::v1::GetReportRequest;
 use prost_types::Timestamp;
 
 use crate::connect::Node;
 use crate::failure::Failure;
-use crate::names::short;
 use crate::output::{Output, progress};
 use crate::rows::Report;
 
@@ -29,21 +29,14 @@ pub(crate) async fn report(
     as_csv: bool,
 ) -> Result<(), Failure> {
     let (from_time, to_time) = scope.period.unzip();
-    // The journals are compared below, one after the other, so that progress can be shown.
-    let (performance, compare, compare_journals) = (scope.performance, !is_quick, false);
-    let request = GetReportRequest { performance, from_time, to_time, compare, compare_journals };
-    let mut report = Report::from(on.payments().get_report(on.patient(request)).await?.into_inner());
-    if !is_quick {
-        let names = report.performances();
-        let bar = progress(names.len() as u64, "replaying journals {wide_bar} {pos}/{len}  {msg}");
-        for name in names {
-            bar.set_message(short(&name));
-            let audit = on.admin().audit_performance(on.patient(AuditPerformanceRequest { name })).await;
-            report.add_audit(&audit.inspect_err(|_| bar.finish_and_clear())?.into_inner());
-            bar.inc(1);
-        }
-        bar.finish_and_clear();
-    }
+    let (performance, compare) = (scope.performance, !is_quick);
+    let request = GetReportRequest { performance, from_time, to_time, compare, compare_journals: compare };
+    let work = if compare { "asking the provider and replaying journals" } else { "adding up" };
+    let spinner = progress(0, "{spinner} {msg}  {elapsed}").with_message(work);
+    spinner.enable_steady_tick(Duration::from_millis(100));
+    let answer = on.payments().get_report(on.patient(request)).await;
+    spinner.finish_and_clear();
+    let report = Report::from(answer?.into_inner());
     if as_csv {
         write!(std::io::stdout(), "{}", report.csv()).map_err(Failure::failed)?;
         // Beside the table, which is written into a file.

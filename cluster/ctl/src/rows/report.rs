@@ -40,7 +40,7 @@ struct Line {
     kept_minor: i64,
 }
 
-#[derive(Debug, Default, Serialize)]
+#[derive(Debug, Serialize)]
 struct Journals {
     performances: u64,
     /// Performances whose audit found something.
@@ -55,6 +55,9 @@ struct Provider {
     payment_keys: Vec<String>,
     /// Payments that agree, and have another sum within the period.
     other_sums: u64,
+    /// What could not be compared.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    gaps: Vec<String>,
 }
 
 impl From<v1::Report> for Report {
@@ -82,9 +85,13 @@ impl From<v1::Report> for Report {
             differing: books.differing,
             payment_keys: books.payment_keys,
             other_sums: books.other_sums,
+            gaps: books.gaps,
         });
+        let journals = report
+            .journals
+            .map(|journals| Journals { performances: journals.performances, violated: journals.differing });
         let totals = totals.into_values().collect();
-        Self { lines, totals, journals: None, provider, damaged_orders: report.damaged_orders }
+        Self { lines, totals, journals, provider, damaged_orders: report.damaged_orders }
     }
 }
 
@@ -103,26 +110,13 @@ impl Line {
 }
 
 impl Report {
-    /// The performances that it has lines of.
-    pub(crate) fn performances(&self) -> Vec<String> {
-        let mut names: Vec<_> = self.lines.iter().map(|line| line.performance.clone()).collect();
-        names.dedup();
-        names
-    }
-
-    /// Adds what a replay of a performance's journal has found: it also compares the orders, which the report comes from.
-    pub(crate) fn add_audit(&mut self, audit: &v1::AuditReport) {
-        let journals = self.journals.get_or_insert_default();
-        journals.performances += 1;
-        if !audit.clean {
-            journals.violated.push(audit.performance.clone());
-        }
-    }
-
     pub(crate) fn agrees(&self) -> bool {
         self.damaged_orders.is_empty()
             && self.journals.as_ref().is_none_or(|journals| journals.violated.is_empty())
-            && self.provider.as_ref().is_none_or(|provider| provider.differing == 0)
+            && self
+                .provider
+                .as_ref()
+                .is_none_or(|provider| provider.differing == 0 && provider.gaps.is_empty())
     }
 
     /// The lines for a spreadsheet, with the names of their cells in the first.
@@ -146,9 +140,10 @@ impl Report {
             [] => format!("agrees with the journals of {} performances", journals.performances),
             found => format!("DIFFERS from the journals of {}", found.join(", ")),
         });
-        let provider = self.provider.as_ref().map(|provider| {
-            let Provider { payments, differing, payment_keys, other_sums } = provider;
-            match (differing, other_sums) {
+        let provider = self.provider.as_ref().and_then(|provider| {
+            let Provider { payments, differing, payment_keys, other_sums, gaps } = provider;
+            Some(match (differing, other_sums) {
+                (0, _) if !gaps.is_empty() => return None,
                 (0, 0) => format!("agrees with the payment provider's books: {payments} payments"),
                 (0, _) => format!(
                     "agrees with the payment provider's books: {payments} payments, {other_sums} of them with another sum in this period"
@@ -157,11 +152,13 @@ impl Report {
                     "DIFFERS from the payment provider's books in {differing} of {payments} payments, see `differences`: {}",
                     payment_keys.join(", ")
                 ),
-            }
+            })
         });
+        let gaps = self.provider.iter().flat_map(|provider| &provider.gaps);
+        let gaps = gaps.map(|gap| format!("NOT COMPARED with the payment provider's books: {gap}"));
         let damaged = (!self.damaged_orders.is_empty())
             .then(|| format!("LACKS orders whose rows are damaged: {}", self.damaged_orders.join(", ")));
-        [journals, provider, damaged].into_iter().flatten().collect()
+        journals.into_iter().chain(provider).chain(gaps).chain(damaged).collect()
     }
 }
 
@@ -231,8 +228,16 @@ mod tests {
         let damaged_orders = vec!["performances/carmen/orders/7".to_owned()];
         let damaged = Report::from(v1::Report { damaged_orders, ..report.clone() });
         assert!(!damaged.agrees() && damaged.text().ends_with("are damaged: performances/carmen/orders/7"));
-        let mut report = Report::from(report);
-        report.add_audit(&v1::AuditReport { clean: true, ..Default::default() });
+        let books = v1::ReportComparison { gaps: vec!["blue".into()], ..Default::default() };
+        let unread = Report::from(v1::Report { comparison: Some(books), ..report.clone() });
+        assert!(
+            !unread.agrees() && unread.verdict() == ["NOT COMPARED with the payment provider's books: blue"]
+        );
+        let compared = |differing| {
+            let journals = Some(v1::JournalComparison { performances: 1, differing });
+            Report::from(v1::Report { journals, ..report.clone() })
+        };
+        let report = compared(Vec::new());
         assert!(report.agrees());
         assert_eq!(
             report.text(),
@@ -247,7 +252,7 @@ mod tests {
 agrees with the journals of 1 performances
 agrees with the payment provider's books: 7 payments, 2 of them with another sum in this period"
         );
-        report.add_audit(&v1::AuditReport { performance: "performances/tosca".into(), ..Default::default() });
+        let report = compared(vec!["performances/tosca".into()]);
         assert!(
             !report.agrees() && report.text().contains("DIFFERS from the journals of performances/tosca")
         );

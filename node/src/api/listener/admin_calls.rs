@@ -23,6 +23,7 @@ use http_body_util::BodyExt as _;
 use hyper::body::Frame;
 use parking_lot::Mutex;
 use prost_types::MethodDescriptorProto;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::body::Body;
 use tonic::{Code, Status};
 use tower::{Layer, Service};
@@ -45,11 +46,16 @@ const FOR_BUYER: &str = ", buyer_id: ";
 /// When a client may repeat a change that could not be recorded.
 const RECORD_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
+/// Each call writes to the store, also one that is refused, and on SQLite the sales of everybody wait behind it.
+const CALLS_PER_ORGANISER_MAX: usize = 8;
+
 /// Knows the methods whose calls are recorded.
 pub(crate) struct Recorder {
     store: Arc<dyn Store>,
     clock: Arc<Clock>,
     methods: HashMap<String, RecordedMethod>,
+    /// By organiser. Only signed tokens add a name.
+    turns: Mutex<HashMap<Box<str>, Arc<Semaphore>>>,
 }
 
 pub(super) struct RecordedMethod {
@@ -72,7 +78,14 @@ struct RecordedCall {
 
 impl Recorder {
     pub(crate) fn new(store: Arc<dyn Store>, clock: Arc<Clock>) -> Self {
-        Self { store, clock, methods: recorded_methods() }
+        Self { store, clock, methods: recorded_methods(), turns: Mutex::default() }
+    }
+
+    /// Waits until few enough calls of the caller's organiser are under way. Those of the house never wait.
+    async fn wait_for_turn(&self, caller: &Caller) -> Option<OwnedSemaphorePermit> {
+        let new = || Arc::new(Semaphore::new(CALLS_PER_ORGANISER_MAX));
+        let turns = Arc::clone(self.turns.lock().entry_ref(caller.organiser()?).or_insert_with(new));
+        turns.acquire_owned().await.ok()
     }
 
     fn is_recorded(&self, request: &Request<Body>) -> bool {
@@ -207,6 +220,7 @@ where
         let (call, request) = RecordedCall::begin(&self.recorder, self.address, request);
         let answered = self.inner.call(request);
         let recorded = tokio::spawn(traces::follow(async move {
+            let _turn = call.recorder.wait_for_turn(&call.caller).await;
             let response = answered.await?;
             let recorded = call.end(response.headers()).await;
             Ok(recorded.map_or_else(|problem| Status::from(problem).into_http(), |()| response))

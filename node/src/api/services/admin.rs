@@ -20,8 +20,7 @@ use crate::runtime::time::from_store;
 use crate::sale::directory::ActivateError;
 use crate::sale::reply::Unavailable;
 
-/// When a caller may ask for an audit again while another one runs. One runs at a time, since each reads a whole
-/// journal and holds a copy of the state.
+/// When a caller may ask for an audit again while another one of the same organiser is under way.
 const AUDIT_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 const CALLS: Listing = Listing { name: "admin-calls", size_default: 50, size_max: 1_000 };
@@ -37,15 +36,12 @@ impl Admin for Services {
         let request = request.into_inner();
         let id = names::performance("name", &request.name)?;
         caller.may_see(id)?;
-        let _permit = self.0.audits.try_acquire().map_err(|_| {
+        let _turn = self.0.audits.turn_of(&caller).try_lock_owned().map_err(|_| {
             Problem::new(Reason::Overloaded, "another audit is under way").retry_after(AUDIT_AGAIN_AFTER)
         })?;
-        let report = self.0.node.audit_performance(&id.into()).await.map_err(Problem::from)?;
-        metrics::counter!("earlybird_audits_total").increment(1);
-        for check in &report.checks {
-            metrics::counter!("earlybird_audit_violations_total", "invariant" => check.id.clone())
-                .increment(check.violations);
-        }
+        let id = id.into();
+        let report =
+            self.0.audits.run_audit(self.0.node.audit_performance(&id)).await.map_err(Problem::from)?;
         Ok(Response::new(report.into()))
     }
 

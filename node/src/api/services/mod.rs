@@ -15,6 +15,7 @@ mod orders;
 mod outside_payments;
 mod payments;
 mod read_changes;
+mod report_journals;
 pub(crate) mod seating;
 mod waitlist;
 mod webhooks;

@@ -24,11 +24,11 @@ pub(crate) async fn read_durable_order(
     order: OrderId,
 ) -> Result<v1::Order, Problem> {
     let mut message = without_account(node, shard, order).await?;
+    // The performance may close the order before the provider closes the virtual account.
+    let deadline = message.deposit_deadline.and_then(|_| read_deposit_deadline(shard, order));
+    message.deposit_deadline = deadline.map(wire_time).or(message.deposit_deadline);
     if message.state() == v1::order::State::AwaitingDeposit {
         let account = node.store.deposit_account(&shard.performance().id, store::OrderId(order.0)).await?;
-        // The performance may close the order before the provider closes the virtual account.
-        let deadline = read_deposit_deadline(shard, order);
-        message.deposit_deadline = deadline.map(wire_time);
         message.virtual_account = account.map(|account| wire_account(account, deadline));
     }
     show_awaited_account(node, &shard.performance().id, order, &mut message);

@@ -1,8 +1,8 @@
 //! The `Payments` service.
 
-use std::collections::BTreeSet;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::time::Duration;
 
 use earlybird_engine::{OrderId, Timestamp};
 use earlybird_persistence::{DifferenceClosure, DifferenceCursor, DifferenceRow, PerformanceId, UnixMillis};
@@ -27,6 +27,8 @@ use crate::sale::directory::ActivateError;
 
 /// Most messages that are buffered for a slow client.
 const MESSAGES_MAX: usize = 64;
+/// How often an organiser's report may ask the provider, who limits the calls of an account for payments and reports together.
+const ORGANISER_COMPARES_EVERY: Duration = Duration::from_secs(1);
 const DIFFERENCES: Listing = Listing { name: "differences", size_default: 50, size_max: 1_000 };
 
 impl Api {
@@ -50,7 +52,11 @@ impl Api {
         Ok(v1::ListDifferencesResponse { differences, next_page_token })
     }
 
-    async fn get_report(&self, request: v1::GetReportRequest) -> Result<v1::Report, Problem> {
+    async fn get_report(
+        &self,
+        caller: &Caller,
+        request: v1::GetReportRequest,
+    ) -> Result<v1::Report, Problem> {
         let performance = match request.performance.as_str() {
             "" => None,
             name => Some(names::performance("performance", name)?.into()),
@@ -68,28 +74,22 @@ impl Api {
         if from >= to {
             return Err(Problem::invalid_field("from_time", "must be before to_time"));
         }
-        let compares = request.compare && self.node.payments.has_books();
-        let report =
-            self.node.payments.report_period(performance.as_ref(), Window { from, to }, compares).await?;
+        // An organiser's reports are made one after the other: each keeps a connection to the store busy.
+        let turn = match caller.organiser() {
+            Some(_) => Some(self.audits.turn_of(caller).lock_owned().await),
+            None => None,
+        };
+        if request.compare && turn.is_some() {
+            tokio::time::sleep(ORGANISER_COMPARES_EVERY).await;
+        }
+        let period = Window { from, to };
+        let report = self.node.payments.report_period(performance.as_ref(), period, request.compare).await?;
+        drop(turn);
         let journals = match request.compare_journals {
-            true => Some(self.compare_with_journals(&report).await?),
+            true => Some(self.compare_with_journals(caller, &report, performance, period).await?),
             false => None,
         };
         Ok(wire_report(report, journals))
-    }
-
-    /// Audits each performance of a report. That also compares its orders, which the report comes from.
-    async fn compare_with_journals(&self, report: &Report) -> Result<v1::JournalComparison, Problem> {
-        let performances: BTreeSet<_> = report.lines.keys().map(|(performance, ..)| performance).collect();
-        let mut differing = Vec::new();
-        for &performance in &performances {
-            let _one_at_a_time = self.audits.acquire().await;
-            let audit = self.node.audit_performance(performance).await?;
-            if !audit.clean {
-                differing.push(names::of_performance(performance));
-            }
-        }
-        Ok(v1::JournalComparison { performances: performances.len() as u64, differing })
     }
 
     async fn close_difference(
@@ -129,6 +129,8 @@ impl Payments for Services {
         if payments.is_off() {
             return Err(Problem::payments_off().into());
         }
+        // What this call itself finds needs no second look.
+        let began_at = self.0.node.clock.now();
         let (sender, receiver) = mpsc::channel(MESSAGES_MAX);
         tokio::spawn(traces::follow(async move {
             let teller = sender.clone();
@@ -136,8 +138,15 @@ impl Payments for Services {
             let progress = move |orders| {
                 drop(teller.try_send(Ok(wire_event(Event::Progress(v1::ReconcileProgress { orders })))));
             };
+            let reconcile = async {
+                let summary = payments.reconcile(window, request.repair, &progress).await?;
+                if request.repair {
+                    payments.review_differences(began_at).await?;
+                }
+                Ok::<_, ReconcileError>(summary)
+            };
             let outcome = tokio::select! {
-                outcome = payments.reconcile(window, request.repair, &progress) => outcome,
+                outcome = reconcile => outcome,
                 () = sender.closed() => return,
             };
             match outcome {
@@ -156,7 +165,7 @@ impl Payments for Services {
         caller.require_admin()?;
         // Without a performance it is about all of them.
         caller.may_see(names::performance_in(&request.get_ref().performance).unwrap_or_default())?;
-        Ok(Response::new(self.0.get_report(request.into_inner()).await?))
+        Ok(Response::new(self.0.get_report(&caller, request.into_inner()).await?))
     }
 
     async fn list_differences(
@@ -209,6 +218,7 @@ fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::R
         differing: books.differing,
         payment_keys: books.named,
         other_sums: books.other_sums,
+        gaps: books.gaps,
     });
     v1::Report { lines: lines.collect(), comparison, damaged_orders: name_orders(&report.damaged), journals }
 }

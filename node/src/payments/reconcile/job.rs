@@ -107,7 +107,7 @@ impl JobKind for ReconciliationJob {
             }
         }
         if to >= end {
-            self.payments.review_differences().await?;
+            self.payments.review_differences(self.payments.clock.now()).await?;
         }
         let unanswered = unanswered + summary.unanswered + summary.refused_accounts.len() as u64;
         let progress = JobProgress {

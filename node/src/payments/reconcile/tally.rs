@@ -2,7 +2,10 @@
 
 use std::collections::HashMap;
 
+use earlybird_persistence::PerformanceId;
+
 use super::ReconcileError;
+use crate::payments::order_reference_prefix;
 use crate::payments::reference::hold_of;
 use crate::payments::{Direction, PaymentName, Payments, Transaction, UnreadableTransaction, Window};
 
@@ -15,6 +18,8 @@ pub(in crate::payments) enum ListedTransaction {
     Readable(Transaction),
     /// Something moved for this payment, and nobody can say how much.
     Unreadable(PaymentName),
+    /// It cannot be read, and names no payment. It may be another shop's.
+    Nameless,
 }
 
 /// What was captured and refunded for one payment, in minor units.
@@ -58,6 +63,7 @@ impl PaymentTallies {
     fn add_transaction(&mut self, transaction: ListedTransaction) {
         let transaction = match transaction {
             ListedTransaction::Readable(transaction) => transaction,
+            ListedTransaction::Nameless => return,
             ListedTransaction::Unreadable(payment) => {
                 self.by_payment.entry(payment).or_default().lacks_some = true;
                 return;
@@ -83,22 +89,29 @@ impl Payments {
     ) -> Result<(PaymentTallies, Vec<String>), ReconcileError> {
         let mut tallies = PaymentTallies::default();
         let add = |transaction| tallies.add_transaction(transaction);
-        let refused_accounts = self.read_transactions(window, add).await?;
+        let refused_accounts = self.read_transactions(window, None, add).await?;
         Ok((tallies, refused_accounts))
     }
 
-    /// Reads all transactions of the window that are of this server's orders. Those that cannot be read are named in the log. Returns the
-    /// organisers whose merchant accounts were left out, since the node lacks their secret keys or the provider refuses them.
+    /// Reads all transactions of the window that are of this server's orders; with a performance, in the accounts that it is paid into.
+    /// Those that cannot be read are named in the log. Returns the organisers whose merchant accounts were left out, since the node lacks their
+    /// secret keys or the provider refuses them.
     pub(in crate::payments) async fn read_transactions(
         &self,
         window: Window,
+        performance: Option<&PerformanceId>,
         mut add: impl FnMut(ListedTransaction),
     ) -> Result<Vec<String>, ReconcileError> {
         let mut refused_accounts = Vec::new();
         let mut after: Option<String> = None;
-        let mut count = 0;
+        let (mut count, prefix) = (0, performance.map(order_reference_prefix).unwrap_or_default());
         loop {
-            let call = self.gateway.list_transactions(window, after.as_deref(), PAGE_TRANSACTIONS);
+            let call = match performance.map(PerformanceId::as_str) {
+                Some(id) => {
+                    self.gateway.list_transactions_for(id, window, after.as_deref(), PAGE_TRANSACTIONS)
+                }
+                None => self.gateway.list_transactions(window, after.as_deref(), PAGE_TRANSACTIONS),
+            };
             let page = self.call_provider(call).await?;
             if let Some(organiser) = page.refused_account {
                 tracing::error!(
@@ -116,13 +129,17 @@ impl Payments {
                     why,
                     "the provider lists a transaction that cannot be read"
                 );
-                if let Some(payment) = payment.filter(is_ours) {
-                    add(ListedTransaction::Unreadable(payment));
+                match payment {
+                    Some(payment) if is_ours(&payment) => add(ListedTransaction::Unreadable(payment)),
+                    Some(_) => {}
+                    None => add(ListedTransaction::Nameless),
                 }
             }
             for transaction in page.transactions {
                 // The provider was asked in whole seconds, so it may list transactions just outside the window.
-                if (window.from..window.to).contains(&transaction.at) && is_ours(&transaction.payment) {
+                let is_wanted =
+                    is_ours(&transaction.payment) && transaction.payment.order_reference.starts_with(&prefix);
+                if (window.from..window.to).contains(&transaction.at) && is_wanted {
                     count += 1;
                     add(ListedTransaction::Readable(transaction));
                 }

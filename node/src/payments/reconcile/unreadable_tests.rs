@@ -92,7 +92,7 @@ async fn a_performance_that_cannot_be_read_is_counted_and_the_rest_is_compared()
     let error = node.directory.shard(&aida).await.err();
     assert!(matches!(error, Some(ActivateError::Corrupt(_))), "{error:?}");
     // It stays open, as often as it is looked at.
-    node.payments.review_differences().await.expect("the store answers");
+    node.payments.review_differences(node.clock.now()).await.expect("the store answers");
     assert_eq!(open_differences(&node).await, [("key".to_owned(), "NOT_COMPARED".to_owned(), 0)]);
     node.drain().await;
 }
@@ -133,9 +133,9 @@ async fn an_order_without_an_answer_stays_open_until_it_was_compared() {
     assert_eq!((summary.unanswered, summary.left, summary.findings.len()), (1, 1, 1), "{summary:?}");
     let open = [(key.to_owned(), "NOT_COMPARED".to_owned(), 0)];
     assert_eq!(open_differences(&node).await, open);
-    node.payments.review_differences().await.expect("the store answers");
+    node.payments.review_differences(node.clock.now()).await.expect("the store answers");
     assert_eq!(open_differences(&node).await, open, "no answer again");
-    node.payments.review_differences().await.expect("the store answers");
+    node.payments.review_differences(node.clock.now()).await.expect("the store answers");
     assert_eq!(open_differences(&node).await, []);
     let state = shard.read_state(|state| state.order(OrderId(1)).map(|order| order.state));
     assert_eq!(state, Some(OrderStateName::Paid));
@@ -195,7 +195,7 @@ async fn a_payment_without_an_order_has_the_balance_of_its_record() {
     assert_eq!((summary.captured_minor, summary.cancelled_minor), (500, 0));
     let open = [("lost".to_owned(), "CAPTURED_WITHOUT_ORDER".to_owned(), 300)];
     assert_eq!(open_differences(&node).await, open);
-    node.payments.review_differences().await.expect("the store answers");
+    node.payments.review_differences(node.clock.now()).await.expect("the store answers");
     assert_eq!(open_differences(&node).await, open);
     node.drain().await;
 }

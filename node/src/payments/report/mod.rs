@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
 use earlybird_engine::{OrderId, Timestamp};
-use earlybird_persistence::{DamagedOrder, OrderCursor, OrderRow, PerformanceId, UnixMillis};
+use earlybird_persistence::{DamagedOrder, OrderCursor, OrderRow, PerformanceId, StoreError, UnixMillis};
 use futures::{StreamExt as _, stream};
 
 pub(crate) use self::sums::CategorySums;
@@ -27,6 +27,7 @@ use super::reconcile::{ListedTransaction, ReconcileError, payment_name};
 use super::{Direction, PaymentName, Payments, Window};
 
 const PAGE_ORDERS: usize = 1_000;
+const PAGE_PERFORMANCES: usize = 500;
 /// How far the times of the two sides may be apart.
 const MARGIN_MS: u64 = 3 * 3_600 * 1_000;
 /// Payments that differ and are named.
@@ -55,6 +56,8 @@ pub(crate) struct Books {
     pub(crate) other_sums: u64,
     /// The keys of the first of them.
     pub(crate) named: Vec<String>,
+    /// What of the provider's books could not be compared, in words for people.
+    pub(crate) gaps: Vec<String>,
 }
 
 /// What moved of a payment, by both sides.
@@ -87,15 +90,15 @@ impl Payments {
         let mut balances: HashMap<PaymentName, Balance> = HashMap::new();
         let mut first_ms = wide.end;
         // 1. Go through the orders that have changed since.
-        let mut after =
-            performance.map(|performance| (performance.clone(), earlybird_persistence::OrderId(0)));
+        let mut after = None;
         loop {
-            let page = self.store.changed_orders(UnixMillis(wide.start), after.as_ref(), PAGE_ORDERS).await?;
+            let page = self
+                .store
+                .changed_orders(performance, UnixMillis(wide.start), after.as_ref(), PAGE_ORDERS)
+                .await?;
             let is_last = page.len() < PAGE_ORDERS;
             after = page.last().map(OrderCursor::from).map(|last| (last.performance, last.order));
-            let is_wanted = |of: &PerformanceId| performance.is_none_or(|wanted| wanted == of);
-            let is_over = after.as_ref().is_none_or(|(last, _)| !is_wanted(last));
-            for listed in page.iter().filter(|listed| is_wanted(&OrderCursor::from(*listed).performance)) {
+            for listed in &page {
                 let order = match listed {
                     Ok(order) => order,
                     Err(DamagedOrder { place, .. }) => {
@@ -110,32 +113,67 @@ impl Payments {
                     first_ms = first_ms.min(moved_ms.unwrap_or(wide.end));
                 }
             }
-            if is_last || is_over {
+            if is_last {
                 break;
             }
         }
         // 2. Compare with the provider's transactions.
-        if compares {
-            // A period without a beginning begins with the first payment.
-            let from = wide.start.max(first_ms.saturating_sub(MARGIN_MS));
-            self.add_transactions(&mut balances, from..wide.end, &within, performance).await?;
-            report.books = Some(self.compare_books(balances).await);
+        if compares && self.has_books() {
+            // The provider may have money from before our first order, but none of a performance from before its creation.
+            let from = if period.from == Timestamp(0) || performance.is_some() {
+                let first_ms = self.find_first_creation(performance).await?.min(first_ms);
+                first_ms.saturating_sub(MARGIN_MS).max(wide.start)
+            } else {
+                wide.start
+            };
+            let mut gaps = self
+                .add_transactions(&mut balances, from.min(wide.end)..wide.end, &within, performance)
+                .await?;
+            if from >= within.end && performance.is_none() {
+                gaps.push(
+                    "all of it, since no performance is known that was on sale: name a period".to_owned(),
+                );
+            }
+            report.books = Some(Books { gaps, ..self.compare_books(balances).await });
+        } else if balances.values().any(|balance| balance.is_within) {
+            let gaps = vec!["all of it, since this node has payments.gateway = \"off\"".to_owned()];
+            report.books = Some(Books { gaps, ..Books::default() });
         }
         Ok(report)
     }
 
+    /// When this performance was created, or the first of all, in milliseconds since 1970; the largest number if there is none.
+    async fn find_first_creation(&self, performance: Option<&PerformanceId>) -> Result<u64, StoreError> {
+        if let Some(performance) = performance {
+            return Ok(self.store.performance(performance).await?.map_or(u64::MAX, |row| row.created_at.0));
+        }
+        let (mut first_ms, mut after) = (u64::MAX, None);
+        loop {
+            let page = self.store.list_performances(after.as_ref(), PAGE_PERFORMANCES).await?;
+            let Some(last) = page.last() else { return Ok(first_ms) };
+            after = Some(last.id.clone());
+            first_ms = page.iter().map(|row| row.created_at.0).fold(first_ms, u64::min);
+        }
+    }
+
+    /// Returns what cannot be read, as [`Books::gaps`].
     async fn add_transactions(
         &self,
         balances: &mut HashMap<PaymentName, Balance>,
         wide: Range<u64>,
         within: &Range<u64>,
         performance: Option<&PerformanceId>,
-    ) -> Result<(), ReconcileError> {
+    ) -> Result<Vec<String>, ReconcileError> {
         let prefix = performance.map(super::order_reference_prefix).unwrap_or_default();
         let window = Window { from: Timestamp(wide.start), to: Timestamp(wide.end) };
+        let mut nameless = 0;
         let add = |transaction: ListedTransaction| {
             let transaction = match transaction {
                 ListedTransaction::Readable(transaction) => transaction,
+                ListedTransaction::Nameless => {
+                    nameless += 1;
+                    return;
+                }
                 ListedTransaction::Unreadable(payment) => {
                     if payment.order_reference.starts_with(&prefix) {
                         balances.entry(payment).or_default().is_unknown = true;
@@ -143,9 +181,6 @@ impl Payments {
                     return;
                 }
             };
-            if !transaction.payment.order_reference.starts_with(&prefix) {
-                return;
-            }
             let amount_minor = match transaction.direction {
                 Direction::Captured => i128::from(transaction.amount_minor),
                 Direction::Cancelled => -i128::from(transaction.amount_minor),
@@ -157,7 +192,13 @@ impl Payments {
                 balance.excess_minor -= amount_minor;
             }
         };
-        self.read_transactions(window, add).await.map(drop)
+        let refused = self.read_transactions(window, performance, add).await?;
+        let describe = |organiser| {
+            format!("the account of {organiser}, to which this node has no key that the provider accepts")
+        };
+        let nameless =
+            (nameless > 0).then(|| format!("{nameless} transactions that name no payment: see the log"));
+        Ok(refused.into_iter().map(describe).chain(nameless).collect())
     }
 }
 

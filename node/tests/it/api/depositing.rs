@@ -212,8 +212,10 @@ async fn an_account_is_closed_at_a_start_that_was_brought_forward() {
     start_at(Some(soon)).await;
     let deadline = shop.get(&order).await.and_then(|order| order.deposit_deadline);
     assert_eq!(deadline.map(|at| at.seconds), Some(soon.seconds));
-    start_at(Some(from_now(2))).await;
-    shop.until_it_is(&order, State::Declined).await;
+    let now = from_now(2);
+    start_at(Some(now)).await;
+    let declined = shop.until_it_is(&order, State::Declined).await;
+    assert_eq!(declined.deposit_deadline.map(|at| at.seconds), Some(now.seconds));
     shop.assert_closed(key);
 }
 

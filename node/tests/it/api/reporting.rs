@@ -5,11 +5,13 @@ use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::order::State;
 use earlybird_proto::v1::payments_client::PaymentsClient;
+use tokio_util::task::AbortOnDropHandle;
 use toss_sim::Behaviour;
 
 use super::depositing;
 use super::house::*;
 use super::paying::Shop;
+use super::reconciling::reconcile;
 use crate::support::{Options, workspace_program};
 
 async fn report(shop: &Shop, request: v1::GetReportRequest) -> v1::Report {
@@ -90,6 +92,67 @@ async fn a_report_says_when_an_order_differs_from_its_journal() {
         .await
         .expect("it is changed");
     assert_eq!(compare(true).await, Some((1, vec![NAME.to_owned()])));
+
+    // Without its only order the report has no line, and both other books still know of the sale.
+    postgres.execute(&store, "DELETE FROM order_seat; DELETE FROM orders").await.expect("it is gone");
+    assert_eq!(compare(true).await, Some((1, vec![NAME.to_owned()])));
+    for from_time in [None, Some(from_now(-86_400))] {
+        let made =
+            report(&shop, v1::GetReportRequest { from_time, compare: true, ..Default::default() }).await;
+        assert_eq!(made.comparison.map(|books| books.payments), Some(1), "{from_time:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_report_says_when_a_journal_is_lost() {
+    let Some(server) = Options::on_postgres().await else { return };
+    let shop = Shop::build(Behaviour::default(), Plan { server, ..Plan::default() }).await;
+    let hold = shop.house.hold("alice", &[0]).await.expect("a free seat");
+    shop.pay(&hold, "key").await.expect("it is paid");
+    let (postgres, store) = (TempPostgres::shared().expect("it runs"), shop.house.server.store());
+    postgres.execute(&store, "DELETE FROM journal").await.expect("it is gone");
+    let made = report(&shop, v1::GetReportRequest { compare_journals: true, ..Default::default() }).await;
+    assert_eq!(made.journals.map(|journals| journals.differing), Some(vec![NAME.to_owned()]));
+}
+
+#[tokio::test]
+async fn money_without_an_order_differs_until_somebody_closes_it() {
+    let shop = Shop::open().await;
+    let lost = earlybird::payments::order_reference(&"carmen".into(), earlybird_engine::HoldId(999));
+    shop.by_hand("confirm", &serde_json::json!({ "paymentKey": "lost", "orderId": lost, "amount": 500 }))
+        .await;
+    let compare = async || {
+        let to_time = Some(from_now(60));
+        let made = report(&shop, v1::GetReportRequest { to_time, compare: true, ..Default::default() }).await;
+        made.comparison.map(|books| (books.differing, books.other_sums))
+    };
+    assert_eq!(compare().await, Some((1, 0)));
+    reconcile(&shop, true).await;
+    let close = v1::CloseDifferenceRequest { payment_key: "lost".into(), reason: "booked by hand".into() };
+    PaymentsClient::new(shop.house.server.channel()).close_difference(close).await.expect("it is open");
+    assert_eq!(compare().await, Some((0, 1)));
+}
+
+#[tokio::test]
+async fn a_refund_that_is_stuck_hides_no_other_money() {
+    let (shop, key) = (Shop::open().await, "sim.cancel-COMMON_ERROR-always.1");
+    let hold = shop.house.hold("alice", &[0, 1]).await.expect("free seats");
+    let order = shop.pay(&hold, key).await.expect("it is paid");
+    let mut orders = shop.house.orders.clone();
+    let request = refund(&order, &[0]);
+    let _refund = AbortOnDropHandle::new(tokio::spawn(async move { orders.refund_order(request).await }));
+    shop.until_it_is(&order, State::Refunding).await;
+    let differing = async |shop: &Shop| {
+        let made = report(shop, v1::GetReportRequest { compare: true, ..Default::default() }).await;
+        made.comparison.map(|books| books.differing)
+    };
+    assert_eq!(differing(&shop).await, Some(0));
+    // The node gets the key of a merchant account that does not know the payment.
+    let other = toss_sim::Simulator::start(toss_sim::Options::default()).await.expect("it starts");
+    let mut shop = shop;
+    shop.house.server.set_variable("EARLYBIRD_PAYMENTS__TOSS__BASE_URL", &other.url());
+    shop.house = shop.house.kill_and_restart().await;
+    assert_eq!(differing(&shop).await, Some(1));
 }
 
 /// The provider's books have these otherwise than the orders: the bank took a deposit back, and support has refunded by hand.

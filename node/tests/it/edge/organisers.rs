@@ -158,3 +158,22 @@ async fn what_is_an_organisers_is_put_together_from_its_own() {
     let hold = SeatingClient::new(server.channel()).hold_seats(with(&web, hold)).await;
     assert_eq!(reason(&hold.expect_err("for alice, but not there")), denied);
 }
+
+#[tokio::test]
+async fn an_organiser_does_not_fill_the_queue_of_jobs() {
+    let (server, blue) = (server().await, organiser_token("blue", "admin"));
+    let mut coupons = CouponsClient::new(server.channel());
+    let campaign =
+        coupons.create_campaign(with(&blue, summer("blue--", &[]))).await.expect("a good campaign");
+    let member_ids: Vec<_> = (0..10_000).map(|number| format!("member-{number}")).collect();
+    let audience = v1::issue_coupons_request::Audience::Members(v1::MemberList { member_ids });
+    // Each is asked for much sooner than it is done.
+    for _ in 0..100 {
+        let (campaign, audience) = (campaign.get_ref().name.clone(), Some(audience.clone()));
+        let request = v1::IssueCouponsRequest { campaign, audience, request_id: request_id() };
+        if let Err(refused) = coupons.issue_coupons(with(&blue, request)).await {
+            return assert_eq!(reason(&refused), (Code::ResourceExhausted, Reason::Overloaded));
+        }
+    }
+    panic!("all of them were queued");
+}

@@ -100,6 +100,17 @@ async fn an_account_with_a_wrong_key_hides_no_other() {
     accounts.confirm_charge(&charge_for("red--aida")).await.expect("it is captured");
 
     assert_eq!(list_all(&accounts, 100).await, (vec!["blue".to_owned()], vec!["red--aida".to_owned()]));
+    // A report of one performance uses no key of another organiser.
+    for (performance, after, next) in [
+        ("red--aida", None, Some("red/")),
+        ("red--aida", Some("blue/"), None),
+        ("green--aida", None, None),
+        ("aida", None, None),
+    ] {
+        let page =
+            accounts.list_transactions_for(performance, ALL_TIME, after, 100).await.expect("it answers");
+        assert_eq!(page.next_after.as_deref(), next, "{performance}");
+    }
 }
 
 #[tokio::test]

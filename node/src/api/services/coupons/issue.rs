@@ -1,19 +1,24 @@
 //! Issues coupons to members, and lets members claim them.
 
 use std::collections::HashSet;
+use std::time::Duration;
 
 use earlybird_persistence::{BuyerId, CampaignId, CouponRow, JobRow};
+use earlybird_proto::names::organiser_prefix;
 use earlybird_proto::v1::{self, issue_coupons_request::Audience};
 
 use super::{CouponMethod, hash_request, no_campaign, wire_coupon};
 use crate::api::Api;
-use crate::api::errors::Problem;
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 use crate::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS, IssueError};
 use crate::jobs::Arguments;
 
 /// Most members in one request.
 const MEMBERS_NAMED_MAX: usize = 10_000;
+/// All jobs stand in one queue, also those that refund a cancelled performance.
+const OPEN_JOBS_PER_ORGANISER_MAX: u64 = 4;
+const KIND: &str = "issue-coupons";
 
 impl Api {
     pub(super) async fn issue_coupon(
@@ -49,6 +54,7 @@ impl Api {
 
     pub(super) async fn issue_coupons(
         &self,
+        organiser: Option<&str>,
         mut request: v1::IssueCouponsRequest,
     ) -> Result<JobRow, Problem> {
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
@@ -68,9 +74,19 @@ impl Api {
             None => return Err(Problem::invalid_field("audience", "required: members, grade or everyone")),
         };
         self.node.coupons.terms(&campaign).await?.ok_or_else(no_campaign)?;
+        if let Some(organiser) = organiser {
+            // Arguments are stored in the order of their names, and this one is the first.
+            let theirs = format!("{{\"campaign\":\"{}", organiser_prefix(organiser));
+            if self.node.store.count_open_jobs(KIND, &theirs).await? >= OPEN_JOBS_PER_ORGANISER_MAX {
+                let what = format!(
+                    "{OPEN_JOBS_PER_ORGANISER_MAX} jobs of this organiser are issuing coupons; wait for one to end"
+                );
+                return Err(Problem::new(Reason::Overloaded, what).retry_after(Duration::from_secs(1)));
+            }
+        }
         let arguments: Arguments =
             [("campaign".to_owned(), campaign.to_string()), (audience.to_owned(), whom)].into();
-        Ok(self.node.jobs.start("issue-coupons", &arguments, (request_id, fingerprint)).await?)
+        Ok(self.node.jobs.start(KIND, &arguments, (request_id, fingerprint)).await?)
     }
 }
 

@@ -208,7 +208,7 @@ impl Coupons for Services {
         let caller = Caller::of_request(&request);
         caller.require_admin()?;
         see_campaign(&caller, "campaign", &request.get_ref().campaign)?;
-        let row = self.0.issue_coupons(request.into_inner()).await?;
+        let row = self.0.issue_coupons(caller.organiser(), request.into_inner()).await?;
         Ok(Response::new(jobs::wire_job(&row)))
     }
 
