@@ -6,13 +6,17 @@
 use std::io::{self, IoSlice};
 use std::pin::Pin;
 use std::sync::{Arc, Weak};
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
+use std::time::Duration;
 
 use http::Version;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::time::{Sleep, sleep};
 
 /// Requests of one port whose tasks have not begun. The connections that are just being read may add theirs.
 const UNSEEN_MAX: usize = 2_048;
+/// How long a connection waits before it looks again whether it may be read.
+const PAUSE_MS_MAX: u64 = 20;
 
 /// The requests of a port that nobody has looked at. Each has a clone of the `Arc`.
 #[derive(Default)]
@@ -32,13 +36,14 @@ impl Intake {
     /// A connection's socket, which lets the requests go first while there are too many. They wait for nothing but their turn. It is written
     /// all the same: refusals that pile up unsent take memory, too.
     pub(super) fn read_in_turn<S>(&self, socket: S) -> InTurn<S> {
-        InTurn { socket, unseen: Arc::downgrade(&self.0) }
+        InTurn { socket, unseen: Arc::downgrade(&self.0), pause: None }
     }
 }
 
 pub(super) struct InTurn<S> {
     socket: S,
     unseen: Weak<()>,
+    pause: Option<Pin<Box<Sleep>>>,
 }
 
 impl<S: AsyncRead + Unpin> AsyncRead for InTurn<S> {
@@ -47,9 +52,11 @@ impl<S: AsyncRead + Unpin> AsyncRead for InTurn<S> {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        if self.unseen.strong_count() > UNSEEN_MAX {
-            context.waker().wake_by_ref();
-            return Poll::Pending;
+        while self.unseen.strong_count() > UNSEEN_MAX {
+            // Of a random length, so that the same connections are not always the first to read again.
+            let new = || Box::pin(sleep(Duration::from_millis(rand::random_range(1..=PAUSE_MS_MAX))));
+            ready!(self.pause.get_or_insert_with(new).as_mut().poll(context));
+            self.pause = None;
         }
         Pin::new(&mut self.socket).poll_read(context, buffer)
     }
@@ -112,8 +119,8 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn a_connection_waits_until_requests_were_looked_at() {
+    #[tokio::test]
+    async fn a_connection_waits_until_requests_were_looked_at() {
         let intake = Intake::default();
         let read = |version| {
             (0..UNSEEN_MAX)
