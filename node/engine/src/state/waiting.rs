@@ -138,7 +138,10 @@ impl State {
 
     /// The same for everybody, after a change of what a buyer may have.
     pub(crate) fn sort_all_lots(&mut self) {
-        let waiters: Vec<_> = self.waitlists.lots.iter().flat_map(|lots| lots.all.iter().copied()).collect();
+        let mut waiters: Vec<_> =
+            self.waitlists.lots.iter().flat_map(|lots| lots.all.iter().copied()).collect();
+        waiters.sort_unstable();
+        waiters.dedup();
         waiters.into_iter().for_each(|slot| self.sort_lots_of(slot));
     }
 
