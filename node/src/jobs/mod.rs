@@ -48,6 +48,11 @@ pub enum StartError {
     Store(#[from] StoreError),
 }
 
+/// The id of the job that a request starts.
+pub(crate) fn name_job(kind: &str, request: RequestId) -> JobId {
+    format!("{kind}-{}", uuid::Uuid::from_bytes(request.0)).into()
+}
+
 pub struct Jobs {
     store: Arc<dyn Store>,
     clock: Arc<Clock>,
@@ -119,7 +124,7 @@ impl Jobs {
         kind.check(arguments).map_err(StartError::Arguments)?;
         let mut arguments = arguments.clone();
         kind.add_starter(&mut arguments, by);
-        let id = JobId::from(format!("{name}-{}", uuid::Uuid::from_bytes(request.0.0)));
+        let id = name_job(name, request.0);
         match self.create_job(id.clone(), name, &arguments, Some(request)).await? {
             CreateOutcome::Created => {
                 let created = self.store.job(&id).await?;

@@ -40,7 +40,7 @@ impl Payments {
         if account.is_none() {
             let Ok(neighbour) = self.find_captured_neighbour(performance, bill).await else { return false };
             let Some(neighbour) = neighbour else { return true };
-            match self.call_provider(self.gateway.find_payment(&neighbour)).await {
+            match self.find_record(&neighbour).await {
                 Ok(None) => {}
                 found => return found.is_ok(),
             }

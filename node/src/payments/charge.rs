@@ -21,7 +21,7 @@ use super::bill::{Bill, is_unclaimed_for_good};
 use super::provider_answer::{ChargeAnswer, ProviderAnswer, interpret_record};
 use super::reference::confirm_key;
 use super::tasks::{Task, TaskGuard};
-use super::{Charge, Confirmation, GatewayError, Payments};
+use super::{Charge, Confirmation, GatewayError, PaymentName, PaymentRecord, Payments};
 use crate::runtime::backoff::Backoff;
 use crate::sale::shard::Shard;
 
@@ -62,7 +62,9 @@ impl Payments {
             bill.charge.idempotency_key = confirm_key(&bill.charge.payment, bill.order, attempt);
             // 2. Send the charge. Most payments end here.
             let is_first = !asks_first && answered + unanswered == 0;
-            let sent = self.call_about_charge(&bill.charge, self.gateway.confirm_charge(&bill.charge)).await;
+            let sent = self
+                .call_about_payment(&bill.charge.payment, self.gateway.confirm_charge(&bill.charge))
+                .await;
             let (is_answered, declined) = match sent {
                 Ok(Confirmation::Captured(receipt)) => return Some(ChargeAnswer::Captured(receipt)),
                 Ok(Confirmation::AwaitingDeposit(deposit)) => {
@@ -135,17 +137,25 @@ impl Payments {
 
     /// Reads the provider's record of a charge.
     pub(super) async fn ask_about_charge(&self, charge: &Charge) -> Result<ProviderAnswer, GatewayError> {
-        let record = self.call_about_charge(charge, self.gateway.find_payment(&charge.payment)).await?;
+        let record = self.find_record(&charge.payment).await?;
         record.map_or(Ok(ProviderAnswer::NotFound), |record| interpret_record(charge, record))
     }
 
-    /// Runs a call that a frontend can cause at will. Those of one organiser leave half of the calls to others.
-    async fn call_about_charge<T>(
+    /// Reads the provider's record of a payment; none if it has no such payment.
+    pub(super) async fn find_record(
         &self,
-        charge: &Charge,
+        payment: &PaymentName,
+    ) -> Result<Option<PaymentRecord>, GatewayError> {
+        self.call_about_payment(payment, self.gateway.find_payment(payment)).await
+    }
+
+    /// Runs a call about one payment. Those of one organiser leave half of the calls to others.
+    pub(super) async fn call_about_payment<T>(
+        &self,
+        payment: &PaymentName,
         call: impl Future<Output = Result<T, GatewayError>>,
     ) -> Result<T, GatewayError> {
-        let Some(organiser) = organiser_of(&charge.payment.order_reference) else {
+        let Some(organiser) = organiser_of(&payment.order_reference) else {
             return self.call_provider(call).await;
         };
         let new = || Arc::new(Semaphore::new(self.config.concurrency_max.div_ceil(2)));

@@ -231,7 +231,7 @@ impl OrderFacts {
         record.has_whole_sum(self.amount_minor, &self.currency)
     }
 
-    fn is_of_amount(&self, record: &PaymentRecord) -> bool {
+    pub(super) fn is_of_amount(&self, record: &PaymentRecord) -> bool {
         record.amount_minor == self.amount_minor && record.currency == self.currency
     }
 

@@ -148,7 +148,7 @@ pub struct TransactionPage {
     pub unreadable: Vec<UnreadableTransaction>,
     /// The key behind which the next page begins; none after the last page.
     pub next_after: Option<String>,
-    /// The organiser whose merchant account comes here and is not listed, since its secret key is missing or not accepted.
+    /// The organiser whose merchant account comes here and is not listed, since its secret key is missing or the provider does not list it.
     pub refused_account: Option<String>,
 }
 

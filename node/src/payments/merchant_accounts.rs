@@ -100,7 +100,8 @@ impl MerchantAccounts {
         };
         let mut page = match listed {
             // The accounts of the others are listed all the same.
-            Err(GatewayError::Misconfigured(_)) if !organiser.is_empty() => {
+            Err(error) if !organiser.is_empty() => {
+                tracing::error!(organiser, %error, "the merchant account of an organiser cannot be listed");
                 TransactionPage { refused_account: Some(organiser.to_owned()), ..TransactionPage::default() }
             }
             listed => listed?,

@@ -125,7 +125,7 @@ pub struct Payments {
     gateway: Arc<dyn PaymentGateway>,
     config: PaymentsConfig,
     permits: Semaphore,
-    /// Half as many for the charges of each organiser.
+    /// Half as many for the payments of each organiser.
     organiser_permits: Mutex<HashMap<Box<str>, Arc<Semaphore>>>,
     store: Arc<dyn Store>,
     clock: Arc<Clock>,

@@ -130,7 +130,7 @@ impl Payments {
                 }
             }
             // 2. Read the payment's record: was the refund made, and may it be sent again?
-            let found = self.call_provider(self.gateway.find_payment(&repayment.cancellation.payment)).await;
+            let found = self.find_record(&repayment.cancellation.payment).await;
             let is_missing = matches!(found, Ok(None));
             match found.map(|record| {
                 record.map_or(Standing::Open, |record| repayment.read_standing(&record, attempts > 0))
@@ -175,7 +175,7 @@ impl Payments {
         let payment = &repayment.cancellation.payment;
         let (mut backoff, mut found, mut unseen_as) = (self.provider_backoff(), None, None);
         for _ in 0..QUESTIONS_MAX {
-            match self.call_provider(self.gateway.find_payment(payment)).await {
+            match self.find_record(payment).await {
                 Err(GatewayError::Unknown { .. }) if guard.ended_because().is_none() => {
                     guard.wait_for_news(backoff.next_pause()).await
                 }
@@ -241,7 +241,8 @@ impl Payments {
         let reference = &cancellation.payment.order_reference;
         cancellation.idempotency_key =
             cancel_key(reference, (repayment.refund, repayment.began_at), named_by, *answered + 1);
-        match self.call_provider(self.gateway.cancel_payment(cancellation)).await {
+        match self.call_about_payment(&cancellation.payment, self.gateway.cancel_payment(cancellation)).await
+        {
             Ok(()) => return Some(RefundAnswer::Done),
             Err(GatewayError::Declined(reason))
                 if ACCOUNT_REFUSALS.contains(&&*reason) && !repayment.is_asked_for =>

@@ -9,6 +9,7 @@
 //! performance. A client that hangs up ends no such call: its change would be made and not recorded.
 
 use std::convert::Infallible;
+use std::future::ready;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -43,19 +44,19 @@ const REFUND: &str = "Orders/RefundOrder";
 /// How the text of a request tells that it is for a buyer.
 const FOR_BUYER: &str = ", buyer_id: ";
 
-/// When a client may repeat a change that could not be recorded.
+/// When a client may repeat a change that could not be recorded, or was one too many.
 const RECORD_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 /// Each call writes to the store, also one that is refused, and on SQLite the sales of everybody wait behind it.
-const CALLS_PER_ORGANISER_MAX: usize = 8;
+const CALLS_PER_ORGANISER_MAX: usize = 16;
 
 /// Knows the methods whose calls are recorded.
 pub(crate) struct Recorder {
     store: Arc<dyn Store>,
     clock: Arc<Clock>,
     methods: HashMap<String, RecordedMethod>,
-    /// By organiser. Only signed tokens add a name.
-    turns: Mutex<HashMap<Box<str>, Arc<Semaphore>>>,
+    /// Those under way, by organiser. Only signed tokens add a name.
+    calls: Mutex<HashMap<Box<str>, Arc<Semaphore>>>,
 }
 
 pub(super) struct RecordedMethod {
@@ -78,14 +79,22 @@ struct RecordedCall {
 
 impl Recorder {
     pub(crate) fn new(store: Arc<dyn Store>, clock: Arc<Clock>) -> Self {
-        Self { store, clock, methods: recorded_methods(), turns: Mutex::default() }
+        Self { store, clock, methods: recorded_methods(), calls: Mutex::default() }
     }
 
-    /// Waits until few enough calls of the caller's organiser are under way. Those of the house never wait.
-    async fn wait_for_turn(&self, caller: &Caller) -> Option<OwnedSemaphorePermit> {
+    /// Counts a call of an organiser until the permit is dropped. Those of the house are not counted.
+    ///
+    /// # Errors
+    /// The organiser has too many under way. The call must not wait: it would keep its request after its client has hung up.
+    fn count_call(&self, caller: Option<&Caller>) -> Result<Option<OwnedSemaphorePermit>, Problem> {
+        let Some(organiser) = caller.and_then(Caller::organiser) else { return Ok(None) };
         let new = || Arc::new(Semaphore::new(CALLS_PER_ORGANISER_MAX));
-        let turns = Arc::clone(self.turns.lock().entry_ref(caller.organiser()?).or_insert_with(new));
-        turns.acquire_owned().await.ok()
+        let calls = Arc::clone(self.calls.lock().entry_ref(organiser).or_insert_with(new));
+        calls.try_acquire_owned().map(Some).map_err(|_| {
+            let what =
+                format!("{CALLS_PER_ORGANISER_MAX} administrative calls of this organiser are under way");
+            Problem::new(Reason::Overloaded, what).retry_after(RECORD_AGAIN_AFTER)
+        })
     }
 
     fn is_recorded(&self, request: &Request<Body>) -> bool {
@@ -217,10 +226,14 @@ where
         if !self.recorder.is_recorded(&request) {
             return Either::Left(self.inner.call(request));
         }
+        let counted = match self.recorder.count_call(request.extensions().get()) {
+            Ok(counted) => counted,
+            Err(problem) => return Either::Right(Box::pin(ready(Ok(Status::from(problem).into_http())))),
+        };
         let (call, request) = RecordedCall::begin(&self.recorder, self.address, request);
         let answered = self.inner.call(request);
         let recorded = tokio::spawn(traces::follow(async move {
-            let _turn = call.recorder.wait_for_turn(&call.caller).await;
+            let _counted = counted;
             let response = answered.await?;
             let recorded = call.end(response.headers()).await;
             Ok(recorded.map_or_else(|problem| Status::from(problem).into_http(), |()| response))

@@ -61,10 +61,11 @@ impl Api {
             "" => None,
             name => Some(names::performance("performance", name)?.into()),
         };
-        if let Some(id) = &performance
-            && self.node.catalog.performance(id).await?.is_none()
-        {
-            return Err(Problem::from_activation(ActivateError::NotFound));
+        let mut created_at = Timestamp(0);
+        if let Some(id) = &performance {
+            let row = self.node.store.performance(id).await?;
+            created_at =
+                from_store(row.ok_or_else(|| Problem::from_activation(ActivateError::NotFound))?.created_at);
         }
         let time = |field, time: Option<_>| {
             time.map(|time| parse_time(&time).map_err(|what| Problem::invalid_field(field, what))).transpose()
@@ -82,6 +83,8 @@ impl Api {
         if request.compare && turn.is_some() {
             tokio::time::sleep(ORGANISER_COMPARES_EVERY).await;
         }
+        // Else an organiser could have all the years of the house's books read, again and again.
+        let from = if turn.is_some() { from.max(created_at.min(to)) } else { from };
         let period = Window { from, to };
         let report = self.node.payments.report_period(performance.as_ref(), period, request.compare).await?;
         drop(turn);

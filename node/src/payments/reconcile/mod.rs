@@ -77,7 +77,7 @@ pub struct Summary {
     pub unreadable: u64,
     /// Of those left, orders whose rows in the store are damaged. They are compared all the same: their journals tell what they are.
     pub damaged: Vec<(PerformanceId, OrderId)>,
-    /// Of those left, organisers whose merchant accounts were not compared, since their secret keys are missing or not accepted.
+    /// Of those left, organisers whose merchant accounts were not compared, since their secret keys are missing or the provider did not list them.
     pub refused_accounts: Vec<String>,
     /// Captured in the window, in minor units, all currencies added up.
     pub captured_minor: i128,

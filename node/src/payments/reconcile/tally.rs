@@ -95,7 +95,7 @@ impl Payments {
 
     /// Reads all transactions of the window that are of this server's orders; with a performance, in the accounts that it is paid into.
     /// Those that cannot be read are named in the log. Returns the organisers whose merchant accounts were left out, since the node lacks their
-    /// secret keys or the provider refuses them.
+    /// secret keys or the provider does not list them.
     pub(in crate::payments) async fn read_transactions(
         &self,
         window: Window,
@@ -113,13 +113,7 @@ impl Payments {
                 None => self.gateway.list_transactions(window, after.as_deref(), PAGE_TRANSACTIONS),
             };
             let page = self.call_provider(call).await?;
-            if let Some(organiser) = page.refused_account {
-                tracing::error!(
-                    organiser,
-                    "the secret key of an organiser is missing, or the payment provider does not accept it"
-                );
-                refused_accounts.push(organiser);
-            }
+            refused_accounts.extend(page.refused_account);
             // Other shops may share the merchant account.
             let is_ours = |payment: &PaymentName| hold_of(&payment.order_reference).is_some();
             for UnreadableTransaction { transaction_key, payment, why } in page.unreadable {

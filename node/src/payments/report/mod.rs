@@ -119,10 +119,10 @@ impl Payments {
         }
         // 2. Compare with the provider's transactions.
         if compares && self.has_books() {
-            // The provider may have money from before our first order, but none of a performance from before its creation.
-            let from = if period.from == Timestamp(0) || performance.is_some() {
+            // A period without a beginning begins when there was something to sell: the provider may have money from before our first order.
+            let from = if period.from == Timestamp(0) {
                 let first_ms = self.find_first_creation(performance).await?.min(first_ms);
-                first_ms.saturating_sub(MARGIN_MS).max(wide.start)
+                first_ms.saturating_sub(MARGIN_MS)
             } else {
                 wide.start
             };
@@ -193,9 +193,8 @@ impl Payments {
             }
         };
         let refused = self.read_transactions(window, performance, add).await?;
-        let describe = |organiser| {
-            format!("the account of {organiser}, to which this node has no key that the provider accepts")
-        };
+        let describe =
+            |organiser| format!("the account of {organiser}, which could not be read: see the log");
         let nameless =
             (nameless > 0).then(|| format!("{nameless} transactions that name no payment: see the log"));
         Ok(refused.into_iter().map(describe).chain(nameless).collect())

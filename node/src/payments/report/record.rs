@@ -6,7 +6,7 @@ use earlybird_persistence::{OrderRow, StoreError};
 use crate::payments::compare::{Comparison, DifferenceKind, OrderFacts};
 use crate::payments::reconcile::payment_name;
 use crate::payments::reference::{hold_of, order_reference};
-use crate::payments::{PaymentName, Payments, paid_outside, repeated_key};
+use crate::payments::{PaymentName, PaymentState, Payments, paid_outside, repeated_key};
 use crate::sale::shard::{read_order_state, refund_reason_name};
 
 /// Most orders with one payment key and hold number that are read.
@@ -20,7 +20,7 @@ impl Payments {
             let Ok(difference) = self.compare_orderless(payment).await else { return false };
             difference
         } else {
-            let Ok(record) = self.call_provider(self.gateway.find_payment(payment)).await else {
+            let Ok(record) = self.find_record(payment).await else {
                 return false;
             };
             let Some((order, facts)) = repeated_key::find_owner(read_all_facts(&rows), record.as_ref())
@@ -33,7 +33,10 @@ impl Payments {
                     row.and_then(|row| row.details.refunds.last()).map_or(0, |refund| refund.amount_minor);
                 let balances = [facts.balance_minor(), facts.balance_minor().saturating_sub(pending_minor)];
                 return record.is_some_and(|record| {
-                    record.payment == *payment && balances.contains(&record.balance_minor)
+                    record.payment == *payment
+                        && matches!(record.state, PaymentState::Captured | PaymentState::Cancelled)
+                        && facts.is_of_amount(&record)
+                        && balances.contains(&record.balance_minor)
                 });
             }
             match facts.compare_with_record(record.as_ref()) {

@@ -241,7 +241,7 @@ fn print_report(report: &ReconcileReport, output: ReconcileOutput, to: &mut dyn 
     }
     if !report.refused_accounts.is_empty() {
         let organisers = report.refused_accounts.join(", ");
-        writeln!(to, "merchant accounts whose secret keys are missing or not accepted: {organisers}")?;
+        writeln!(to, "merchant accounts that could not be read, see the log: {organisers}")?;
     }
     if report.unanswered + report.elsewhere + report.unreadable > 0 {
         writeln!(
@@ -287,7 +287,7 @@ mod tests {
             "1000",
             "1 repaired, 2 left",
             "2 without an answer",
-            "not accepted: blue",
+            "see the log: blue",
         ] {
             assert!(text.contains(part), "{text}");
         }

@@ -1,5 +1,8 @@
 //! A token for one organiser: its owner makes and sees what is that organiser's, beside what others sell.
 
+use std::time::Duration;
+
+use bytes::Bytes;
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::campaign::Discount;
@@ -7,7 +10,14 @@ use earlybird_proto::v1::coupons_client::CouponsClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
-use tonic::Code;
+use futures::stream;
+use http_body_util::StreamBody;
+use hyper::body::Frame;
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+use tonic::body::Body;
+use tonic::{Code, Status};
+use tower::ServiceExt as _;
 
 use super::tokens::{organiser_token, server, token, with};
 use super::{CLUB, catalog, import, performance, reason, request_id};
@@ -168,12 +178,37 @@ async fn an_organiser_does_not_fill_the_queue_of_jobs() {
     let member_ids: Vec<_> = (0..10_000).map(|number| format!("member-{number}")).collect();
     let audience = v1::issue_coupons_request::Audience::Members(v1::MemberList { member_ids });
     // Each is asked for much sooner than it is done.
+    let mut accepted = None;
     for _ in 0..100 {
         let (campaign, audience) = (campaign.get_ref().name.clone(), Some(audience.clone()));
         let request = v1::IssueCouponsRequest { campaign, audience, request_id: request_id() };
-        if let Err(refused) = coupons.issue_coupons(with(&blue, request)).await {
-            return assert_eq!(reason(&refused), (Code::ResourceExhausted, Reason::Overloaded));
+        if let Err(refused) = coupons.issue_coupons(with(&blue, request.clone())).await {
+            assert_eq!(reason(&refused), (Code::ResourceExhausted, Reason::Overloaded));
+            let again = with(&blue, accepted.expect("the first was accepted"));
+            coupons.issue_coupons(again).await.expect("who repeats a request hears of its job");
+            return;
         }
+        accepted = Some(request);
     }
     panic!("all of them were queued");
+}
+
+/// Calls that waited for their turn kept their requests, also after their clients had hung up.
+#[tokio::test]
+async fn an_organiser_with_too_many_administrative_calls_is_refused_at_once() {
+    let (server, blue) = (server().await, organiser_token("blue", "admin"));
+    let (channel, mut calls) = (server.channel(), JoinSet::new());
+    for _ in 0..17 {
+        let without_end = Body::new(StreamBody::new(stream::pending::<Result<Frame<Bytes>, Status>>()));
+        let request = http::Request::post("/earlybird.v1.Catalog/ImportVenue")
+            .header("content-type", "application/grpc")
+            .header("authorization", format!("Bearer {blue}"));
+        calls.spawn(channel.clone().oneshot(request.body(without_end).expect("a request")));
+    }
+    let first = timeout(Duration::from_secs(20), calls.join_next()).await.expect("one is refused");
+    let answer = first.expect("a call").expect("it does not panic").expect("an answer");
+    let refused = Status::from_header_map(answer.headers()).expect("a refusal");
+    assert_eq!(reason(&refused), (Code::ResourceExhausted, Reason::Overloaded));
+    let red = with(&organiser_token("red", "admin"), import("red--club", CLUB));
+    catalog(&server).import_venue(red).await.expect("another organiser has calls of its own");
 }

@@ -88,6 +88,19 @@ async fn organisers_are_paid_into_their_own_accounts() {
 }
 
 #[tokio::test]
+async fn an_account_that_does_not_answer_hides_no_other() {
+    let (house, blue) = (GatewayShop::open().await, GatewayShop::open().await);
+    drop(blue.simulator);
+    let own: Arc<dyn PaymentGateway> = Arc::new(blue.gateway);
+    let (own, folder) = (BTreeMap::from([("blue".to_owned(), own)]), TempDir::new().expect("a folder"));
+    let accounts = MerchantAccounts::open(Arc::new(house.gateway), own, open_store(&folder).await)
+        .await
+        .expect("the store answers");
+    accounts.confirm_charge(&charge_for("aida")).await.expect("it is captured");
+    assert_eq!(list_all(&accounts, 100).await, (vec!["blue".to_owned()], vec!["aida".to_owned()]));
+}
+
+#[tokio::test]
 async fn an_account_with_a_wrong_key_hides_no_other() {
     let (house, red) = (GatewayShop::open().await, GatewayShop::open().await);
     let blue = GatewayShop::with_key("test_sk_another").await;

@@ -12,7 +12,7 @@ use crate::api::Api;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 use crate::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS, IssueError};
-use crate::jobs::Arguments;
+use crate::jobs::{Arguments, name_job};
 
 /// Most members in one request.
 const MEMBERS_NAMED_MAX: usize = 10_000;
@@ -77,7 +77,9 @@ impl Api {
         if let Some(organiser) = organiser {
             // Arguments are stored in the order of their names, and this one is the first.
             let theirs = format!("{{\"campaign\":\"{}", organiser_prefix(organiser));
-            if self.node.store.count_open_jobs(KIND, &theirs).await? >= OPEN_JOBS_PER_ORGANISER_MAX {
+            if self.node.store.count_open_jobs(KIND, &theirs).await? >= OPEN_JOBS_PER_ORGANISER_MAX
+                && self.node.jobs.get(&name_job(KIND, request_id)).await?.is_none()
+            {
                 let what = format!(
                     "{OPEN_JOBS_PER_ORGANISER_MAX} jobs of this organiser are issuing coupons; wait for one to end"
                 );
