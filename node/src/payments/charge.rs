@@ -149,7 +149,8 @@ impl Payments {
         self.call_about_payment(payment, self.gateway.find_payment(payment)).await
     }
 
-    /// Runs a call about one payment. Those of one organiser leave half of the calls to others.
+    /// Runs a call about one payment. Those of one organiser leave half of the calls to others. Reviews do not come this way: they are few at a
+    /// time, and would wait in places that all organisers share.
     pub(super) async fn call_about_payment<T>(
         &self,
         payment: &PaymentName,

@@ -24,8 +24,8 @@ use super::review::{ComparedOrder, REVIEW_MAX, ReviewOutcome, review_each};
 use super::{PaymentName, Payments};
 use crate::runtime::time::to_store;
 
-/// Open differences that a run looks at again, the oldest first, and how long it does so.
-const REVIEWS_MAX: usize = 1_000;
+const PAGE_DIFFERENCES: usize = 100;
+/// How long a run looks at open differences again, the oldest first.
 const REVIEWS_TIME_MAX: Duration = Duration::from_secs(300);
 const COUNT_EVERY: Duration = Duration::from_secs(60);
 
@@ -138,8 +138,8 @@ impl Payments {
             .await;
     }
 
-    /// Looks again at the open differences that were found up to a moment: since they were found, somebody may have set them right. What it does not get to, or
-    /// what the provider does not answer about, is left to the next run.
+    /// Looks again at the open differences that were found up to a moment: somebody may have set them right since. What it does not get to,
+    /// or what the provider does not answer about, is left to the next run.
     ///
     /// # Errors
     /// The store does not answer.
@@ -152,14 +152,12 @@ impl Payments {
 
     async fn review_open_differences(self: &Arc<Self>, before: Timestamp) -> Result<(), ReconcileError> {
         let mut cursor = None;
-        let mut left = REVIEWS_MAX;
-        while left > 0 {
-            let mut page = self.store.list_differences(false, cursor.as_ref(), left.min(100)).await?;
+        loop {
+            let mut page = self.store.list_differences(false, cursor.as_ref(), PAGE_DIFFERENCES).await?;
             page.retain(|row| row.found_at <= to_store(before));
             let Some(last) = page.last() else { return Ok(()) };
             cursor =
                 Some(DifferenceCursor { found_at: last.found_at, payment_key: last.payment_key.clone() });
-            left = left.saturating_sub(page.len());
             let payments = Arc::clone(self);
             let review = move |row: DifferenceRow| {
                 let payments = Arc::clone(&payments);
@@ -172,7 +170,6 @@ impl Payments {
                 }
             }
         }
-        Ok(())
     }
 
     async fn review_difference(self: &Arc<Self>, row: &DifferenceRow) -> Result<(), ReconcileError> {

@@ -176,7 +176,7 @@ impl Payments {
             is_forgotten,
         };
         let Some((_, any)) = orders.first() else { return Ok(Ok(without_payment)) };
-        let record = self.find_record(&any.payment).await?;
+        let record = self.call_provider(self.gateway.find_payment(&any.payment)).await?;
         let Some((order, facts)) = repeated_key::find_owner(orders, record.as_ref()) else {
             return Ok(Ok(without_payment));
         };

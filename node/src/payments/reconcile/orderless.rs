@@ -55,7 +55,7 @@ impl Payments {
         &self,
         payment: &PaymentName,
     ) -> Result<Option<Difference>, GatewayError> {
-        let record = self.find_record(payment).await?;
+        let record = self.call_provider(self.gateway.find_payment(payment)).await?;
         let record =
             record.ok_or_else(|| GatewayError::indefinite("the provider does not know the payment"))?;
         let is_there = record.state == PaymentState::Captured && record.balance_minor > 0;

@@ -20,7 +20,7 @@ impl Payments {
             let Ok(difference) = self.compare_orderless(payment).await else { return false };
             difference
         } else {
-            let Ok(record) = self.find_record(payment).await else {
+            let Ok(record) = self.call_provider(self.gateway.find_payment(payment)).await else {
                 return false;
             };
             let Some((order, facts)) = repeated_key::find_owner(read_all_facts(&rows), record.as_ref())
