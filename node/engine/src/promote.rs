@@ -166,7 +166,8 @@ impl<'s> Promotion<'s> {
                 }
             }
         }
-        // 2. Else draw from a list, which loses who can get nothing more in this entry. So many seats together cost one walk.
+        // 2. Else draw from a list of the eligible. Waiters who can get no further seat in this entry are removed from it for good, so that
+        //    all seats of the entry together cost one walk.
         let list_all = || lots.all.iter().take(lots.eligible as usize).copied().collect();
         let mut remaining: Vec<BuyerSlot> = self.remaining.remove(&category).unwrap_or_else(list_all);
         let (mut barred, mut drawn) = (Vec::new(), None);

@@ -2,24 +2,23 @@
 
 use std::sync::Arc;
 
-use hashbrown::HashMap;
-use parking_lot::Mutex;
-use tokio::sync::Mutex as Turn;
+use tokio::sync::Mutex;
 
 use super::auth::Caller;
 use crate::audit::AuditReport;
+use crate::runtime::per_organiser::PerOrganiser;
 
 #[derive(Default)]
 pub(super) struct Audits {
-    running: Turn<()>,
-    /// By organiser; the house has the empty name. Only signed tokens add a name.
-    turns: Mutex<HashMap<Box<str>, Arc<Turn<()>>>>,
+    running: Mutex<()>,
+    /// The house has the empty name.
+    turns: PerOrganiser<Mutex<()>>,
 }
 
 impl Audits {
-    /// The lock to have while asking for audits and reports. So each organiser waits with one at most, and none keeps the others from theirs.
-    pub(super) fn turn_of(&self, caller: &Caller) -> Arc<Turn<()>> {
-        Arc::clone(self.turns.lock().entry_ref(caller.organiser().unwrap_or_default()).or_default())
+    /// The lock of the caller's organiser, which is held during an audit or a report. So no organiser has more than one audit in the queue.
+    pub(super) fn turn_of(&self, caller: &Caller) -> Arc<Mutex<()>> {
+        self.turns.find_or_make(caller.organiser().unwrap_or_default(), Mutex::default)
     }
 
     /// Runs an audit after those that were asked for before, and counts what it finds.

@@ -49,7 +49,7 @@ pub enum StartError {
 }
 
 /// The id of the job that a request starts.
-pub(crate) fn name_job(kind: &str, request: RequestId) -> JobId {
+fn name_job(kind: &str, request: RequestId) -> JobId {
     format!("{kind}-{}", uuid::Uuid::from_bytes(request.0)).into()
 }
 
@@ -168,6 +168,23 @@ impl Jobs {
             self.wake_up.notify_one();
         }
         Ok(outcome)
+    }
+
+    /// Counts the jobs of a kind that have not ended, and whose argument begins with `prefix`. It must be their first one by name, since
+    /// the store compares only the beginning of the encoded arguments.
+    pub(crate) async fn count_open_jobs(
+        &self,
+        kind: &str,
+        argument: &str,
+        prefix: &str,
+    ) -> Result<u64, StoreError> {
+        let encoded = kind::encode_arguments(&[(argument.to_owned(), prefix.to_owned())].into());
+        self.store.count_open_jobs(kind, encoded.trim_end_matches("\"}")).await
+    }
+
+    /// Whether a request has started a job of this kind already.
+    pub(crate) async fn has_started(&self, kind: &str, request: RequestId) -> Result<bool, StoreError> {
+        Ok(self.store.job(&name_job(kind, request)).await?.is_some())
     }
 
     /// Reads a job; none when there is none of that id.

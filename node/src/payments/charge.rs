@@ -21,7 +21,7 @@ use super::bill::{Bill, is_unclaimed_for_good};
 use super::provider_answer::{ChargeAnswer, ProviderAnswer, interpret_record};
 use super::reference::confirm_key;
 use super::tasks::{Task, TaskGuard};
-use super::{Charge, Confirmation, GatewayError, PaymentName, PaymentRecord, Payments};
+use super::{Cancellation, Charge, Confirmation, GatewayError, PaymentName, PaymentRecord, Payments};
 use crate::runtime::backoff::Backoff;
 use crate::sale::shard::Shard;
 
@@ -62,9 +62,8 @@ impl Payments {
             bill.charge.idempotency_key = confirm_key(&bill.charge.payment, bill.order, attempt);
             // 2. Send the charge. Most payments end here.
             let is_first = !asks_first && answered + unanswered == 0;
-            let sent = self
-                .call_about_payment(&bill.charge.payment, self.gateway.confirm_charge(&bill.charge))
-                .await;
+            let sent =
+                self.call_within_share(&bill.charge.payment, self.gateway.confirm_charge(&bill.charge)).await;
             let (is_answered, declined) = match sent {
                 Ok(Confirmation::Captured(receipt)) => return Some(ChargeAnswer::Captured(receipt)),
                 Ok(Confirmation::AwaitingDeposit(deposit)) => {
@@ -146,12 +145,17 @@ impl Payments {
         &self,
         payment: &PaymentName,
     ) -> Result<Option<PaymentRecord>, GatewayError> {
-        self.call_about_payment(payment, self.gateway.find_payment(payment)).await
+        self.call_within_share(payment, self.gateway.find_payment(payment)).await
     }
 
-    /// Runs a call about one payment. Those of one organiser leave half of the calls to others. Reviews do not come this way: they are few at a
-    /// time, and would wait in places that all organisers share.
-    pub(super) async fn call_about_payment<T>(
+    /// Has the provider refund a payment, or close its virtual account.
+    pub(super) async fn send_cancellation(&self, cancellation: &Cancellation) -> Result<(), GatewayError> {
+        self.call_within_share(&cancellation.payment, self.gateway.cancel_payment(cancellation)).await
+    }
+
+    /// Runs a call about a payment within its organiser's share: half of `concurrency_max`. Reviews call the provider directly, since a
+    /// review that waited here would hold up the reviews of all organisers.
+    async fn call_within_share<T>(
         &self,
         payment: &PaymentName,
         call: impl Future<Output = Result<T, GatewayError>>,
@@ -159,8 +163,8 @@ impl Payments {
         let Some(organiser) = organiser_of(&payment.order_reference) else {
             return self.call_provider(call).await;
         };
-        let new = || Arc::new(Semaphore::new(self.config.concurrency_max.div_ceil(2)));
-        let permits = Arc::clone(self.organiser_permits.lock().entry(organiser.into()).or_insert_with(new));
+        let half = self.config.concurrency_max.div_ceil(2);
+        let permits = self.organiser_permits.find_or_make(organiser, || Semaphore::new(half));
         let _permit = permits.acquire().await.ok();
         self.call_provider(call).await
     }

@@ -209,10 +209,7 @@ impl Payments {
                     ProviderAnswer::Definite(ChargeAnswer::AwaitingDeposit(_))
                     | ProviderAnswer::Open
                     | ProviderAnswer::NotFound,
-                ) => match self
-                    .call_about_payment(&cancellation.payment, self.gateway.cancel_payment(&cancellation))
-                    .await
-                {
+                ) => match self.send_cancellation(&cancellation).await {
                     Ok(()) => return Some(ChargeAnswer::Declined(reason.to_owned())),
                     Err(GatewayError::Unknown { is_answered: false, .. }) => {}
                     Err(_) => attempt += 1,

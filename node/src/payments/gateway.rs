@@ -237,20 +237,12 @@ pub trait PaymentGateway: Send + Sync + 'static {
     async fn cancel_payment(&self, cancellation: &Cancellation) -> Result<(), GatewayError>;
     /// Lists up to `limit` transactions of the window, oldest first, beginning behind the one with the key `after`. One that cannot be
     /// read does not keep the others from being listed: other shops may share the merchant account.
+    /// With a `performance`, merchant accounts that it is not paid into are left out.
     async fn list_transactions(
         &self,
+        performance: Option<&str>,
         window: Window,
         after: Option<&str>,
         limit: usize,
     ) -> Result<TransactionPage, GatewayError>;
-    /// The same, without merchant accounts that nothing of this performance is paid into.
-    async fn list_transactions_for(
-        &self,
-        _performance: &str,
-        window: Window,
-        after: Option<&str>,
-        limit: usize,
-    ) -> Result<TransactionPage, GatewayError> {
-        self.list_transactions(window, after, limit).await
-    }
 }

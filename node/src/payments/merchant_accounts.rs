@@ -81,38 +81,6 @@ impl MerchantAccounts {
         listed.map_err(|error| GatewayError::silence(format!("whose account it is cannot be read: {error}")))
     }
 
-    /// Lists one account after the other, the house's first: all, or those that a performance is paid into.
-    /// A key is that of the account, behind the organiser's name and a slash.
-    async fn list_page(
-        &self,
-        performance: Option<&str>,
-        window: Window,
-        after: Option<&str>,
-        limit: usize,
-    ) -> Result<TransactionPage, GatewayError> {
-        let (organiser, key) = after.and_then(|after| after.split_once('/')).unwrap_or_default();
-        let account =
-            if organiser.is_empty() { Some(&self.house) } else { self.of_organisers.get(organiser) };
-        let key = Some(key).filter(|key| !key.is_empty());
-        let listed = match account {
-            Some(account) => account.list_transactions(window, key, limit).await,
-            None => Err(missing_key(organiser)),
-        };
-        let mut page = match listed {
-            // The accounts of the others are listed all the same.
-            Err(error) if !organiser.is_empty() => {
-                tracing::error!(organiser, %error, "the merchant account of an organiser cannot be listed");
-                TransactionPage { refused_account: Some(organiser.to_owned()), ..TransactionPage::default() }
-            }
-            listed => listed?,
-        };
-        page.next_after = match page.next_after.take() {
-            Some(next) if key != Some(next.as_str()) => Some(format!("{organiser}/{next}")),
-            _ => self.next_account(performance, organiser).await?.map(|next| format!("{next}/")),
-        };
-        Ok(page)
-    }
-
     /// The organiser whose account is listed after this one's.
     async fn next_account(
         &self,
@@ -187,22 +155,35 @@ impl PaymentGateway for MerchantAccounts {
         outcome
     }
 
+    /// Lists one account after the other, the house's first: all, or those that a performance is paid into.
+    /// A key is that of the account, behind the organiser's name and a slash.
     async fn list_transactions(
         &self,
+        performance: Option<&str>,
         window: Window,
         after: Option<&str>,
         limit: usize,
     ) -> Result<TransactionPage, GatewayError> {
-        self.list_page(None, window, after, limit).await
-    }
-
-    async fn list_transactions_for(
-        &self,
-        performance: &str,
-        window: Window,
-        after: Option<&str>,
-        limit: usize,
-    ) -> Result<TransactionPage, GatewayError> {
-        self.list_page(Some(performance), window, after, limit).await
+        let (organiser, key) = after.and_then(|after| after.split_once('/')).unwrap_or_default();
+        let account =
+            if organiser.is_empty() { Some(&self.house) } else { self.of_organisers.get(organiser) };
+        let key = Some(key).filter(|key| !key.is_empty());
+        let listed = match account {
+            Some(account) => account.list_transactions(None, window, key, limit).await,
+            None => Err(missing_key(organiser)),
+        };
+        let mut page = match listed {
+            // The accounts of the others are listed all the same.
+            Err(error) if !organiser.is_empty() => {
+                tracing::error!(organiser, %error, "the merchant account of an organiser cannot be listed");
+                TransactionPage { refused_account: Some(organiser.to_owned()), ..TransactionPage::default() }
+            }
+            listed => listed?,
+        };
+        page.next_after = match page.next_after.take() {
+            Some(next) if key != Some(next.as_str()) => Some(format!("{organiser}/{next}")),
+            _ => self.next_account(performance, organiser).await?.map(|next| format!("{next}/")),
+        };
+        Ok(page)
     }
 }

@@ -57,7 +57,7 @@ mod toss;
 pub mod webhooks;
 mod wrong_amount;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
@@ -83,6 +83,7 @@ pub use toss::TossGateway;
 use crate::config::{Gateway, PaymentsConfig};
 use crate::coupons::Coupons;
 use crate::runtime::clock::Clock;
+use crate::runtime::per_organiser::PerOrganiser;
 use crate::runtime::traces;
 use crate::sale::DueSettlement;
 use crate::sale::directory::Directory;
@@ -126,7 +127,7 @@ pub struct Payments {
     config: PaymentsConfig,
     permits: Semaphore,
     /// Half as many for the payments of each organiser.
-    organiser_permits: Mutex<HashMap<Box<str>, Arc<Semaphore>>>,
+    organiser_permits: PerOrganiser<Semaphore>,
     store: Arc<dyn Store>,
     clock: Arc<Clock>,
     coupons: Arc<Coupons>,
@@ -152,7 +153,7 @@ impl Payments {
         Arc::new(Self {
             gateway,
             permits: Semaphore::new(config.concurrency_max.max(1)),
-            organiser_permits: Mutex::default(),
+            organiser_permits: PerOrganiser::default(),
             config,
             store,
             clock,

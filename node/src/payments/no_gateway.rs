@@ -31,6 +31,7 @@ impl PaymentGateway for OffGateway {
 
     async fn list_transactions(
         &self,
+        _performance: Option<&str>,
         _window: Window,
         _after: Option<&str>,
         _limit: usize,

@@ -241,8 +241,7 @@ impl Payments {
         let reference = &cancellation.payment.order_reference;
         cancellation.idempotency_key =
             cancel_key(reference, (repayment.refund, repayment.began_at), named_by, *answered + 1);
-        match self.call_about_payment(&cancellation.payment, self.gateway.cancel_payment(cancellation)).await
-        {
+        match self.send_cancellation(cancellation).await {
             Ok(()) => return Some(RefundAnswer::Done),
             Err(GatewayError::Declined(reason))
                 if ACCOUNT_REFUSALS.contains(&&*reason) && !repayment.is_asked_for =>

@@ -103,10 +103,7 @@ impl Payments {
                         idempotency_key: return_key(&payment.order_reference, bill.order, began_at, attempt),
                         refund_account: None,
                     };
-                    match self
-                        .call_about_payment(&cancellation.payment, self.gateway.cancel_payment(&cancellation))
-                        .await
-                    {
+                    match self.send_cancellation(&cancellation).await {
                         Ok(()) => return Some(()),
                         Err(GatewayError::Declined(reason)) => {
                             tracing::error!(

@@ -10,6 +10,7 @@ pub(crate) mod https;
 pub(crate) mod last_changes;
 pub(crate) mod low_priority;
 pub(crate) mod panics;
+pub(crate) mod per_organiser;
 pub(crate) mod reload;
 pub(crate) mod ticker;
 pub(crate) mod time;

@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn the_time_of_a_payment_that_is_declined_is_not() {
+    fn the_time_of_a_declined_payment_does_not_count_against_its_buyer() {
         let over_time = LimitsOverTime { unpaid_seat_time_ms_per_day_max: Millis(1), ..LimitsOverTime::NONE };
         let cases =
             [(Form::V6, "no cover", false), (Form::V6, "NOT_SETTLED", true), (Form::V5, "no cover", true)];

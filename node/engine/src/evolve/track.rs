@@ -49,7 +49,7 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) {
 }
 
 /// For how long the buyer could have paid a hold that this entry ends. The time of a payment does not count, nor that in which the store took
-/// nothing, or holds waited. A payment that nobody has settled was none, and all of its time counts.
+/// nothing, or holds waited. The exception is a payment that ends as `NOT_SETTLED`: all of its time counts.
 fn time_to_pay(orders: &Orders, hold: &Hold, entry: &Entry, hold_time: Timestamp) -> Millis {
     let is_unsettled = |order: &Order| match (order.state, entry.events.first()) {
         (OrderStateName::Paying, Some(Event::PaymentDeclined { reason, .. })) => &**reason == NOT_SETTLED,

@@ -19,7 +19,7 @@ pub(crate) struct Buyer {
     pub(crate) last_order: Option<OrderSlot>,
     /// Those of them that a deposit was awaited for which has not come.
     pub(crate) unpaid_deposits: u32,
-    /// Without the holds of resting seats: nobody may have as many of those as there are seats, and each would have to be searched for.
+    /// Empty for [`BuyerId::nobody`], who holds the resting seats: with a whole hall in this list, to remove one would take long.
     pub(crate) holds: SmallVec<[HoldSlot; 4]>,
     /// At most `waitlist_entries_per_buyer_max`, so it is searched by a scan.
     pub(crate) waits: Vec<Wait>,

@@ -35,6 +35,7 @@ use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason, reason_of};
 use crate::cluster::FORWARDED;
 use crate::runtime::clock::Clock;
+use crate::runtime::per_organiser::PerOrganiser;
 use crate::runtime::time::to_store;
 use crate::runtime::traces;
 
@@ -47,7 +48,7 @@ const FOR_BUYER: &str = ", buyer_id: ";
 /// When a client may repeat a change that could not be recorded, or was one too many.
 const RECORD_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
-/// Each call writes to the store, also one that is refused, and on SQLite the sales of everybody wait behind it.
+/// Administrative calls of one organiser at a time. Each writes to the store, also a refused one, and on SQLite all sales wait for that.
 const CALLS_PER_ORGANISER_MAX: usize = 16;
 
 /// Knows the methods whose calls are recorded.
@@ -55,8 +56,8 @@ pub(crate) struct Recorder {
     store: Arc<dyn Store>,
     clock: Arc<Clock>,
     methods: HashMap<String, RecordedMethod>,
-    /// Those under way, by organiser. Only signed tokens add a name.
-    calls: Mutex<HashMap<Box<str>, Arc<Semaphore>>>,
+    /// Limits the recorded calls that are under way.
+    calls: PerOrganiser<Semaphore>,
 }
 
 pub(super) struct RecordedMethod {
@@ -79,7 +80,7 @@ struct RecordedCall {
 
 impl Recorder {
     pub(crate) fn new(store: Arc<dyn Store>, clock: Arc<Clock>) -> Self {
-        Self { store, clock, methods: recorded_methods(), calls: Mutex::default() }
+        Self { store, clock, methods: recorded_methods(), calls: PerOrganiser::default() }
     }
 
     /// Counts a call of an organiser until the permit is dropped. Those of the house are not counted.
@@ -88,8 +89,7 @@ impl Recorder {
     /// The organiser has too many under way. The call must not wait: it would keep its request after its client has hung up.
     fn count_call(&self, caller: Option<&Caller>) -> Result<Option<OwnedSemaphorePermit>, Problem> {
         let Some(organiser) = caller.and_then(Caller::organiser) else { return Ok(None) };
-        let new = || Arc::new(Semaphore::new(CALLS_PER_ORGANISER_MAX));
-        let calls = Arc::clone(self.calls.lock().entry_ref(organiser).or_insert_with(new));
+        let calls = self.calls.find_or_make(organiser, || Semaphore::new(CALLS_PER_ORGANISER_MAX));
         calls.try_acquire_owned().map(Some).map_err(|_| {
             let what =
                 format!("{CALLS_PER_ORGANISER_MAX} administrative calls of this organiser are under way");

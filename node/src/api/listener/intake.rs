@@ -33,13 +33,14 @@ impl Intake {
         CountedRequest { answer, unseen: (version == Version::HTTP_2).then(|| Arc::clone(&self.0)) }
     }
 
-    /// A connection's socket, which lets the requests go first while there are too many. They wait for nothing but their turn. It is written
-    /// all the same: refusals that pile up unsent take memory, too.
+    /// Wraps a connection's socket, so that it is not read while too many requests are unseen. Writing goes on: refusals that pile up
+    /// unsent take memory, too.
     pub(super) fn read_in_turn<S>(&self, socket: S) -> InTurn<S> {
         InTurn { socket, unseen: Arc::downgrade(&self.0), pause: None }
     }
 }
 
+/// A socket that is not read while its port has too many unseen requests.
 pub(super) struct InTurn<S> {
     socket: S,
     unseen: Weak<()>,

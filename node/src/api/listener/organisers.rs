@@ -3,17 +3,16 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 
-use hashbrown::HashMap;
-use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use crate::runtime::per_organiser::PerOrganiser;
 
 /// An organiser may have one of so many parts of the calls under way, and of the memory for clients.
 pub(super) const ORGANISER_PARTS: usize = 4;
 
 pub(super) struct OrganiserShares {
     requests_max: usize,
-    /// By the name in the token. There are as many as the identity provider knows.
-    shares: Mutex<HashMap<Box<str>, Arc<OrganiserShare>>>,
+    shares: PerOrganiser<OrganiserShare>,
 }
 
 pub(super) struct OrganiserShare {
@@ -27,19 +26,18 @@ pub(super) struct OrganiserShare {
 impl OrganiserShares {
     /// For a node that takes so many requests at a time.
     pub(super) fn new(requests_in_flight_max: usize) -> Self {
-        Self { requests_max: requests_in_flight_max.div_ceil(ORGANISER_PARTS), shares: Mutex::default() }
+        Self {
+            requests_max: requests_in_flight_max.div_ceil(ORGANISER_PARTS),
+            shares: PerOrganiser::default(),
+        }
     }
 
     pub(super) fn find_share(&self, organiser: &str) -> Arc<OrganiserShare> {
-        let new = || {
-            let requests = Arc::new(Semaphore::new(self.requests_max));
-            Arc::new(OrganiserShare {
-                requests,
-                kept_from_buyers: self.requests_max / 4,
-                taken_bytes: AtomicUsize::new(0),
-            })
-        };
-        Arc::clone(self.shares.lock().entry_ref(organiser).or_insert_with(new))
+        self.shares.find_or_make(organiser, || OrganiserShare {
+            requests: Arc::new(Semaphore::new(self.requests_max)),
+            kept_from_buyers: self.requests_max / 4,
+            taken_bytes: AtomicUsize::new(0),
+        })
     }
 }
 

@@ -44,7 +44,7 @@ const OWN_PAGES_MAX: usize = 2;
 const FURTHER_PAGES_MAX: usize = 4_096;
 /// So many of those are left to connections that have shown a token, as a proxy before browsers has.
 const PAGES_KEPT_FOR_TOKENS: usize = FURTHER_PAGES_MAX / 4;
-/// How long a request waits for a place, and how many of all connections do: each keeps its task meanwhile.
+/// Requests of all connections that wait for a place, and for how long. Each keeps its task meanwhile.
 const WAITING_PAGES_MAX: usize = 4_096;
 const PAGE_WAIT_MAX: Duration = Duration::from_millis(200);
 /// Once half of the further places are taken, a client is closed unless it reads so much for each page that it keeps there, between two

@@ -83,7 +83,7 @@ impl Api {
         if request.compare && turn.is_some() {
             tokio::time::sleep(ORGANISER_COMPARES_EVERY).await;
         }
-        // Else an organiser could have all the years of the house's books read, again and again.
+        // An organiser's period begins at the performance's creation at the earliest. Else each call could read years of the house's books.
         let from = if turn.is_some() { from.max(created_at.min(to)) } else { from };
         let period = Window { from, to };
         let report = self.node.payments.report_period(performance.as_ref(), period, request.compare).await?;
@@ -132,7 +132,7 @@ impl Payments for Services {
         if payments.is_off() {
             return Err(Problem::payments_off().into());
         }
-        // What this call itself finds needs no second look.
+        // Differences that this call finds are not reviewed a second time.
         let began_at = self.0.node.clock.now();
         let (sender, receiver) = mpsc::channel(MESSAGES_MAX);
         tokio::spawn(traces::follow(async move {

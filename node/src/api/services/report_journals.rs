@@ -1,6 +1,6 @@
 //! Compares a report with the journals: an audit of each also compares its orders, which the report comes from.
 //!
-//! Journals and report both tell which performances are audited: either lacks a performance of which it has lost everything.
+//! A performance is audited if the report or its journal has something of the period: the orders may be lost, or the journal.
 
 use std::collections::BTreeSet;
 

@@ -106,12 +106,12 @@ impl Payments {
         let mut after: Option<String> = None;
         let (mut count, prefix) = (0, performance.map(order_reference_prefix).unwrap_or_default());
         loop {
-            let call = match performance.map(PerformanceId::as_str) {
-                Some(id) => {
-                    self.gateway.list_transactions_for(id, window, after.as_deref(), PAGE_TRANSACTIONS)
-                }
-                None => self.gateway.list_transactions(window, after.as_deref(), PAGE_TRANSACTIONS),
-            };
+            let call = self.gateway.list_transactions(
+                performance.map(PerformanceId::as_str),
+                window,
+                after.as_deref(),
+                PAGE_TRANSACTIONS,
+            );
             let page = self.call_provider(call).await?;
             refused_accounts.extend(page.refused_account);
             // Other shops may share the merchant account.

@@ -153,6 +153,7 @@ impl PaymentGateway for TossGateway {
 
     async fn list_transactions(
         &self,
+        _performance: Option<&str>,
         window: Window,
         after: Option<&str>,
         limit: usize,

@@ -216,7 +216,8 @@ async fn movements_of_money_come_in_pages() {
     let mut found = Vec::new();
     let mut after: Option<String> = None;
     loop {
-        let page = shop.gateway.list_transactions(window, after.as_deref(), 2).await.expect("it answers");
+        let page =
+            shop.gateway.list_transactions(None, window, after.as_deref(), 2).await.expect("it answers");
         let read = page.transactions.into_iter();
         found.extend(read.map(|it| (it.payment.payment_key, it.direction, it.amount_minor)));
         after = page.next_after;
@@ -226,5 +227,5 @@ async fn movements_of_money_come_in_pages() {
     }
     assert_eq!(found, keys);
     let past = Window { from: Timestamp(1_600_000_000_000), to: Timestamp(1_600_000_100_000) };
-    assert_eq!(shop.gateway.list_transactions(past, None, 2).await, Ok(TransactionPage::default()));
+    assert_eq!(shop.gateway.list_transactions(None, past, None, 2).await, Ok(TransactionPage::default()));
 }

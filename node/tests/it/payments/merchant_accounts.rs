@@ -30,7 +30,8 @@ const ALL_TIME: Window = Window { from: Timestamp(1_600_000_000_000), to: Timest
 async fn list_all(accounts: &MerchantAccounts, limit: usize) -> (Vec<String>, Vec<String>) {
     let (mut refused, mut listed, mut after) = (Vec::new(), Vec::new(), None::<String>);
     loop {
-        let page = accounts.list_transactions(ALL_TIME, after.as_deref(), limit).await.expect("it answers");
+        let page =
+            accounts.list_transactions(None, ALL_TIME, after.as_deref(), limit).await.expect("it answers");
         refused.extend(page.refused_account);
         listed.extend(page.transactions.into_iter().map(|movement| movement.payment.payment_key));
         after = page.next_after;
@@ -83,7 +84,7 @@ async fn organisers_are_paid_into_their_own_accounts() {
     let (_, listed) = list_all(&accounts, 1).await;
     let house = ["blue--aida", "carmen", "blue-square--carmen", "blue--aida"];
     assert_eq!(listed, [&house[..], &["blue--carmen"; 2]].concat());
-    let gone = accounts.list_transactions(ALL_TIME, Some("red/x"), 1).await.expect("it answers");
+    let gone = accounts.list_transactions(None, ALL_TIME, Some("red/x"), 1).await.expect("it answers");
     assert_eq!(gone.refused_account.as_deref(), Some("red"), "the rest would be left out unnoticed");
 }
 
@@ -121,7 +122,7 @@ async fn an_account_with_a_wrong_key_hides_no_other() {
         ("aida", None, None),
     ] {
         let page =
-            accounts.list_transactions_for(performance, ALL_TIME, after, 100).await.expect("it answers");
+            accounts.list_transactions(Some(performance), ALL_TIME, after, 100).await.expect("it answers");
         assert_eq!(page.next_after.as_deref(), next, "{performance}");
     }
 }

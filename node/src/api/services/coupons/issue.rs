@@ -12,11 +12,11 @@ use crate::api::Api;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 use crate::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS, IssueError};
-use crate::jobs::{Arguments, name_job};
+use crate::jobs::Arguments;
 
 /// Most members in one request.
 const MEMBERS_NAMED_MAX: usize = 10_000;
-/// All jobs stand in one queue, also those that refund a cancelled performance.
+/// Coupon jobs of one organiser that have not ended. All jobs share one queue, so more would delay the refunds of a cancelled performance.
 const OPEN_JOBS_PER_ORGANISER_MAX: u64 = 4;
 const KIND: &str = "issue-coupons";
 
@@ -75,11 +75,9 @@ impl Api {
         };
         self.node.coupons.terms(&campaign).await?.ok_or_else(no_campaign)?;
         if let Some(organiser) = organiser {
-            // Arguments are stored in the order of their names, and this one is the first.
-            let theirs = format!("{{\"campaign\":\"{}", organiser_prefix(organiser));
-            if self.node.store.count_open_jobs(KIND, &theirs).await? >= OPEN_JOBS_PER_ORGANISER_MAX
-                && self.node.jobs.get(&name_job(KIND, request_id)).await?.is_none()
-            {
+            let jobs = &self.node.jobs;
+            let open = jobs.count_open_jobs(KIND, "campaign", &organiser_prefix(organiser)).await?;
+            if open >= OPEN_JOBS_PER_ORGANISER_MAX && !jobs.has_started(KIND, request_id).await? {
                 let what = format!(
                     "{OPEN_JOBS_PER_ORGANISER_MAX} jobs of this organiser are issuing coupons; wait for one to end"
                 );
