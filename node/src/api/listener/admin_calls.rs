@@ -30,6 +30,7 @@ use tonic::{Code, Status};
 use tower::{Layer, Service};
 
 use super::methods::{DescribedMethod, all_methods, read_description};
+use super::open_call::OpenCall;
 use super::request_text::{RequestText, find_message};
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason, reason_of};
@@ -230,10 +231,12 @@ where
             Ok(counted) => counted,
             Err(problem) => return Either::Right(Box::pin(ready(Ok(Status::from(problem).into_http())))),
         };
+        // The request counts as memory of its client for as long as it is worked on.
+        let open = request.extensions().get::<Arc<OpenCall>>().cloned();
         let (call, request) = RecordedCall::begin(&self.recorder, self.address, request);
         let answered = self.inner.call(request);
         let recorded = tokio::spawn(traces::follow(async move {
-            let _counted = counted;
+            let _counted = (counted, open);
             let response = answered.await?;
             let recorded = call.end(response.headers()).await;
             Ok(recorded.map_or_else(|problem| Status::from(problem).into_http(), |()| response))
@@ -275,7 +278,8 @@ mod tests {
         let decided = Arc::new(Notify::new());
         let mut recorded = record(
             &store,
-            tower::service_fn(|_: Request<Body>| {
+            tower::service_fn(|request: Request<Body>| {
+                drop(request);
                 let decided = Arc::clone(&decided);
                 async move {
                     decided.notified().await;
@@ -283,7 +287,11 @@ mod tests {
                 }
             }),
         );
-        drop(recorded.call(block_seats()));
+        let (mut request, open) = (block_seats(), Arc::new(OpenCall::default()));
+        request.extensions_mut().insert(Arc::clone(&open));
+        drop(recorded.call(request));
+        tokio::task::yield_now().await;
+        assert_eq!(Arc::strong_count(&open), 2, "its memory still counts");
         decided.notify_one();
         let record = async {
             while store.list_admin_calls(None, 1).await.expect("a page").is_empty() {

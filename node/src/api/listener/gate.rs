@@ -25,10 +25,10 @@ use super::methods::{MethodRules, read_methods};
 use super::open_call::{CallRefusals, OpenCall};
 use super::organisers::OrganiserShares;
 use super::oversize;
-use super::places::{Connection, Visitor};
+use super::places::{Connection, Trust, Visitor};
 use super::refusals::{Refusals, out_of_memory, overloaded, refuse};
 use super::request_body::RequestBody;
-use crate::api::auth::{Access, BrowserSessions, Caller, FailedChecks, Verifier};
+use crate::api::auth::{Access, BrowserSessions, Caller, FailedChecks, Role, Verifier};
 use crate::api::errors::{Problem, Reason};
 use crate::cluster::{ClusterKey, FORWARDED};
 use crate::config::GrpcConfig;
@@ -145,6 +145,9 @@ impl Gate {
             require_own_machine(request)?;
         }
         let is_node = self.key.as_ref().is_some_and(|key| key.accept_proof(request));
+        if is_node {
+            connection.raise_trust(Trust::House);
+        }
         if path.starts_with(PEER_PATHS) {
             return admit_peer_call(connection, is_node);
         }
@@ -170,9 +173,7 @@ impl Gate {
         if let Some(organiser) = caller.charged_organiser().filter(|_| !is_forwarded) {
             connection.count_for_organiser(organiser);
         }
-        if caller.subject().is_some() {
-            connection.record_token();
-        }
+        connection.raise_trust(trust_in(&caller));
         let visitor = if is_node { Visitor::Node } else { Visitor::Client };
         let open = Arc::new(OpenCall {
             connection: Some(Arc::clone(connection)),
@@ -188,8 +189,9 @@ impl Gate {
             span: Span::of_call(request.uri().path(), is_forwarded || caller.buyer().is_none()),
         });
 
-        // 6. Limit the length of the body and the time that it may take, and give the services the caller.
-        if method.is_some_and(|method| method.is_stream) {
+        // 6. Limit the length of the body and the time that it may take, and give the services the caller. Streams count their memory
+        //    by the call, and an administrator's change keeps it until it has ended, also after a hang-up.
+        if method.is_some_and(|method| method.is_stream || (method.changes && access.role == Role::Admin)) {
             request.extensions_mut().insert(Arc::clone(&open));
         }
         if method.is_none_or(|method| !method.is_client_stream) {
@@ -315,6 +317,14 @@ impl Gate {
         let bytes_max = if caller.buyer().is_some() { BUYER_REQUEST_BYTES_MAX } else { usize::MAX };
         let body = std::mem::take(request.body_mut());
         *request.body_mut() = Body::new(RequestBody::new(body, bytes_max, arrives_by, call));
+    }
+}
+
+fn trust_in(caller: &Caller) -> Trust {
+    match caller.subject() {
+        None => Trust::Stranger,
+        Some(_) if caller.buyer().is_some() || caller.organiser().is_some() => Trust::Customer,
+        Some(_) => Trust::House,
     }
 }
 

@@ -95,7 +95,7 @@ mod tests {
         assert!(greedy.0.admit(Visitor::Client), "as everybody is who asks for a page");
         let unread = open_all(&greedy.0);
         assert_eq!((unread.len(), open_all(&other.0).len()), (3_074, 2));
-        other.0.record_token();
+        other.0.raise_trust(crate::api::listener::places::Trust::Customer);
         assert_eq!(open_all(&other.0).len(), 1_026, "strangers leave some to who has a token");
         drop(unread);
         assert_eq!(open_all(&other.0).len(), 4_098);

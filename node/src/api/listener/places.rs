@@ -15,7 +15,7 @@
 //! each. If all are busy, an organiser who has more than a share of them makes room for others.
 
 use std::net::{IpAddr, Ipv6Addr};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -58,6 +58,16 @@ const IDLE_TRIES: usize = 32;
 pub(super) enum Visitor {
     Client,
     Node,
+}
+
+/// The most that a connection's callers have proved. To be a client it is enough to ask for a page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Trust {
+    Stranger,
+    /// A valid token or session of a buyer, or of an organiser.
+    Customer,
+    /// Any other valid token, or the key of the cluster.
+    House,
 }
 
 pub(super) struct Places {
@@ -183,7 +193,7 @@ impl Places {
             failed_checks: FailedChecks::default(),
             keeps_failing: Notify::new(),
             is_used: AtomicBool::new(false),
-            has_token: AtomicBool::new(false),
+            trust: AtomicU8::new(Trust::Stranger as u8),
             open_calls: Arc::default(),
             open_pages: Arc::default(),
             own_pages: Arc::new(Semaphore::new(OWN_PAGES_MAX)),
@@ -263,8 +273,7 @@ pub(crate) struct Connection {
     keeps_failing: Notify,
     /// Whether a call was admitted since this was last looked at.
     is_used: AtomicBool,
-    /// Whether a call came with a valid token or session. To be a client it is enough to ask for a page.
-    has_token: AtomicBool,
+    trust: AtomicU8,
     /// Each call has a clone until its response was sent.
     open_calls: Arc<()>,
     /// The same for pages and resources. Anybody may ask for those, so they keep no place from others.
@@ -290,13 +299,18 @@ impl Connection {
         self.visitor.get().is_some() || self.places.admit(self, visitor)
     }
 
-    /// Records that a caller has shown a valid token or session.
-    pub(super) fn record_token(&self) {
-        self.has_token.store(true, Ordering::Relaxed);
+    /// Records what a caller has proved, unless another has proved more.
+    pub(super) fn raise_trust(&self, trust: Trust) {
+        self.trust.fetch_max(trust as u8, Ordering::Relaxed);
+    }
+
+    pub(super) fn trust(&self) -> Trust {
+        let rising = [Trust::Stranger, Trust::Customer, Trust::House];
+        rising[usize::from(self.trust.load(Ordering::Relaxed))]
     }
 
     fn has_token(&self) -> bool {
-        self.has_token.load(Ordering::Relaxed)
+        self.trust() != Trust::Stranger
     }
 
     /// Counts it among the connections of an organiser, unless it has one.

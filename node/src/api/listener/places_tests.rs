@@ -185,7 +185,7 @@ fn a_large_organiser_makes_room_for_others() {
     let connect = |organiser: &str| {
         let place = take(&places).expect("a free place");
         place.0.count_for_organiser(organiser);
-        place.0.record_token();
+        place.0.raise_trust(Trust::Customer);
         place.0.admit(Visitor::Client).then(|| (place.0.open_call(), place))
     };
     let watches: Vec<_> = (0..27).map(|_| connect("blue").expect("there is room")).collect();

@@ -146,12 +146,14 @@ impl ConnectionServer {
             .map_request(|request: Request<Incoming>| request.map(Body::new))
             .map_response(move |answer| count_answer(answer, &unread));
         let (service, intake) = (TowerToHyperService::new(service), Arc::clone(&self.intake));
+        let sender = Arc::clone(connection);
         let service = service_fn(move |request: Request<Incoming>| {
-            intake.count_request(request.version(), hyper::service::Service::call(&service, request))
+            intake.count_request(&sender, request.version(), hyper::service::Service::call(&service, request))
         });
         let reader = Arc::clone(connection);
         let stream = InspectWriter::new(stream, move |sent: &[u8]| reader.count_sent(sent.len()));
-        let served = self.http.serve_connection(TokioIo::new(self.intake.read_in_turn(stream)), service);
+        let stream = self.intake.read_in_turn(connection, stream);
+        let served = self.http.serve_connection(TokioIo::new(stream), service);
         let mut served = std::pin::pin!(served);
         tokio::select! {
             ended = served.as_mut() => {
