@@ -112,6 +112,7 @@ impl Node {
             lanes: lanes.clone(),
             lease: cluster.lease(),
             journal_form: cluster.journal_form(),
+            backlog: payments.backlog(),
             snapshots: snapshots.clone(),
             config: config.shard.clone(),
             on_activation: Box::new(move |shard| resumed.resume_tasks(shard)),

@@ -85,9 +85,9 @@ use crate::coupons::Coupons;
 use crate::runtime::clock::Clock;
 use crate::runtime::per_organiser::PerOrganiser;
 use crate::runtime::traces;
-use crate::sale::DueSettlement;
 use crate::sale::directory::Directory;
 use crate::sale::shard::Shard;
+use crate::sale::{DueBacklog, DueSettlement};
 use provider_health::ProviderHealth;
 use refund::ENDED_BY_HAND;
 use tasks::{RunningTasks, Task, TaskStage};
@@ -154,16 +154,20 @@ impl Payments {
             gateway,
             permits: Semaphore::new(config.concurrency_max.max(1)),
             organiser_permits: PerOrganiser::default(),
+            tasks: Arc::new(RunningTasks::new(DueBacklog::new(config.concurrency_max))),
             config,
             store,
             clock,
             coupons,
-            tasks: Arc::default(),
             awaiting_accounts: Mutex::default(),
             health: ProviderHealth::default(),
             has_differences: AtomicBool::new(true),
             directory: OnceLock::new(),
         })
+    }
+
+    pub(crate) fn backlog(&self) -> Arc<DueBacklog> {
+        Arc::clone(&self.tasks.backlog)
     }
 
     pub(crate) fn set_directory(&self, directory: &Arc<Directory>) {

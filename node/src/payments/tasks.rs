@@ -11,6 +11,8 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
+use crate::sale::{CountedDue, DueBacklog, DueSettlement};
+
 /// The least time between two questions to the provider about one order that webhooks lead to. Anybody can send them.
 pub(super) const WEBHOOK_QUESTIONS_EVERY: Duration = Duration::from_secs(1);
 
@@ -50,10 +52,12 @@ struct RunningTask {
     /// When the stage began.
     since: Instant,
     wake: Arc<Notify>,
+    /// Until it is parked: then it waits for people, not for the provider.
+    counted: Option<CountedDue>,
 }
 
-#[derive(Default)]
 pub(super) struct RunningTasks {
+    pub(super) backlog: Arc<DueBacklog>,
     running: Mutex<HashMap<Task, RunningTask>>,
     /// Refunds that a person has ended, and why.
     ended: Mutex<HashMap<Task, String>>,
@@ -71,6 +75,10 @@ pub(super) struct TaskGuard {
 }
 
 impl RunningTasks {
+    pub(super) fn new(backlog: DueBacklog) -> Self {
+        Self { backlog: Arc::new(backlog), running: Mutex::default(), ended: Mutex::default() }
+    }
+
     /// Returns the stage of a task to wait for, and a guard if the caller is to run it because nobody does yet.
     pub(super) fn join_or_begin(
         self: &Arc<Self>,
@@ -82,7 +90,13 @@ impl RunningTasks {
         }
         let (sender, stage) = watch::channel(TaskStage::Working);
         let wake = Arc::new(Notify::new());
-        let entered = RunningTask { stage: stage.clone(), since: Instant::now(), wake: Arc::clone(&wake) };
+        let counted = match &task {
+            Task::Payment(of, order) => self.backlog.count_due(of, DueSettlement::Payment(*order)),
+            Task::Refund(of, refund) => self.backlog.count_due(of, DueSettlement::Refund(*refund)),
+            Task::Reversion(..) | Task::WrongAmount(..) | Task::LateCapture(..) => None,
+        };
+        let entered =
+            RunningTask { stage: stage.clone(), since: Instant::now(), wake: Arc::clone(&wake), counted };
         running.insert(task.clone(), entered);
         let tasks = Arc::clone(self);
         (stage, Some(TaskGuard { tasks, task, stage: sender, wake, last_news: Mutex::default() }))
@@ -149,6 +163,7 @@ impl TaskGuard {
             && let Some(running) = self.tasks.running.lock().get_mut(&self.task)
         {
             running.since = Instant::now();
+            running.counted = None;
         }
     }
 
@@ -183,7 +198,7 @@ mod tests {
 
     #[test]
     fn a_task_is_worked_on_once_and_ends_with_its_ticket() {
-        let under_way = Arc::new(RunningTasks::default());
+        let under_way = Arc::new(RunningTasks::new(DueBacklog::new(1)));
         let task = Task::Payment(PerformanceId::from("carmen"), OrderId(1));
         let (_, guard) = under_way.join_or_begin(task.clone());
         let guard = guard.expect("the first works on it");

@@ -19,4 +19,4 @@ pub(crate) mod ownership;
 pub mod reply;
 pub mod shard;
 
-pub(crate) use due::DueSettlement;
+pub(crate) use due::{CountedDue, DueBacklog, DueSettlement};

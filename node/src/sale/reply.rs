@@ -13,7 +13,7 @@ pub type Reply = Result<Answer, Failure>;
 pub enum Failure {
     /// The rules do not allow the command. Nothing changed.
     Rejected(Rejection),
-    /// The inbox is full. Nothing changed.
+    /// The inbox is full, or too many payments or refunds of the organiser wait for the provider. Nothing changed.
     Overloaded {
         /// When the caller may retry.
         retry_after: Duration,

@@ -22,7 +22,8 @@ impl Problem {
         match failure {
             Failure::Rejected(rejection) => Self::from_rejection(rejection, performance),
             Failure::Overloaded { retry_after } => {
-                Self::new(Reason::Overloaded, "the queue of the performance is full").retry_after(retry_after)
+                Self::new(Reason::Overloaded, "too much of this performance waits already")
+                    .retry_after(retry_after)
             }
             Failure::DeadlineExceeded => Self::deadline_exceeded(),
             Failure::Unavailable(unavailable) => unavailable.into(),

@@ -27,6 +27,7 @@ async fn a_full_lane_is_no_outage_of_the_store() {
         lane,
         hold_ack_memory: false,
         journal_form: Arc::new(JournalForm::new(Form::NEWEST)),
+        backlog: Arc::new(DueBacklog::new(1)),
         snapshots: mpsc::channel(1).0,
         rest: Sequence(0),
     });

@@ -23,6 +23,7 @@ use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
+use super::DueBacklog;
 use super::lane::{DecidedCommand, Lane, ShardBatch};
 use super::ownership::JournalForm;
 use super::reply::{Failure, Reply, ReplyTo, Unavailable};
@@ -43,6 +44,8 @@ pub(crate) const BATCH_COMMANDS_MAX: usize = 256;
 const EXPIRIES_PER_TICK_MAX: usize = 1_024;
 /// The store counts as there if it has taken something within this time, and as away if it has not taken an append for longer.
 const STORE_SEEN_WITHIN: Duration = Duration::from_millis(100);
+/// When a caller may repeat a payment or refund that was one too many: about as long as the provider takes for one.
+const BACKLOG_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 pub(crate) struct ShardActorArguments {
     pub(crate) shard: Arc<Shard>,
@@ -50,6 +53,7 @@ pub(crate) struct ShardActorArguments {
     /// Whether a hold is acknowledged before it is durable.
     pub(crate) hold_ack_memory: bool,
     pub(crate) journal_form: Arc<JournalForm>,
+    pub(crate) backlog: Arc<DueBacklog>,
     pub(crate) snapshots: mpsc::Sender<SnapshotRequest>,
     /// The last entry after which the store knows the performance at rest.
     pub(crate) rest: Sequence,
@@ -78,6 +82,7 @@ pub(crate) struct ActorState {
     lane: Arc<Lane>,
     hold_ack_memory: bool,
     journal_form: Arc<JournalForm>,
+    backlog: Arc<DueBacklog>,
     snapshots: mpsc::Sender<SnapshotRequest>,
     /// The last entry whose snapshot was asked for because the performance goes to rest after it.
     rest: Sequence,
@@ -137,7 +142,8 @@ impl Actor for ShardActor {
 
 impl ActorState {
     fn new(arguments: ShardActorArguments) -> Self {
-        let ShardActorArguments { shard, lane, hold_ack_memory, journal_form, snapshots, rest } = arguments;
+        let ShardActorArguments { shard, lane, hold_ack_memory, journal_form, backlog, snapshots, rest } =
+            arguments;
         let now = shard.now();
         let mut state = Self {
             timers: Timers::new(now),
@@ -153,6 +159,7 @@ impl ActorState {
             lane,
             hold_ack_memory,
             journal_form,
+            backlog,
             snapshots,
             rest,
         };
@@ -273,6 +280,12 @@ impl ActorState {
                 outcome.replies.push((reply, command.action, refusal));
                 return;
             }
+            // The same while the payment provider is too slow for the organiser.
+            Ok(Decision::Commit(_)) if self.backlog.refuses(&self.shard.performance.id, &command.action) => {
+                let refusal = Err(Failure::Overloaded { retry_after: BACKLOG_RETRY_DELAY });
+                outcome.replies.push((reply, command.action, refusal));
+                return;
+            }
             // 4. Apply the entry to the state. The reply is sent when the entry is durable.
             Ok(Decision::Commit(entry)) => {
                 let (mut decided, answer) = self.apply_entry(state, &entry, instant);
@@ -326,7 +339,11 @@ impl ActorState {
             form: store::Form(entry.form.number()),
             body: Bytes::from(encode_entry(entry)),
         };
-        let projection = project_entry(performance, state, entry);
+        let mut projection = project_entry(performance, state, entry);
+        if let Some(projection) = &mut projection {
+            projection.counted =
+                projection.due.first().and_then(|due| self.backlog.count_due(&performance.id, *due));
+        }
         let span = Span::default();
         (DecidedCommand { row: Some(row), projection, reply: None, news, queued_at: instant, span }, answer)
     }

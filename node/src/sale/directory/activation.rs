@@ -350,6 +350,7 @@ impl Directory {
             lane: Arc::clone(self.lane(bucket)),
             hold_ack_memory,
             journal_form: Arc::clone(&self.parts.journal_form),
+            backlog: Arc::clone(&self.parts.backlog),
             snapshots: self.parts.snapshots.clone(),
             rest,
         };

@@ -84,6 +84,7 @@ pub(crate) struct DirectoryParts {
     pub(crate) lanes: Vec<Arc<Lane>>,
     pub(crate) lease: Arc<Lease>,
     pub(crate) journal_form: Arc<JournalForm>,
+    pub(crate) backlog: Arc<super::DueBacklog>,
     /// Takes performances that want a snapshot.
     pub(crate) snapshots: mpsc::Sender<SnapshotRequest>,
     pub(crate) config: ShardConfig,

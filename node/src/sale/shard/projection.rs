@@ -12,7 +12,7 @@ use super::coupon_changes::coupon_changes;
 use super::order_details::{order_details, storable_text};
 use crate::catalog::{PerformanceChanges, PerformanceInfo};
 use crate::runtime::time::to_store;
-use crate::sale::DueSettlement;
+use crate::sale::{CountedDue, DueSettlement};
 
 /// Rows to be written in the same transaction as the entry.
 #[derive(Debug, Default)]
@@ -24,6 +24,8 @@ pub(crate) struct Projection {
     pub(crate) performance_changes: Option<PerformanceChangesRow>,
     /// Payments and refunds to settle with the provider once the entry is durable.
     pub(crate) due: SmallVec<[DueSettlement; 1]>,
+    /// Counts one of them for its organiser, until a task does.
+    pub(crate) counted: Option<CountedDue>,
 }
 
 /// Whether an event pauses or resumes the sale, changes its terms, or deletes the performance.

@@ -10,6 +10,7 @@ use earlybird_proto::v1::coupons_client::CouponsClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
+use futures::future::join_all;
 use futures::stream;
 use http_body_util::StreamBody;
 use hyper::body::Frame;
@@ -19,9 +20,9 @@ use tonic::body::Body;
 use tonic::{Code, Status};
 use tower::ServiceExt as _;
 
-use super::tokens::{organiser_token, server, token, with};
+use super::tokens::{options_with_tokens, organiser_token, server, token, with};
 use super::{CLUB, catalog, import, performance, reason, request_id};
-use crate::support::Server;
+use crate::support::{Server, provider};
 
 fn summer(prefix: &str, performances: &[&str]) -> v1::CreateCampaignRequest {
     let campaign = v1::Campaign {
@@ -211,4 +212,51 @@ async fn an_organiser_with_too_many_administrative_calls_is_refused_at_once() {
     assert_eq!(reason(&refused), (Code::ResourceExhausted, Reason::Overloaded));
     let red = with(&organiser_token("red", "admin"), import("red--club", CLUB));
     catalog(&server).import_venue(red).await.expect("another organiser has calls of its own");
+}
+
+/// Each payment keeps a task until the provider has answered, also when its caller has given up.
+#[tokio::test]
+async fn an_organiser_with_too_many_payments_at_the_provider_begins_no_further_one() {
+    let (slow, (options, _secret)) = (provider(600_000.0).await, options_with_tokens());
+    let options = options.paying_through(&slow).with("EARLYBIRD_PAYMENTS__CONCURRENCY_MAX", "1");
+    let (server, ops) = (Server::start_with(options).await, token("ops", "admin"));
+    let mut payments = Vec::new();
+    for (organiser, seats) in [("blue", 1..=20), ("red", 1..=1)] {
+        open_house(&server, &ops, &format!("{organiser}--")).await;
+        for seat in seats {
+            let hold = v1::HoldSeatsRequest {
+                buyer_id: format!("buyer-{seat}"),
+                seats: vec![seat],
+                ..hold_request(&format!("performances/{organiser}--night"))
+            };
+            let hold = SeatingClient::new(server.channel()).hold_seats(with(&ops, hold)).await;
+            let v1::Hold { name: hold, buyer_id, amount_minor, .. } = hold.expect("a free seat").into_inner();
+            let (payment_key, request_id) = (request_id(), request_id());
+            payments.push(v1::PayHoldRequest {
+                hold,
+                buyer_id,
+                amount_minor,
+                payment_key,
+                request_id,
+                ..Default::default()
+            });
+        }
+    }
+    let find_refused = async || {
+        let calls = payments.iter().map(async |payment| {
+            let mut payment = with(&ops, payment.clone());
+            payment.set_timeout(Duration::from_secs(2));
+            let answer = OrdersClient::new(server.channel()).pay_hold(payment).await;
+            answer.expect_err("the provider is silent").code() == Code::ResourceExhausted
+        });
+        join_all(calls).await
+    };
+    let refused = find_refused().await;
+    assert_eq!(refused.iter().filter(|is_refused| **is_refused).count(), 20 - 8, "{refused:?}");
+    assert_eq!(refused.last(), Some(&false), "another organiser has a share of its own");
+    assert_eq!(
+        find_refused().await,
+        refused,
+        "who repeats a payment that has begun is not told that nothing was done"
+    );
 }
