@@ -23,13 +23,14 @@ use earlybird_proto::v1::webhooks_client::WebhooksClient;
 use parking_lot::Mutex;
 use ring::hmac;
 use serde_json::Value;
-use tokio::net::TcpSocket;
+use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::net::{TcpListener, TcpSocket};
 use tonic::Code;
 use tonic::transport::Channel;
 
 use super::coupon_orders::{issue, spring};
 use super::house::*;
-use crate::support::Options;
+use crate::support::{Options, PATIENCE};
 
 const MAILS: &str = "receivers/mails";
 
@@ -56,12 +57,11 @@ impl Service {
     /// One that replies so to messages. Returns its URL as well.
     async fn start(reply: impl Fn(&Value) -> Reply + Send + Sync + 'static) -> (Self, String) {
         let (socket, url) = reserve_port();
-        (Self::listen(socket, reply), url)
+        (Self::listen(socket.listen(64).expect("its port is reserved"), reply), url)
     }
 
-    fn listen(socket: TcpSocket, reply: impl Fn(&Value) -> Reply + Send + Sync + 'static) -> Self {
+    fn listen(listener: TcpListener, reply: impl Fn(&Value) -> Reply + Send + Sync + 'static) -> Self {
         let service = Self { reply: Arc::new(reply), requests: Arc::default() };
-        let listener = socket.listen(64).expect("its port is reserved");
         let app = Router::new().fallback(take_request).with_state(service.clone());
         tokio::spawn(async move { axum::serve(listener, app).await });
         service
@@ -325,12 +325,32 @@ async fn a_receiver_that_was_away_hears_all_in_its_order() {
         house.hold(buyer, &[seat]).await.expect("a free seat");
     }
     eventually("the failure is known", async || list(&house, Became::Failed).await.pop()).await;
-    let mails = Service::listen(socket, |_| Reply::Late);
+    let mails = Service::listen(socket.listen(64).expect("its port is reserved"), |_| Reply::Late);
     mails.until_told(&["HELD ann", "HELD ben", "HELD cid"]).await;
     eventually("it has accepted them", async || {
         (list(&house, Became::Delivered).await.len() == 3).then_some(())
     })
     .await;
+}
+
+#[tokio::test]
+async fn a_receiver_that_dies_or_answers_twice_misses_nothing() {
+    let house = House::build(plan()).await;
+    let (socket, url) = reserve_port();
+    let listener = socket.listen(64).expect("its port is reserved");
+    client(&house).put_receiver(receiver(MAILS, &url)).await.expect("a receiver");
+    for (seat, buyer) in (0..).zip(["ann", "ben", "cid"]) {
+        house.hold(buyer, &[seat]).await.expect("a free seat");
+    }
+    // It dies before its answer, then in the middle of it. The second of two answers must not count for the next change.
+    for answer in [String::new(), "HTTP/1.1 20".to_owned(), "HTTP/1.1 204 No Content\r\n\r\n".repeat(2)] {
+        let accepted = tokio::time::timeout(PATIENCE, listener.accept()).await.expect("it is tried again");
+        let (mut connection, mut request) = (BufReader::new(accepted.expect("a connection").0), Vec::new());
+        connection.read_until(b'}', &mut request).await.expect("a request");
+        assert!(String::from_utf8_lossy(&request).contains("\"ann\""), "it comes until it is accepted");
+        connection.write_all(answer.as_bytes()).await.expect("the node waits");
+    }
+    Service::listen(listener, |_| ACCEPTED).until_told(&["HELD ben", "HELD cid"]).await;
 }
 
 #[tokio::test]
