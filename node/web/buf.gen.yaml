@@ -7,6 +7,7 @@ inputs:
       - earlybird.v1.Catalog.GetVenue
       - earlybird.v1.Catalog.ListSeats
       - earlybird.v1.Catalog.GetPerformance
+      - earlybird.v1.Seating.GetSeatMap
       - earlybird.v1.Seating.WatchSeatMap
       - earlybird.v1.Seating.HoldSeats
       - earlybird.v1.Seating.HoldBestAvailable

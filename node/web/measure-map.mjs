@@ -66,13 +66,22 @@ function move([kind, lengthMs]) {
   });
 }
 
+/** Runs in the page, from its start: notes when the frame is over in which the seats were first drawn. */
+function noteUsable() {
+  const isDrawn = () => document.querySelector("earlybird-seat-map")?.map?.layers;
+  window.usable = new Promise(resolve => {
+    const look = () => (isDrawn() ? resolve(performance.now()) : setTimeout(look, 5));
+    look();
+  });
+}
+
 async function measure(browser, house, slowness) {
   const page = await (await browser.newContext({ viewport: { width: 1280, height: 800 } })).newPage();
+  await page.addInitScript(noteUsable);
   const session = await page.context().newCDPSession(page);
   await session.send("Emulation.setCPUThrottlingRate", { rate: slowness });
   await page.goto(house.page());
-  // The seats are drawn as they are now, and the page answers.
-  const usableMs = await page.waitForFunction(() => document.querySelector("earlybird-seat-map").state?.sale.version > 0n && performance.now()).then(value => value.jsonValue());
+  const usableMs = await page.evaluate(() => window.usable);
   await sleep(1000);
   const zoom = await page.evaluate(move, ["zoom", MOVING_MS]);
   await page.evaluate(() => document.querySelector("earlybird-seat-map").showBlock(3));

@@ -26,10 +26,10 @@ export async function visit(url, options) {
   page = await openPage(browser, url, options);
 }
 
-/** Waits until the map shows the seats as they are. */
+/** Waits until the map shows the seats as they are, and follows them. */
 export async function findMap() {
   await page.waitForSelector("earlybird-seat-map canvas");
-  await eventually("seat map", () => page.evaluate(() => document.querySelector("earlybird-seat-map").state?.sale.version > 0n));
+  await eventually("seat map", () => page.evaluate(() => document.querySelector("earlybird-seat-map").state?.sale.liveSince < Infinity));
 }
 
 /** Opens a house, and its page with these attributes. The one before it is closed: a node that still runs keeps its tests from ending. */

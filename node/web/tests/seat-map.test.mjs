@@ -28,6 +28,14 @@ test("two seats are chosen, held and given back by mouse", async () => {
   assert.deepEqual(page.faults, []);
 });
 
+test("the first picture has the seats that are taken, before any is followed", async () => {
+  await open();
+  await holdFor("ben", [0, 1]);
+  await page.route("**/WatchSeatMap", route => route.abort());
+  await page.reload();
+  await element().locator(".bar").getByText("58 of 60 places left").waitFor();
+});
+
 test("a small hall shows where one is, and leads elsewhere", async () => {
   await open({ plan: "arena" });
   const overview = element().locator(".overview");

@@ -78,6 +78,8 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
     },
     on: { press: seat => desk.showSeat(seat), openBlock: block => map.showBlock(block), point: () => {}, move: () => {} },
   });
+  repaint(null);
+  pause.render();
   const showTools = () => {
     const buttons = LOOKS.map(each => h("button", { type: "button", "data-look": each, "aria-pressed": String(each === look) }, words.looks[each]));
     update(tools, [h("div", { class: "choice" }, buttons), ...(look === "demand" ? [demand.describe(DEMAND[scheme()].colors)] : []), h("button", { type: "button", class: "whole" }, words.wholeHall)]);

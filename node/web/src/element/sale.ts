@@ -51,7 +51,7 @@ export class Sale {
   /** The `etag` that the performance has, which may be newer than what was read. */
   private etag: string;
 
-  private constructor(private readonly api: Api, performance: Performance, readonly venue: Venue, readonly hall: Hall) {
+  private constructor(private readonly api: Api, performance: Performance, seats: SeatMapMessage, readonly venue: Venue, readonly hall: Hall) {
     this.states = new Uint8Array(hall.count);
     this.freeOfBlock = new Uint32Array(hall.blocks.length);
     this.prices = hall.categories.map(category => ({ category, amount: 0, color: 0, free: 0, total: 0 }));
@@ -60,7 +60,7 @@ export class Sale {
     this.isCancelled = performance.cancellation !== undefined;
     this.etag = performance.etag;
     this.setTerms(performance);
-    this.count();
+    this.startOver(seats);
   }
 
   private setTerms(performance: Performance) {
@@ -92,10 +92,11 @@ export class Sale {
     let refusals = 0;
     for (let pause = RETRY_MS.first; ; pause = Math.min(pause * 2, RETRY_MS.max)) {
       try {
-        const performance = await api.catalog.getPerformance({ name });
+        // With the states of the seats, or the first picture would show all of them as free.
+        const [performance, seats] = await Promise.all([api.catalog.getPerformance({ name }), api.seating.getSeatMap({ performance: name })]);
         const [venue, rows] = await Promise.all([api.catalog.getVenue({ name: performance.venue }), server === null ? null : fetchRows(server, performance.venue)]);
         const hall = buildHall(rows ?? (await listRows(api, venue)), venue.categories, venue.areas.map(readArea));
-        return new Sale(api, performance, venue, hall);
+        return new Sale(api, performance, seats, venue, hall);
       } catch (error) {
         const failure = explain(error);
         if (failure.isTokenRefused) refusals++;

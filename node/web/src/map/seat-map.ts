@@ -50,7 +50,12 @@ export class SeatMap {
   view: View = { scale: 1, x: 0, y: 0 };
   private readonly context = this.canvas.getContext("2d", { alpha: false })!;
   private readonly painter: Painter;
-  private readonly observer = new ResizeObserver(() => this.resize());
+  private readonly observer = new ResizeObserver(() => {
+    this.isLaidOut = true;
+    this.resize();
+  });
+  /** Whether the page has given it its size. What is painted before that would be painted again. */
+  private isLaidOut = false;
   private layers: Layers | null = null;
   /** The scale at which the whole hall fits. */
   private home = 1;
@@ -204,13 +209,13 @@ export class SeatMap {
     if (wasWhole) this.showHall(false);
     else this.go(centerOn(middle[0], middle[1], scale, this.size), Boolean(this.flight));
     // A canvas is empty once its size changed: to wait for the next frame would flicker.
-    if (!isFirst) this.draw(performance.now());
+    this.draw(performance.now());
   }
 
   private draw(now: number) {
     cancelAnimationFrame(this.frame);
     this.frame = 0;
-    if (!this.size.width) return;
+    if (!this.size.width || !this.isLaidOut) return;
     if (this.flight) this.fly(now);
     const start = performance.now();
     const { hall, labels, drawOver } = this.options;
