@@ -28,7 +28,10 @@ const api = {
     getVenue: async () => venue,
     listSeats: async () => ((seatsRead += 1), { seats, nextPageToken: "" }),
   },
-  seating: { watchSeatMap: () => news },
+  seating: {
+    getSeatMap: async () => ({ states: new Uint8Array(seats.length), version: 0n, generation: 0n }),
+    watchSeatMap: () => news,
+  },
 };
 
 beforeEach(() => {
