@@ -78,6 +78,7 @@ impl Payments {
         }
         crash_here_in_tests("deposit-awaited");
         // 2. Answer the callers, who are not to wait for days.
+        guard.leave_backlog();
         guard.set_stage(TaskStage::Parked);
         let (mut pause, mut backoff) = (ASK_EVERY, self.provider_backoff());
         loop {

@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use super::Payments;
 use crate::coupons::{CouponError, price_seats};
 use crate::runtime::failpoint::crash_here_in_tests;
-use crate::sale::reply::{Failure, Reply, Unavailable};
+use crate::sale::reply::{Failure, Reply};
 use crate::sale::shard::Shard;
 
 impl Payments {
@@ -110,8 +110,7 @@ fn is_left_over(shard: &Shard, coupon: CouponId, reply: &Reply) -> bool {
         Err(Failure::Rejected(Rejection::PaymentInProgress(order))) => {
             order_is(order, &|order| order.coupon.is_none_or(|other| *other.coupon != *coupon.to_string()))
         }
-        Err(Failure::Unavailable(Unavailable::OutboxFull)) => true,
-        Ok(_) | Err(Failure::Unavailable(_)) => false,
-        Err(Failure::Rejected(_) | Failure::Overloaded { .. } | Failure::DeadlineExceeded) => true,
+        Ok(_) => false,
+        Err(failure) => failure.has_changed_nothing(),
     }
 }

@@ -73,7 +73,7 @@ impl Payments {
         let reply = shard.submit_and_wait(command, Some(expires_at)).await;
         // 5. Delete the account if it is certain that no refund needs it.
         let is_under_way = |state: &State| state.pending_refund_of(order).is_some();
-        let is_definite = matches!(reply, Ok(_) | Err(Failure::Rejected(_)));
+        let is_definite = reply.as_ref().err().is_none_or(Failure::has_changed_nothing);
         if is_kept && is_definite && !shard.read_state(is_under_way) {
             // If this fails, the account of the order's next refund overwrites it.
             drop(self.store.forget_refund_account(&performance, row, &account).await);

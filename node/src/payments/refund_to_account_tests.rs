@@ -65,6 +65,17 @@ async fn kept(node: &Node, shard: &Shard) -> Option<RefundAccount> {
     kept.expect("the store answers")
 }
 
+/// The money of a later cancellation went to the account of a request that had been told that nothing was done.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_account_of_a_refund_that_was_one_too_many_is_not_kept() {
+    let (node, shard) = House::new().start(&Config::default()).await;
+    buy(&node, &shard).await;
+    shard.refuse_commands(Unavailable::OutboxFull);
+    assert_eq!(ask(&node, &shard, 3).await, Err(Failure::Unavailable(Unavailable::OutboxFull)));
+    assert_eq!(kept(&node, &shard).await, None);
+    node.drain().await;
+}
+
 /// Both accounts were stored, and the money went to that of the request that was refused.
 #[tokio::test(flavor = "multi_thread")]
 async fn of_two_refunds_at_once_the_account_of_the_accepted_one_is_kept() {

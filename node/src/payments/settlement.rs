@@ -115,6 +115,10 @@ impl Payments {
         let look = |shard: &Arc<Shard>| shard.read_state(|state| read_repayment(performance, state, refund));
         let Ok(Some(mut repayment)) = self.read_shard(performance, look).await else { return None };
         let order = repayment.order;
+        if !repayment.is_asked_for {
+            // Those of a cancelled performance may be thousands, and must not keep buyers of others from theirs.
+            guard.leave_backlog();
+        }
         repayment.cancellation.refund_account = self.find_account(performance, order).await;
         crash_here_in_tests("refund-begun");
         // 2. Have the provider pay it back, until its answer is definite.

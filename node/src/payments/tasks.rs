@@ -52,7 +52,6 @@ struct RunningTask {
     /// When the stage began.
     since: Instant,
     wake: Arc<Notify>,
-    /// Until it is parked: then it waits for people, not for the provider.
     counted: Option<CountedDue>,
 }
 
@@ -163,6 +162,12 @@ impl TaskGuard {
             && let Some(running) = self.tasks.running.lock().get_mut(&self.task)
         {
             running.since = Instant::now();
+        }
+    }
+
+    /// From now on the task does not count for its organiser.
+    pub(super) fn leave_backlog(&self) {
+        if let Some(running) = self.tasks.running.lock().get_mut(&self.task) {
             running.counted = None;
         }
     }

@@ -48,7 +48,7 @@ impl DueBacklog {
     /// Whether a command would begin a payment or refund of an organiser who has too many. A cancellation goes on at its own pace.
     pub(crate) fn refuses(&self, performance: &PerformanceId, action: &Action) -> bool {
         let counts = match action {
-            Action::BeginPayment { .. } => &self.payments,
+            Action::BeginPayment { amount_minor: 1.., .. } => &self.payments,
             Action::BeginRefund { by: RefundBy::Buyer(_) | RefundBy::Admin { .. }, .. } => &self.refunds,
             _ => return false,
         };

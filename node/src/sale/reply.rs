@@ -24,6 +24,16 @@ pub enum Failure {
     Unavailable(Unavailable),
 }
 
+impl Failure {
+    /// Whether it is certain that the command has changed nothing.
+    pub(crate) fn has_changed_nothing(&self) -> bool {
+        match self {
+            Self::Rejected(_) | Self::Overloaded { .. } | Self::DeadlineExceeded => true,
+            Self::Unavailable(reason) => *reason == Unavailable::OutboxFull,
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unavailable {
     /// The store does not answer.
