@@ -22,6 +22,7 @@ use tower::ServiceExt as _;
 
 use super::tokens::{options_with_tokens, organiser_token, server, token, with};
 use super::{CLUB, catalog, import, performance, reason, request_id};
+use crate::chaos::eventually;
 use crate::support::{Server, provider};
 
 fn summer(prefix: &str, performances: &[&str]) -> v1::CreateCampaignRequest {
@@ -251,8 +252,14 @@ async fn an_organiser_with_too_many_payments_at_the_provider_begins_no_further_o
         });
         join_all(calls).await
     };
-    let refused = find_refused().await;
-    assert_eq!(refused.iter().filter(|is_refused| **is_refused).count(), 20 - 8, "{refused:?}");
+    // A payment counts twice for the moment in which it gets its task, so one round may begin fewer.
+    let refused = eventually("the share is used up", async || {
+        let refused = find_refused().await;
+        let begun = refused[..20].iter().filter(|is_refused| !**is_refused).count();
+        assert!(begun <= 8, "{refused:?}");
+        (begun == 8).then_some(refused)
+    })
+    .await;
     assert_eq!(refused.last(), Some(&false), "another organiser has a share of its own");
     assert_eq!(
         find_refused().await,
