@@ -1,4 +1,4 @@
-//! Work at the payment provider that a durable entry makes due.
+//! Work at the payment provider that a durable entry makes due, and how much of it one organiser may have waiting.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use earlybird_proto::names::organiser_of;
 
 use crate::runtime::per_organiser::PerOrganiser;
 
-/// An organiser may have so many payments waiting for each call that the provider gets at once, and as many refunds.
+/// Multiplied by `payments.concurrency_max`, this is how many payments of one organiser may wait; and as many refunds.
 const WAITING_PER_CALL_MAX: usize = 8;
 
 /// A payment or refund that has begun and must be settled with the provider.
@@ -52,7 +52,7 @@ impl DueBacklog {
             Action::BeginRefund { by: RefundBy::Buyer(_) | RefundBy::Admin { .. }, .. } => &self.refunds,
             _ => return false,
         };
-        // One reference is kept for the organiser, and one is this.
+        // Two references stand for no settlement: the one in the map, and `counted`.
         count_in(counts, performance)
             .is_some_and(|counted| Arc::strong_count(&counted.0) - 2 >= self.waiting_max)
     }

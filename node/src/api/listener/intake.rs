@@ -22,7 +22,7 @@ const UNSEEN_MAX: usize = 2_048;
 /// How long a connection waits before it looks again whether it may be read.
 const PAUSE_MS_MAX: u64 = 20;
 
-/// The requests of a port that nobody has looked at. Each has a clone of the `Arc` for the trust in its connection.
+/// The requests of a port that nobody has looked at. Each has a clone of one of these `Arc`s, by its connection's [`Trust`].
 #[derive(Default)]
 pub(super) struct Intake {
     of_strangers: Arc<()>,
@@ -31,6 +31,7 @@ pub(super) struct Intake {
 }
 
 impl Intake {
+    /// The count that the requests of this connection belong to.
     fn unseen_beside(&self, connection: &Connection) -> &Arc<()> {
         match connection.trust() {
             Trust::Stranger => &self.of_strangers,

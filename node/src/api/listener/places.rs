@@ -60,7 +60,7 @@ pub(super) enum Visitor {
     Node,
 }
 
-/// The most that a connection's callers have proved. To be a client it is enough to ask for a page.
+/// The best credentials that any call on a connection has shown. A [`Visitor::Client`] may have shown none: pages need no token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Trust {
     Stranger,
@@ -299,7 +299,7 @@ impl Connection {
         self.visitor.get().is_some() || self.places.admit(self, visitor)
     }
 
-    /// Records what a caller has proved, unless another has proved more.
+    /// Records the credentials of a call. The trust in a connection never falls.
     pub(super) fn raise_trust(&self, trust: Trust) {
         self.trust.fetch_max(trust as u8, Ordering::Relaxed);
     }

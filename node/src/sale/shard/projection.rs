@@ -24,7 +24,7 @@ pub(crate) struct Projection {
     pub(crate) performance_changes: Option<PerformanceChangesRow>,
     /// Payments and refunds to settle with the provider once the entry is durable.
     pub(crate) due: SmallVec<[DueSettlement; 1]>,
-    /// Counts one of them for its organiser, until a task does.
+    /// Counts the due payment or refund in its organiser's backlog until the entry is durable. Then its task counts it.
     pub(crate) counted: Option<CountedDue>,
 }
 
