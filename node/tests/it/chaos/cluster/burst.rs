@@ -62,8 +62,14 @@ impl OnSale<'_> {
         (self.owner + 1) % self.victim.servers.len()
     }
 
-    /// Waits until another node has the performance.
+    /// Waits until another node has the performance of an owner that failed, which must be in time (L1).
     pub(super) async fn until_taken_over(&self) {
+        self.until_elsewhere().await;
+        assert!(self.began.elapsed() < RECOVERY_BOUND, "L1: {:?}", self.began.elapsed());
+    }
+
+    /// Waits until another node has the performance.
+    pub(super) async fn until_elsewhere(&self) {
         let taken = async || {
             let now = self.cluster().routing(self.other(), self.sold).await;
             let taken = !now.node.is_empty() && now.node != self.before.node;
@@ -71,7 +77,6 @@ impl OnSale<'_> {
         };
         let owner = eventually("another node takes over", taken).await;
         println!("{} instead of {} after {:?}", owner, self.before.node, self.began.elapsed());
-        assert!(self.began.elapsed() < RECOVERY_BOUND, "{:?}", self.began.elapsed());
     }
 
     /// Nothing is waited for here: so long the fault lasts.

@@ -155,7 +155,7 @@ async fn an_on_sale_outlives_its_operators() {
         .await;
         println!("{moved} moved in {:?}", sale.began.elapsed());
         assert!(moved > 500, "two thirds of the buckets were elsewhere");
-        sale.until_taken_over().await;
+        sale.until_elsewhere().await;
     })
     .await;
 
