@@ -8,7 +8,7 @@ use crate::cluster::{
     ClusterView, LEASE_MAX, Leader, NewNode, NodeRow, NodeState, OwnerRow, PinRow, Renewal, Renewals,
 };
 use crate::error::StoreError;
-use crate::ids::{Epoch, Form, Incarnation, ViewVersion};
+use crate::ids::{Epoch, Form, Incarnation, NodeId, ViewVersion};
 use crate::options::whole_ms;
 use crate::queries::saturating;
 use crate::rows::{bucket, corrupt, unsigned};
@@ -21,7 +21,8 @@ pub(crate) type PinColumns = (i64, bool, Option<String>, Option<String>);
 pub(crate) type RenewalColumns = (i64, Option<String>, Option<i64>, Option<i64>, Option<i64>, Option<i64>);
 
 type NodeColumns = (String, i64, String, i64, u8, String, i64);
-type OwnerColumns = (i32, String, i64, i64);
+/// A run of a node, its buckets, and their epochs in the same order.
+type OwnerColumns = (String, i64, Vec<i32>, Vec<i64>);
 
 pub(crate) fn view((version, schema, nodes, owners, pins): ViewColumns) -> Result<ClusterView, StoreError> {
     let pin = |(performance, number, node): (String, i32, String)| {
@@ -31,11 +32,13 @@ pub(crate) fn view((version, schema, nodes, owners, pins): ViewColumns) -> Resul
             node: node.into(),
         })
     };
+    let mut owners: Vec<_> = rows(&owners, "bucket_owner", buckets_of_run)?.into_iter().flatten().collect();
+    owners.sort_unstable_by_key(|owner| owner.bucket);
     Ok(ClusterView {
         version: self::version(version)?,
         form: Form::of_schema(schema),
         nodes: rows(&nodes, "node", node)?,
-        owners: rows(&owners, "bucket_owner", owner)?,
+        owners,
         pins: rows(&pins, "pin", pin)?,
     })
 }
@@ -132,11 +135,12 @@ fn state(text: &str, of: &str) -> Result<NodeState, StoreError> {
     found.ok_or_else(|| corrupt(of, format_args!("has the state {text:?}")))
 }
 
-fn owner((number, node, incarnation, epoch): OwnerColumns) -> Result<OwnerRow, StoreError> {
-    Ok(OwnerRow {
-        bucket: bucket(number, "bucket_owner")?,
-        node: node.into(),
-        incarnation: Incarnation(unsigned(incarnation, "bucket_owner")?),
-        epoch: Epoch(unsigned(epoch, "bucket_owner")?),
-    })
+fn buckets_of_run((node, incarnation, buckets, epochs): OwnerColumns) -> Result<Vec<OwnerRow>, StoreError> {
+    let of = "bucket_owner";
+    let (incarnation, node) = (Incarnation(unsigned(incarnation, of)?), NodeId::from(node));
+    let owner = |(number, epoch)| {
+        let (bucket, epoch) = (bucket(number, of)?, Epoch(unsigned(epoch, of)?));
+        Ok(OwnerRow { bucket, node: node.clone(), incarnation, epoch })
+    };
+    buckets.into_iter().zip(epochs).map(owner).collect()
 }

@@ -310,6 +310,9 @@ impl Cluster {
 
     /// Buckets without a living owner that placement gives to this node.
     fn claimable_buckets(&self, view: &View) -> Vec<Bucket> {
+        if Bucket::all().all(|bucket| view.owner(bucket).is_some_and(|owner| owner.node.is_some())) {
+            return Vec::new();
+        }
         // Buckets of a draining node are planned to move, too, but they still have an owner.
         let mine = |planned: &Move| {
             (planned.from.is_none() && *planned.to == *self.node.as_str()).then_some(planned.bucket)

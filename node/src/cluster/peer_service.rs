@@ -75,7 +75,6 @@ impl Peer for PeerService {
         let cluster = &self.cluster;
         cluster.record_owner(bucket, cluster.node(), epoch);
         received.await.map_err(|error| Status::internal(error.to_string()))?;
-        cluster.request_refresh();
         Ok(Response::new(ReceiveResponse {}))
     }
 

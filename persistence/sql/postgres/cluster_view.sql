@@ -1,4 +1,4 @@
--- One statement, so that everything is of one moment.
+-- One statement, so that everything is of one moment. Every node reads it at each handoff, so an owner is named once for all its buckets.
 SELECT version,
     (SELECT max(version) FROM earlybird_schema),
     (
@@ -8,8 +8,11 @@ SELECT version,
         FROM node CROSS JOIN clock
     ),
     (
-        SELECT coalesce(json_agg(json_build_array(bucket, node, incarnation, epoch) ORDER BY bucket), '[]')::text
-        FROM bucket_owner
+        SELECT coalesce(json_agg(json_build_array(node, incarnation, buckets, epochs)), '[]')::text
+        FROM (
+            SELECT node, incarnation, array_agg(bucket) AS buckets, array_agg(epoch) AS epochs
+            FROM bucket_owner GROUP BY node, incarnation
+        ) AS run
     ),
     (
         SELECT coalesce(json_agg(json_build_array(performance_id, bucket, node) ORDER BY performance_id), '[]')::text

@@ -6,6 +6,12 @@ SELECT version,
             CASE WHEN form_run = incarnation THEN form_max ELSE 2 END, state, lease_until_ms - now_ms) ORDER BY node_id)
         FROM node CROSS JOIN clock
     ),
-    (SELECT json_group_array(json_array(bucket, node, incarnation, epoch) ORDER BY bucket) FROM bucket_owner),
+    (
+        SELECT json_group_array(json_array(node, incarnation, json(buckets), json(epochs)))
+        FROM (
+            SELECT node, incarnation, json_group_array(bucket) AS buckets, json_group_array(epoch) AS epochs
+            FROM bucket_owner GROUP BY node, incarnation
+        )
+    ),
     (SELECT json_group_array(json_array(performance_id, bucket, node) ORDER BY performance_id) FROM pin)
 FROM cluster_view
