@@ -3,7 +3,9 @@
 use std::io;
 use std::thread;
 
+use tokio::runtime::Handle;
 use tokio::sync::oneshot;
+use tokio_util::sync::CancellationToken;
 
 /// Added to the niceness of such a thread.
 const NICENESS: i32 = 10;
@@ -46,9 +48,36 @@ pub(crate) async fn run_in_thread<T: Send + 'static>(
     receiver.await.map_err(|_| io::Error::other(format!("{name} panicked")))
 }
 
+/// Runs a future in a new thread, for as long as the caller waits for its result. The runtime does its input and output.
+///
+/// # Errors
+/// When the operating system cannot start a thread, or the future panicked.
+pub(crate) async fn await_in_thread<T: Send + 'static>(
+    name: &str,
+    work: impl Future<Output = T> + Send + 'static,
+) -> io::Result<T> {
+    let (runtime, given_up) = (Handle::current(), CancellationToken::new());
+    let _waiting = given_up.clone().drop_guard();
+    let result = run_in_thread(name, move || runtime.block_on(given_up.run_until_cancelled(work))).await?;
+    result.ok_or_else(|| io::Error::other(format!("{name} was given up")))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_future_ends_when_nobody_waits_for_it() {
+        assert_eq!(await_in_thread("adding", async { 1 + 1 }).await.ok(), Some(2));
+        let (alive, has_ended) = oneshot::channel::<()>();
+        let mut waiting = Box::pin(await_in_thread("waiting", async move {
+            let _alive = alive;
+            std::future::pending::<()>().await;
+        }));
+        assert!(futures::poll!(&mut waiting).is_pending());
+        drop(waiting);
+        assert!(has_ended.await.is_err());
+    }
 
     #[tokio::test]
     async fn a_panic_is_an_error_of_who_waits() {

@@ -12,7 +12,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_persistence::{Bucket, PerformanceId};
+use earlybird_persistence::{Bucket, PerformanceId, Store};
 use futures::StreamExt as _;
 use hashbrown::HashMap;
 use parking_lot::Mutex;
@@ -20,7 +20,8 @@ use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use super::Directory;
-use super::recovery::RecoveredState;
+use super::recovery::{RecoveredState, RecoveryError, complete_state};
+use crate::catalog::PerformanceInfo;
 use crate::runtime::low_priority;
 
 /// Time limit for reading the performances of a bucket ahead. Those that are not ready are loaded when the bucket arrives.
@@ -29,8 +30,8 @@ pub(crate) const READ_AHEAD_MAX: Duration = Duration::from_secs(4);
 const KEEP_AFTER: Duration = Duration::from_secs(3);
 /// Performances read ahead at a time. The store has more connections, which are left to buckets that have arrived already.
 const CONCURRENCY: usize = 4;
-/// About how many entries are read with one query. So few are replayed in two milliseconds.
-const PAGE_ENTRIES: usize = 2_000;
+/// About how many entries are read with one query. So few keep the database from its commits for less than a millisecond.
+const PAGE_ENTRIES: usize = 500;
 /// How long a state is kept for its bucket, and how many are.
 const KEPT_MAX: Duration = Duration::from_secs(10);
 const STATES_MAX: usize = 256;
@@ -92,27 +93,30 @@ impl Directory {
     ) -> anyhow::Result<()> {
         let _one_of_few = self.ahead.readers.acquire().await?;
         let Some(info) = self.parts.catalog.performance(performance).await? else { return Ok(()) };
-        let store = &*self.parts.store;
-        let snapshot = store.latest_snapshot(performance).await?;
-        let mut recovered = {
-            let info = Arc::clone(&info);
-            let restore = move || RecoveredState::from_snapshot(&info, snapshot.as_ref());
-            low_priority::run_in_thread("earlybird-restore", restore).await??
-        };
-        loop {
-            let page = recovered.read_next_entries(store, &info, PAGE_ENTRIES).await?;
-            if page.len() < PAGE_ENTRIES || Instant::now() >= keep_from {
-                recovered.replay_page(&page).await?;
-                break;
-            }
-            let replay = move || recovered.replay_entries(&page).map(|()| recovered);
-            recovered = low_priority::run_in_thread("earlybird-replay", replay).await??;
+        let reading = read_state(Arc::clone(&self.parts.store), Arc::clone(&info), keep_from);
+        let mut recovered = low_priority::await_in_thread("earlybird-read-ahead", reading).await??;
+        if Instant::now() < keep_from {
+            // What the activation will do. It leaves only the entries of the next moments, and connections that are ready.
+            recovered = complete_state(&*self.parts.store, &info, recovered).await?;
         }
-        // What was written during the last page is short. In the middle of an on-sale there is always more, so this is the end, and
-        // the pause is for the rest.
-        let page = recovered.read_next_entries(store, &info, PAGE_ENTRIES).await?;
-        recovered.replay_page(&page).await?;
         self.ahead.keep_state(performance, recovered);
         Ok(())
+    }
+}
+
+/// Reads the newest snapshot and the journal behind it, until its end or until `keep_from`.
+async fn read_state(
+    store: Arc<dyn Store>,
+    info: Arc<PerformanceInfo>,
+    keep_from: Instant,
+) -> Result<RecoveredState, RecoveryError> {
+    let snapshot = store.latest_snapshot(&info.id).await?;
+    let mut recovered = RecoveredState::from_snapshot(&info, snapshot.as_ref())?;
+    loop {
+        let page = recovered.read_next_entries(&*store, &info, PAGE_ENTRIES).await?;
+        recovered.replay_entries(&page)?;
+        if page.len() < PAGE_ENTRIES || Instant::now() >= keep_from {
+            return Ok(recovered);
+        }
     }
 }

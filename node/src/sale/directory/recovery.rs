@@ -1,5 +1,6 @@
 //! Rebuilds the state of a performance from the store: the newest snapshot, then each journal entry after it.
 
+use std::borrow::Borrow;
 use std::fmt::Display;
 use std::sync::Arc;
 
@@ -55,27 +56,56 @@ pub(crate) async fn recover_beside_sales(
 ) -> Result<RecoveredState, RecoveryError> {
     let snapshot = store.latest_snapshot(&info.id).await?;
     let mut recovered = decode_in_thread(info, snapshot).await?;
-    let mut page = recovered.read_next_entries(store, info, JOURNAL_PAGE_ENTRIES).await?;
-    // The next page is read while another thread replays this one.
+    let mut page = read_decoded(store, info, recovered.state.sequence().0).await?;
+    // The next page is read and decoded while another thread applies this one.
     while let Some(last) = page.last().filter(|_| page.len() >= JOURNAL_PAGE_ENTRIES) {
-        let next = store.journal(&info.id, last.sequence, JOURNAL_PAGE_ENTRIES);
-        let replaying = spawn_blocking(move || recovered.replay_entries(&page).map(|()| recovered));
-        let (next, replayed) = tokio::join!(next, replaying);
-        recovered = replayed.map_err(|stopped| RecoveryError::Corrupt(format!("journal: {stopped}")))??;
+        let next = read_decoded(store, info, last.sequence.0);
+        let applying = in_thread(move || recovered.apply_entries(page.iter().map(Ok)).map(|()| recovered));
+        // Both to their end: the first fault in the journal is the one to name.
+        let (next, applied) = tokio::join!(next, applying);
+        recovered = applied?;
         page = next?;
     }
-    recovered.replay_page(&page).await?;
-    Ok(recovered)
+    if page.is_empty() {
+        return Ok(recovered);
+    }
+    in_thread(move || recovered.apply_entries(page.iter().map(Ok)).map(|()| recovered)).await
 }
 
-/// Decodes a snapshot off the async threads: a large one takes hundreds of milliseconds, and every session there would wait.
+/// Reads the page of entries that follows one.
+async fn read_decoded(
+    store: &dyn Store,
+    info: &PerformanceInfo,
+    after: u64,
+) -> Result<Vec<Entry>, RecoveryError> {
+    let page = store.journal(&info.id, Sequence(after), JOURNAL_PAGE_ENTRIES).await?;
+    if page.is_empty() {
+        return Ok(Vec::new());
+    }
+    in_thread(move || {
+        let mut entries = Vec::with_capacity(page.len());
+        for entry in decode_records(&page, after) {
+            entries.push(entry?);
+        }
+        Ok(entries)
+    })
+    .await
+}
+
+/// Does long work off the async threads, where every session would wait for it.
+async fn in_thread<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, RecoveryError> + Send + 'static,
+) -> Result<T, RecoveryError> {
+    spawn_blocking(work).await.map_err(|stopped| RecoveryError::Corrupt(stopped.to_string()))?
+}
+
+/// Decodes a snapshot. A large one takes hundreds of milliseconds.
 async fn decode_in_thread(
     info: &Arc<PerformanceInfo>,
     snapshot: Option<SnapshotRow>,
 ) -> Result<RecoveredState, RecoveryError> {
     let info = Arc::clone(info);
-    let decoded = spawn_blocking(move || RecoveredState::from_snapshot(&info, snapshot.as_ref())).await;
-    decoded.map_err(|stopped| RecoveryError::Corrupt(format!("snapshot: {stopped}")))?
+    in_thread(move || RecoveredState::from_snapshot(&info, snapshot.as_ref())).await
 }
 
 /// Replays what was written since a state was read.
@@ -150,10 +180,12 @@ impl RecoveredState {
     }
 
     /// Applies entries, and gives other tasks their turn meanwhile.
-    pub(super) async fn replay_page(&mut self, page: &[JournalRecord]) -> Result<(), RecoveryError> {
-        for part in page.chunks(REPLAY_ENTRIES) {
+    async fn replay_page(&mut self, page: &[JournalRecord]) -> Result<(), RecoveryError> {
+        for (number, part) in page.chunks(REPLAY_ENTRIES).enumerate() {
+            if number > 0 {
+                tokio::task::yield_now().await;
+            }
             self.replay_entries(part)?;
-            tokio::task::yield_now().await;
         }
         Ok(())
     }
@@ -170,13 +202,21 @@ impl RecoveredState {
 
     /// Applies entries to the state, as the actor did when it decided them.
     pub(crate) fn replay_entries(&mut self, records: &[JournalRecord]) -> Result<(), RecoveryError> {
+        self.apply_entries(decode_records(records, self.state.sequence().0))
+    }
+
+    /// The same with entries that are decoded already, or on the way.
+    fn apply_entries(
+        &mut self,
+        entries: impl Iterator<Item = Result<impl Borrow<Entry>, RecoveryError>>,
+    ) -> Result<(), RecoveryError> {
         // The engine panics at an entry that can be decoded and contradicts its state.
         let replayed = catch_panic(|| {
             let mut changed = Vec::new();
-            for record in records {
-                let entry = decode_record(record, self.state.sequence().0 + 1)?;
-                evolve(&mut self.state, &entry, &mut changed);
-                self.last_at = self.last_at.max(entry.at);
+            for entry in entries {
+                let entry = entry?;
+                evolve(&mut self.state, entry.borrow(), &mut changed);
+                self.last_at = self.last_at.max(entry.borrow().at);
                 changed.clear();
             }
             Ok(())
@@ -185,6 +225,14 @@ impl RecoveredState {
             Err(RecoveryError::Corrupt(format!("journal entry {}: {refusal}", self.state.sequence().0)))
         })
     }
+}
+
+/// Decodes the records that follow an entry.
+fn decode_records(
+    records: &[JournalRecord],
+    after: u64,
+) -> impl Iterator<Item = Result<Entry, RecoveryError>> {
+    records.iter().zip(after + 1..).map(|(record, expected)| decode_record(record, expected))
 }
 
 /// Decodes a record and checks that no entry is missing before it.
