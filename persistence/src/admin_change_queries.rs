@@ -181,6 +181,7 @@ macro_rules! admin_change_queries {
             connection: &mut $connection,
             request: &ChangeRequest,
             coupon: CouponId,
+            by: &str,
         ) -> Result<ChangeOutcome, StoreError> {
             let mut transaction = match begin_change(connection, request).await? {
                 Ok(transaction) => transaction,
@@ -192,6 +193,7 @@ macro_rules! admin_change_queries {
                 .execute(&mut *transaction)
                 .await
                 .map_err(store_error)?;
+            name_cause(&mut transaction, changed.rows_affected(), by).await?;
             end_change(transaction, changed.rows_affected()).await
         }
     };
@@ -219,6 +221,7 @@ pub(crate) mod postgres {
 
     use crate::admin_changes::{ChangeOutcome, ChangeRequest, VenueChangesRow};
     use crate::catalog::{CreateOutcome, NewPerformance, PerformanceRow};
+    use crate::commit_queries::postgres::name_cause;
     use crate::coupons::CampaignRow;
     use crate::error::StoreError;
     use crate::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
@@ -235,6 +238,7 @@ pub(crate) mod sqlite {
 
     use crate::admin_changes::{ChangeOutcome, ChangeRequest, VenueChangesRow};
     use crate::catalog::{CreateOutcome, NewPerformance, PerformanceRow};
+    use crate::commit_queries::sqlite::name_cause;
     use crate::coupons::CampaignRow;
     use crate::error::StoreError;
     use crate::ids::{CouponId, PerformanceId, UnixMillis, VenueId};

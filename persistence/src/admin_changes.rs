@@ -116,5 +116,6 @@ pub trait AdminChangeStore {
         &self,
         request: &ChangeRequest,
         coupon: CouponId,
+        by: &str,
     ) -> Result<ChangeOutcome, StoreError>;
 }

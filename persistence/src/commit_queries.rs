@@ -25,7 +25,7 @@ type CommitColumns = (
 );
 
 /// In the order of `outbox_row.sql`.
-type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>);
+type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, String);
 
 /// As many as `outbox_rows.sql` returns at most.
 const OUTBOX_PAGE_ROWS: usize = 500;
@@ -48,7 +48,7 @@ fn read_committed(columns: CommitColumns) -> Result<CommittedRow, StoreError> {
 }
 
 fn read_outbox(columns: OutboxColumns) -> Result<CommittedRow, StoreError> {
-    let (commit, number, at, kind, member, coupon, expires_at) = columns;
+    let (commit, number, at, kind, member, coupon, expires_at, by) = columns;
     // Without the name, which may be erased.
     let mark = Some(mark_of(None, &[number, at].map(i64::to_be_bytes).concat()));
     let (commit, first) = (unsigned(commit, PEOPLE)?, Sequence(unsigned(number, PEOPLE)?));
@@ -59,6 +59,7 @@ fn read_outbox(columns: OutboxColumns) -> Result<CommittedRow, StoreError> {
         member: member.into(),
         coupon: optional(coupon)?.map(CouponId),
         expires_at: optional(expires_at)?.map(UnixMillis),
+        by: by.into(),
     };
     let place = CommitPlace { commit, performance: PEOPLE.into(), first };
     Ok(CommittedRow { place, mark, entries: Ok(Vec::new()), person: Some(person) })
@@ -84,7 +85,18 @@ fn mark_of(checksum: Option<&[u8]>, seen: &[u8]) -> u64 {
 }
 
 macro_rules! commit_queries {
-    ($connection:ty) => {
+    ($connection:ty, $dialect:literal) => {
+        /// Says who has caused a change of so many members or coupons, which this transaction has just made.
+        pub(crate) async fn name_cause(
+            transaction: &mut $connection,
+            changed: u64,
+            by: &str,
+        ) -> Result<(), StoreError> {
+            let sql = include_str!(concat!("../sql/", $dialect, "/name_cause.sql"));
+            let query = sqlx::query(sql).bind(by).bind(saturating(changed));
+            query.execute(transaction).await.map(drop).map_err(store_error)
+        }
+
         pub(crate) async fn committed_rows(
             connection: &mut $connection,
             after: &CommitPlace,
@@ -176,7 +188,7 @@ pub(crate) mod postgres {
     use crate::ids::{PerformanceId, Sequence};
     use crate::queries::{saturating, store_error};
 
-    commit_queries!(sqlx::PgConnection);
+    commit_queries!(sqlx::PgConnection, "postgres");
 }
 
 /// Over a connection of SQLite.
@@ -187,5 +199,5 @@ pub(crate) mod sqlite {
     use crate::ids::{PerformanceId, Sequence};
     use crate::queries::{saturating, store_error};
 
-    commit_queries!(sqlx::SqliteConnection);
+    commit_queries!(sqlx::SqliteConnection, "sqlite");
 }

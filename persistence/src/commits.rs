@@ -15,7 +15,7 @@ use async_trait::async_trait;
 
 use crate::batch::JournalRecord;
 use crate::error::StoreError;
-use crate::ids::{BuyerId, CouponId, PerformanceId, Sequence, UnixMillis};
+use crate::ids::{BuyerId, CouponId, JobId, PerformanceId, Sequence, UnixMillis};
 
 /// Stands in the place of a performance in rows of the outbox. No performance has this name, and all come before it.
 pub const PEOPLE: &str = "~people";
@@ -39,6 +39,14 @@ impl CommitPlace {
     }
 }
 
+impl JobId {
+    /// How a job is named that has caused a change.
+    #[must_use]
+    pub fn as_cause(&self) -> Box<str> {
+        format!("job:{self}").into()
+    }
+}
+
 /// What has happened to a member, or to one of their coupons.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PersonChange {
@@ -49,6 +57,8 @@ pub struct PersonChange {
     pub coupon: Option<CouponId>,
     /// First moment at which the coupon cannot be used any more.
     pub expires_at: Option<UnixMillis>,
+    /// Who has caused it, as the call said that made the change. Empty for what an append has done, and an older release.
+    pub by: Box<str>,
 }
 
 /// A row of a journal, or of the outbox.

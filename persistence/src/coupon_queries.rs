@@ -242,11 +242,16 @@ macro_rules! coupon_queries {
             connection: &mut $connection,
             now: UnixMillis,
             limit: usize,
+            by: &str,
         ) -> Result<u64, StoreError> {
             let query = sqlx::query(include_str!("../sql/shared/expire_coupons.sql"))
                 .bind(saturating(now.0))
                 .bind(page_limit(limit));
-            Ok(query.execute(connection).await.map_err(store_error)?.rows_affected())
+            let mut transaction = connection.begin().await.map_err(store_error)?;
+            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
+            name_cause(&mut transaction, changed, by).await?;
+            transaction.commit().await.map_err(store_error)?;
+            Ok(changed)
         }
 
         pub(crate) async fn give_back_stale_coupons(
@@ -321,9 +326,13 @@ fn outcomes(
 }
 
 pub(crate) mod postgres {
+    use crate::commit_queries::postgres::name_cause;
+
     all_queries!(sqlx::PgConnection, "postgres");
 }
 
 pub(crate) mod sqlite {
+    use crate::commit_queries::sqlite::name_cause;
+
     all_queries!(sqlx::SqliteConnection, "sqlite");
 }

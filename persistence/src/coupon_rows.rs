@@ -178,6 +178,7 @@ pub(crate) fn granted(batch: &IssueBatch, verdicts: &[Verdict]) -> Option<String
             wish.request.map(|(request, _)| hexadecimal(request)),
             wish.request.map(|(_, fingerprint)| fingerprint.0.cast_signed()),
             wish.expires_at.0,
+            wish.by,
         ])
     };
     let granted = batch.wishes.iter().zip(verdicts).filter(|(_, verdict)| **verdict == Verdict::Issue);

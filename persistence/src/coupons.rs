@@ -111,6 +111,8 @@ pub struct IssueWish {
     /// Whether the campaign lets the member have it. A repetition of a wish that was granted is answered as before (I8), even
     /// if it would not be granted now.
     pub is_allowed: bool,
+    /// See [`PersonChange::by`](crate::PersonChange::by).
+    pub by: Box<str>,
 }
 
 /// Coupons that are wished for together, in their order: what is left of the stock goes to the first.
@@ -253,7 +255,7 @@ pub trait CouponStore {
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]; it may be repeated.
-    async fn expire_coupons(&self, now: UnixMillis, limit: usize) -> Result<u64, StoreError>;
+    async fn expire_coupons(&self, now: UnixMillis, limit: usize, by: &str) -> Result<u64, StoreError>;
 
     /// Gives back up to `limit` coupons that were reserved at `before` or earlier, and that no order has. Returns how many.
     ///

@@ -60,7 +60,8 @@ macro_rules! additions {
             "receivers",
             "outbox",
             "organiser_accounts",
-            "venue_summaries"
+            "venue_summaries",
+            "causes"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -148,7 +148,7 @@ mod tests {
     fn wish(member: &str, occasion: &str, request: u8) -> IssueWish {
         let request = (request > 0).then_some((RequestId([request; 16]), Fingerprint(7)));
         let (member, occasion, expires_at) = (member.into(), occasion.into(), UnixMillis(99));
-        IssueWish { member, occasion, request, expires_at, is_allowed: true }
+        IssueWish { member, occasion, request, expires_at, is_allowed: true, by: "caller".into() }
     }
 
     fn decided(campaign: &CampaignRow, now: u64, wishes: Vec<IssueWish>) -> Vec<Verdict> {

@@ -59,6 +59,8 @@ fn check_count(count: usize) -> Result<(), StoreError> {
 
 macro_rules! member_queries {
     ($connection:ty, $dialect:literal) => {
+        use sqlx::Connection as _;
+
         use $crate::error::StoreError;
         use $crate::ids::BuyerId;
         use $crate::members::{MemberFilter, MemberRow};
@@ -68,10 +70,15 @@ macro_rules! member_queries {
         pub(crate) async fn put_members(
             connection: &mut $connection,
             members: &[MemberRow],
+            by: &str,
         ) -> Result<u64, StoreError> {
             let sql = include_str!(concat!("../sql/", $dialect, "/put_members.sql"));
-            let done = sqlx::query(sql).bind(super::sent(members)?).execute(connection).await;
-            Ok(done.map_err(store_error)?.rows_affected())
+            let query = sqlx::query(sql).bind(super::sent(members)?);
+            let mut transaction = connection.begin().await.map_err(store_error)?;
+            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
+            name_cause(&mut transaction, changed, by).await?;
+            transaction.commit().await.map_err(store_error)?;
+            Ok(changed)
         }
 
         pub(crate) async fn member(
@@ -137,17 +144,26 @@ macro_rules! member_queries {
         pub(crate) async fn delete_member(
             connection: &mut $connection,
             id: &BuyerId,
+            by: &str,
         ) -> Result<bool, StoreError> {
             let query = sqlx::query(include_str!("../sql/shared/delete_member.sql")).bind(id.as_str());
-            Ok(query.execute(connection).await.map_err(store_error)?.rows_affected() > 0)
+            let mut transaction = connection.begin().await.map_err(store_error)?;
+            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
+            name_cause(&mut transaction, changed, by).await?;
+            transaction.commit().await.map_err(store_error)?;
+            Ok(changed > 0)
         }
     };
 }
 
 pub(crate) mod postgres {
+    use crate::commit_queries::postgres::name_cause;
+
     member_queries!(sqlx::PgConnection, "postgres");
 }
 
 pub(crate) mod sqlite {
+    use crate::commit_queries::sqlite::name_cause;
+
     member_queries!(sqlx::SqliteConnection, "sqlite");
 }

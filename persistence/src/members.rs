@@ -53,6 +53,7 @@ pub enum MemberFilter {
     Birthday(MonthDay),
 }
 
+/// `by` is who causes a change: see [`PersonChange::by`](crate::PersonChange::by).
 #[async_trait]
 pub trait MemberStore {
     /// Adds members, or replaces what is known of them; the last of several with one id counts. At most [`MEMBERS_MAX`].
@@ -60,7 +61,7 @@ pub trait MemberStore {
     ///
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Invalid`].
-    async fn put_members(&self, members: &[MemberRow]) -> Result<u64, StoreError>;
+    async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError>;
 
     /// The member of that id.
     ///
@@ -95,5 +96,5 @@ pub trait MemberStore {
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]; it may be repeated.
-    async fn delete_member(&self, id: &BuyerId) -> Result<bool, StoreError>;
+    async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<bool, StoreError>;
 }

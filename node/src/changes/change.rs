@@ -15,6 +15,10 @@ use prost::Message as _;
 /// How the ids begin of what happens to members and coupons.
 const PEOPLE_CHANGES: &str = "people/changes/";
 
+/// Who has caused a change that a caller without a name asked for, and one that nobody asked for.
+pub(crate) const BY_CALLER: &str = "caller";
+const BY_SERVER: &str = "server";
+
 /// Where a change is in the journal of its performance: the number of its entry, and its place in that.
 pub(crate) type ChangePlace = (u64, u32);
 
@@ -85,8 +89,8 @@ pub(super) fn read_entry(performance: &PerformanceId, record: &JournalRecord) ->
 /// The change that an event is; none if it concerns nobody outside. `performance` is the whole name of one.
 pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: &Event) -> Option<Change> {
     let cause = match (&*entry.by, entry.request) {
-        ("", None) => "server",
-        ("", Some(_)) => "caller",
+        ("", None) => BY_SERVER,
+        ("", Some(_)) => BY_CALLER,
         (name, _) => name,
     };
     let id = format!("{performance}/changes/{}-{place}", entry.sequence);
@@ -103,9 +107,13 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
 
 /// What is told of a member or a coupon, by the number of its row. None if only a later release has a word for it.
 pub(super) fn write_person_change(number: Sequence, person: &PersonChange) -> Option<Change> {
+    let kind = Type::from_str_name(&person.kind)?;
+    // These come with the entry in which the node settles a payment or a refund.
+    let is_settled = matches!(kind, Type::CouponUsed | Type::CouponReturned);
     Some(Change {
         id: format!("{}-{}", change_id(&PEOPLE.into(), (number.0, 0)), person.at.0),
-        r#type: Type::from_str_name(&person.kind)?.into(),
+        r#type: kind.into(),
+        caused_by: if is_settled { BY_SERVER } else { &person.by }.to_owned(),
         change_time: Some(time::timestamp(person.at.0)),
         buyer_id: person.member.to_string(),
         coupon: person.coupon.map(names::of_coupon).unwrap_or_default(),
@@ -259,7 +267,7 @@ mod tests {
 
     fn id_of_person(at: u64) -> String {
         let (at, kind, member) = (UnixMillis(at), "MEMBER_DELETED".into(), "ann".into());
-        let person = PersonChange { at, kind, member, coupon: None, expires_at: None };
+        let person = PersonChange { at, kind, member, coupon: None, expires_at: None, by: "".into() };
         write_person_change(Sequence(7), &person).expect("it is told").id
     }
 

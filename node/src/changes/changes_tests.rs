@@ -201,7 +201,7 @@ async fn a_reader_hears_of_members() {
     let nothing = read(&changes, "", &all).await.remove(0).cursor;
     let member = |id: &str| MemberRow { id: id.into(), grade: None, birth: None, updated_at: UnixMillis(1) };
     journals.write("a", [held(1, "ann", &[1])]).await;
-    journals.store.put_members(&[member("ann"), member("ben")]).await.unwrap();
+    journals.store.put_members(&[member("ann"), member("ben")], "admin:kim").await.unwrap();
     journals.write("a", [released(1)]).await;
     let [seats, people] =
         [["a/1-0 HELD", "a/2-0 RELEASED"], ["people/1-0 MEMBER_CHANGED", "people/2-0 MEMBER_CHANGED"]];
@@ -214,7 +214,7 @@ async fn a_reader_hears_of_members() {
         assert_eq!(tell_all(&read(&changes, cursor, &of_a).await), seats);
     }
 
-    journals.store.delete_member(&"ben".into()).await.unwrap();
+    journals.store.delete_member(&"ben".into(), "admin:kim").await.unwrap();
     let next = read(&changes, &past.last().unwrap().cursor, &all).await;
     assert_eq!(tell_all(&next), ["people/3-0 MEMBER_DELETED"]);
     assert!(read(&changes, &next[0].cursor, &all).await.is_empty());

@@ -25,7 +25,7 @@ use std::sync::Arc;
 use earlybird_persistence::{CommitPlace, CommittedRow, Store, StoreError};
 use tokio::sync::Semaphore;
 
-pub(crate) use change::{ChangePlace, change_id, parse_change_id, parse_place, seat_numbers};
+pub(crate) use change::{BY_CALLER, ChangePlace, change_id, parse_change_id, parse_place, seat_numbers};
 pub(crate) use history::HistorySubject;
 pub(crate) use json::write_json;
 pub(crate) use reader::{ChangeBatch, ChangeFilter, ChangeReader};

@@ -88,7 +88,7 @@ impl JobKind for BirthdayJob {
         let occasion = format!("birthday-{}", date.year());
         let campaign = required_argument(arguments, "campaign")?;
         let due_at = due_at(&self.config, date);
-        self.issuer.issue_coupons(campaign, &occasion, &members, due_at).await?;
+        self.issuer.issue_coupons(job, campaign, &occasion, &members, due_at).await?;
         let done = before.done + members.len() as u64;
         let is_day_over = members.len() < chunk_rows;
         let cursor = match members.last() {

@@ -59,7 +59,7 @@ impl JobKind for BulkIssueJob {
             let chunk: Vec<BuyerId> =
                 members.lines().skip(done).take(self.issuer.chunk_rows).map(BuyerId::from).collect();
             let total = Some(members.lines().count() as u64);
-            self.issuer.issue_coupons(campaign, occasion, &chunk, None).await?;
+            self.issuer.issue_coupons(job, campaign, occasion, &chunk, None).await?;
             let progress = JobProgress { done: before.done + chunk.len() as u64, total, ..before.clone() };
             let is_last = Some(progress.done) >= total;
             return Ok(if is_last { Step::Done(progress) } else { Step::More(progress) });
@@ -75,7 +75,7 @@ impl JobKind for BulkIssueJob {
         let after = Some(&*before.cursor).filter(|cursor| !cursor.is_empty()).map(BuyerId::from);
         let chunk = self.issuer.store.list_members(&filter, after.as_ref(), self.issuer.chunk_rows).await?;
         let members: Vec<BuyerId> = chunk.into_iter().map(|member: MemberRow| member.id).collect();
-        self.issuer.issue_coupons(campaign, occasion, &members, None).await?;
+        self.issuer.issue_coupons(job, campaign, occasion, &members, None).await?;
         let done = before.done + members.len() as u64;
         let cursor = members.last().map_or_else(|| before.cursor.clone(), |last| last.as_str().into());
         // Members may have been added since they were counted.
@@ -90,6 +90,7 @@ impl Issuer {
     /// have had them earlier: then it does not matter if the campaign's time has run out since.
     pub(crate) async fn issue_coupons(
         &self,
+        job: &JobRow,
         campaign: &str,
         occasion: &str,
         members: &[BuyerId],
@@ -112,6 +113,7 @@ impl Issuer {
             request: None,
             expires_at: terms.expires_at_late(due_at, now),
             is_allowed: true,
+            by: job.job.id.as_cause(),
         });
         let batch = IssueBatch { campaign, wishes: wishes.collect(), now, due_at };
         let refused = |why: &str| Err(StepError::Fatal(format!("campaign {}: {why}", batch.campaign)));

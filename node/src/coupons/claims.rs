@@ -52,6 +52,8 @@ struct QueuedClaim {
     campaign: CampaignId,
     member: BuyerId,
     request: (RequestId, Fingerprint),
+    /// Who asks for it, as readers of changes are told.
+    by: Box<str>,
     /// Whether an administrator issues it, who may do so for every campaign and member.
     is_by_administrator: bool,
     reply: oneshot::Sender<Result<CouponRow, IssueError>>,
@@ -82,8 +84,9 @@ impl Coupons {
         campaign: CampaignId,
         member: BuyerId,
         request: (RequestId, Fingerprint),
+        by: &str,
     ) -> Result<CouponRow, IssueError> {
-        self.queue_claim(campaign, member, request, false).await
+        self.queue_claim(campaign, member, request, by, false).await
     }
 
     /// The same for an administrator, who may issue coupons of every campaign to every member.
@@ -95,8 +98,9 @@ impl Coupons {
         campaign: CampaignId,
         member: BuyerId,
         request: (RequestId, Fingerprint),
+        by: &str,
     ) -> Result<CouponRow, IssueError> {
-        self.queue_claim(campaign, member, request, true).await
+        self.queue_claim(campaign, member, request, by, true).await
     }
 
     async fn queue_claim(
@@ -104,10 +108,11 @@ impl Coupons {
         campaign: CampaignId,
         member: BuyerId,
         request: (RequestId, Fingerprint),
+        by: &str,
         is_by_administrator: bool,
     ) -> Result<CouponRow, IssueError> {
         let (reply, answer) = oneshot::channel();
-        let claim = QueuedClaim { campaign, member, request, is_by_administrator, reply };
+        let claim = QueuedClaim { campaign, member, request, by: by.into(), is_by_administrator, reply };
         self.claims.sender.try_send(claim).map_err(|_| IssueError::Overloaded)?;
         answer.await.unwrap_or(Err(IssueError::Unavailable))
     }
@@ -156,6 +161,7 @@ impl Coupons {
             // A member has one coupon for each occasion, so every claim needs an occasion of its own.
             occasion: uuid::Uuid::from_bytes(claim.request.0.0).to_string().into(),
             request: Some(claim.request),
+            by: claim.by.clone(),
             expires_at: terms.expires_at(now),
             is_allowed: claim.is_by_administrator
                 || terms.claimable_by.includes(grades.get(&claim.member).map(|grade| &**grade)),

@@ -197,7 +197,7 @@ async fn ten_thousand_claims_take_exactly_the_stock(house: Option<House>) {
         let coupons = Arc::clone(&people.coupons);
         // Every other member claims twice.
         let member = BuyerId::from(format!("m{}", number - number % 4 / 3));
-        tokio::spawn(async move { coupons.claim_coupon("rush".into(), member, request()).await })
+        tokio::spawn(async move { coupons.claim_coupon("rush".into(), member, request(), "caller").await })
     });
     let (mut ids, mut members, mut refused) = (BTreeSet::new(), BTreeSet::new(), 0);
     for claim in claims.collect::<Vec<_>>() {
@@ -226,10 +226,10 @@ async fn a_claim_is_answered_once_and_the_same(house: Option<House>) {
     let coupons = CouponsConfig { claims_waiting_max: 1, ..CouponsConfig::default() };
     let people = house.people("a", &Config { coupons, ..config() });
     let first = (RequestId([7; 16]), Fingerprint(1));
-    let mut first = Box::pin(people.coupons.claim_coupon("rush".into(), "ann".into(), first));
+    let mut first = Box::pin(people.coupons.claim_coupon("rush".into(), "ann".into(), first, "caller"));
     assert!(futures::poll!(&mut first).is_pending(), "it waits in the queue");
     let claim = async |campaign: &str, member: &str, request| {
-        people.coupons.claim_coupon(campaign.into(), member.into(), request).await
+        people.coupons.claim_coupon(campaign.into(), member.into(), request, "caller").await
     };
     assert!(matches!(claim("rush", "ben", request()).await, Err(IssueError::Overloaded)));
     let _desk = decide_claims(&people);
@@ -245,10 +245,11 @@ async fn a_claim_is_answered_once_and_the_same(house: Option<House>) {
     assert!(matches!(claim("given", "ann", request()).await, Err(IssueError::NotClaimable(_))));
     // What an administrator has issued is answered again, also to the same request sent as a claim.
     let issue = request();
-    let issued = people.coupons.issue_coupon("given".into(), "ann".into(), issue).await.expect("a coupon");
+    let issued =
+        people.coupons.issue_coupon("given".into(), "ann".into(), issue, "caller").await.expect("a coupon");
     assert_eq!(claim("given", "ann", issue).await.expect("the same answer"), issued);
     // A caller that is gone before the desk looks gets nothing.
-    let waiting = people.coupons.claim_coupon("rush".into(), "cid".into(), request());
+    let waiting = people.coupons.claim_coupon("rush".into(), "cid".into(), request(), "caller");
     drop(waiting);
     assert_eq!(house.issued("rush").await, 1);
 }
@@ -258,8 +259,12 @@ async fn a_coupon_is_one_payments_at_a_time(house: Option<House>) {
     house.campaign("rush", |_| {}).await;
     let people = house.people("a", &config());
     let _desk = decide_claims(&people);
-    let coupon =
-        people.coupons.claim_coupon("rush".into(), "ann".into(), request()).await.expect("a coupon").id;
+    let coupon = people
+        .coupons
+        .claim_coupon("rush".into(), "ann".into(), request(), "caller")
+        .await
+        .expect("a coupon")
+        .id;
     let price = Price {
         performance: "carmen",
         currency: "KRW",
@@ -304,8 +309,8 @@ async fn put_members(house: &House) -> Vec<MemberRow> {
     let celebrated: Vec<MemberRow> =
         (0..150).map(|number| member(&format!("m{number}"), None, born(number))).collect();
     let others = [member("x1", None, (1990, 3, 1)), member("x2", None, (1990, 2, 27))];
-    house.store.put_members(&celebrated).await.expect("they are stored");
-    house.store.put_members(&others).await.expect("they are stored");
+    house.store.put_members(&celebrated, "admin:kim").await.expect("they are stored");
+    house.store.put_members(&others, "admin:kim").await.expect("they are stored");
     celebrated
 }
 
@@ -400,7 +405,7 @@ async fn two_nodes_keep_a_birthday_once(house: Option<House>) {
     let today = now.to_zoned(jiff::tz::TimeZone::UTC).date();
     let born = (2000, today.month().unsigned_abs(), today.day().unsigned_abs());
     let members: Vec<MemberRow> = (0..50).map(|number| member(&format!("m{number}"), None, born)).collect();
-    house.store.put_members(&members).await.expect("they are stored");
+    house.store.put_members(&members, "admin:kim").await.expect("they are stored");
     let coupons = CouponsConfig { birthday_time: jiff::civil::Time::midnight(), ..CouponsConfig::default() };
     let config = Config { coupons, ..config() };
     let (first, second) = (house.people("a", &config), house.people("b", &config));
@@ -418,7 +423,7 @@ async fn a_job_issues_to_members_and_grades(house: Option<House>) {
     let grade = |number: usize| Some(if number < 60 { "vip" } else { "gold" });
     let members: Vec<MemberRow> =
         (0..100).map(|number| member(&format!("m{number:03}"), grade(number), (1990, 1, 1))).collect();
-    house.store.put_members(&members).await.expect("they are stored");
+    house.store.put_members(&members, "admin:kim").await.expect("they are stored");
     let issue = async |audience: &str, whom: &str| {
         let arguments = [("campaign", "gift"), (audience, whom)];
         let arguments = arguments.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
@@ -451,6 +456,7 @@ async fn dates_end_coupons_but_not_payments(house: Option<House>) {
         request: None,
         expires_at: UnixMillis(issued_at.0 + 60_000),
         is_allowed: true,
+        by: "bff:web".into(),
     };
     let batch = IssueBatch {
         campaign: "brief".into(),

@@ -47,7 +47,7 @@ impl JobKind for CouponExpiryJob {
         // Reservations first, so that a coupon which has expired meanwhile ends in the same run.
         let reserved_before = before(self.config.reserved_for_max);
         let given_back = self.store.give_back_stale_coupons(reserved_before, self.chunk_rows).await?;
-        let expired = self.store.expire_coupons(now, self.chunk_rows).await?;
+        let expired = self.store.expire_coupons(now, self.chunk_rows, &job.job.id.as_cause()).await?;
         let pruned = self.store.prune_jobs(before(JOBS_KEPT), self.chunk_rows).await?;
         let done = job.progress.done + given_back + expired;
         let progress = JobProgress { done, ..job.progress.clone() };

@@ -23,7 +23,7 @@ async fn birthdays_are_made_up_for_after_their_campaign(house: Option<House>) {
     let date = jiff::Timestamp::from_millisecond(yesterday_ms.cast_signed()).expect("a time");
     let date = date.to_zoned(jiff::tz::TimeZone::UTC).date();
     let ann = member("ann", None, (2000, date.month().unsigned_abs(), date.day().unsigned_abs()));
-    house.store.put_members(slice::from_ref(&ann)).await.expect("she is stored");
+    house.store.put_members(slice::from_ref(&ann), "admin:kim").await.expect("she is stored");
     let coupons = CouponsConfig { birthday_time: jiff::civil::Time::midnight(), ..CouponsConfig::default() };
     let people = house.people("a", &Config { coupons, ..config() });
     let _running = run_jobs(&people.jobs);

@@ -12,7 +12,7 @@ async fn coupons_of_an_organiser_are_for_its_own_performances(house: Option<Hous
     house.campaign("blue--spring", |_| {}).await;
     let people = house.people("a", &config());
     let _desk = decide_claims(&people);
-    let claimed = people.coupons.claim_coupon("blue--spring".into(), "ann".into(), request()).await;
+    let claimed = people.coupons.claim_coupon("blue--spring".into(), "ann".into(), request(), "caller").await;
     let (coupon, now) = (claimed.expect("a coupon").id, house.clock.now());
     let quote = async |performance: &str| {
         let line = PriceLine { index: CategoryIndex(0), category: "A", amount_minor: 12_000 };

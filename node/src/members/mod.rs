@@ -27,8 +27,8 @@ impl Members {
     ///
     /// # Errors
     /// The store does not answer. The call may be repeated.
-    pub async fn put_members(&self, members: &[MemberRow]) -> Result<u64, StoreError> {
-        let written = self.store.put_members(members).await;
+    pub async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
+        let written = self.store.put_members(members, by).await;
         // Also after an error, since the rows may have been written.
         self.grades.forget_buyers(members.iter().map(|member| &member.id));
         written
@@ -59,8 +59,8 @@ impl Members {
     ///
     /// # Errors
     /// The store does not answer. The call may be repeated.
-    pub async fn delete_member(&self, id: &BuyerId) -> Result<(), StoreError> {
-        let deleted = self.store.delete_member(id).await;
+    pub async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<(), StoreError> {
+        let deleted = self.store.delete_member(id, by).await;
         self.grades.forget_buyers(std::iter::once(id));
         deleted.map(drop)
     }

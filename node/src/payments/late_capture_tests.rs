@@ -43,7 +43,7 @@ async fn issue_coupon(node: &Node) -> CouponId {
     };
     node.coupons.create_campaign(&campaign).await.expect("it is stored");
     let request = (RequestId([2; 16]), Fingerprint(2));
-    node.coupons.issue_coupon("spring".into(), "ann".into(), request).await.expect("a coupon").id
+    node.coupons.issue_coupon("spring".into(), "ann".into(), request, "caller").await.expect("a coupon").id
 }
 
 /// Has the provider say no to a payment, and take the money all the same.

@@ -85,8 +85,10 @@ impl AdminChangeStore for PostgresStore {
         &self,
         request: &ChangeRequest,
         coupon: CouponId,
+        by: &str,
     ) -> Result<ChangeOutcome, StoreError> {
-        let outcome = on!(self.workers, |connection| queries::revoke_coupon(connection, request, coupon))?;
+        let outcome =
+            on!(self.workers, |connection| queries::revoke_coupon(connection, request, coupon, by))?;
         self.confirm_change(outcome).await
     }
 }

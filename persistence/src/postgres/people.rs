@@ -17,8 +17,8 @@ use super::{PostgresStore, on};
 
 #[async_trait]
 impl MemberStore for PostgresStore {
-    async fn put_members(&self, members: &[MemberRow]) -> Result<u64, StoreError> {
-        on!(self.workers, |connection| members::put_members(connection, members))
+    async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
+        on!(self.workers, |connection| members::put_members(connection, members, by))
     }
 
     async fn member(&self, id: &BuyerId) -> Result<Option<MemberRow>, StoreError> {
@@ -42,8 +42,8 @@ impl MemberStore for PostgresStore {
         on!(self.readers, |connection| members::count_members(connection, filter))
     }
 
-    async fn delete_member(&self, id: &BuyerId) -> Result<bool, StoreError> {
-        on!(self.workers, |connection| members::delete_member(connection, id))
+    async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<bool, StoreError> {
+        on!(self.workers, |connection| members::delete_member(connection, id, by))
     }
 }
 
@@ -121,8 +121,8 @@ impl CouponStore for PostgresStore {
         on!(self.workers, |connection| coupons::give_back_coupon(connection, id, token))
     }
 
-    async fn expire_coupons(&self, now: UnixMillis, limit: usize) -> Result<u64, StoreError> {
-        on!(self.workers, |connection| coupons::expire_coupons(connection, now, limit))
+    async fn expire_coupons(&self, now: UnixMillis, limit: usize, by: &str) -> Result<u64, StoreError> {
+        on!(self.workers, |connection| coupons::expire_coupons(connection, now, limit, by))
     }
 
     async fn give_back_stale_coupons(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {

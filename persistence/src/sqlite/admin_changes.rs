@@ -68,8 +68,9 @@ impl AdminChangeStore for SqliteStore {
         &self,
         request: &ChangeRequest,
         coupon: CouponId,
+        by: &str,
     ) -> Result<ChangeOutcome, StoreError> {
         let mut connection = self.reader().await?;
-        self.answer(queries::revoke_coupon(&mut connection, request, coupon)).await
+        self.answer(queries::revoke_coupon(&mut connection, request, coupon, by)).await
     }
 }

@@ -16,9 +16,9 @@ use super::SqliteStore;
 
 #[async_trait]
 impl MemberStore for SqliteStore {
-    async fn put_members(&self, members: &[MemberRow]) -> Result<u64, StoreError> {
+    async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
         let mut connection = self.reader().await?;
-        self.answer(members::put_members(&mut connection, members)).await
+        self.answer(members::put_members(&mut connection, members, by)).await
     }
 
     async fn member(&self, id: &BuyerId) -> Result<Option<MemberRow>, StoreError> {
@@ -46,9 +46,9 @@ impl MemberStore for SqliteStore {
         self.answer(members::count_members(&mut connection, filter)).await
     }
 
-    async fn delete_member(&self, id: &BuyerId) -> Result<bool, StoreError> {
+    async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<bool, StoreError> {
         let mut connection = self.reader().await?;
-        self.answer(members::delete_member(&mut connection, id)).await
+        self.answer(members::delete_member(&mut connection, id, by)).await
     }
 }
 
@@ -137,9 +137,9 @@ impl CouponStore for SqliteStore {
         self.answer(coupons::give_back_coupon(&mut connection, id, token)).await
     }
 
-    async fn expire_coupons(&self, now: UnixMillis, limit: usize) -> Result<u64, StoreError> {
+    async fn expire_coupons(&self, now: UnixMillis, limit: usize, by: &str) -> Result<u64, StoreError> {
         let mut connection = self.reader().await?;
-        self.answer(coupons::expire_coupons(&mut connection, now, limit)).await
+        self.answer(coupons::expire_coupons(&mut connection, now, limit, by)).await
     }
 
     async fn give_back_stale_coupons(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {

@@ -145,12 +145,12 @@ pub(crate) async fn a_coupon_is_revoked_unless_a_payment_has_it(fixture: &Fixtur
     let id = coupon(fixture, "ann", false).await.id;
     let hold = HoldToken { performance: "p".into(), hold: HoldId(1) };
     store.reserve_coupon(id, &"ann".into(), &hold, NOW).await.unwrap().unwrap();
-    assert_eq!(store.revoke_coupon(&request(7), id).await.unwrap(), ChangeOutcome::Outdated);
+    assert_eq!(store.revoke_coupon(&request(7), id, "admin:kim").await.unwrap(), ChangeOutcome::Outdated);
     assert!(store.give_back_coupon(id, &hold).await.unwrap());
-    assert_eq!(store.revoke_coupon(&request(7), id).await.unwrap(), ChangeOutcome::Made);
-    assert_eq!(store.revoke_coupon(&request(7), id).await.unwrap(), ChangeOutcome::Repeated);
+    assert_eq!(store.revoke_coupon(&request(7), id, "admin:kim").await.unwrap(), ChangeOutcome::Made);
+    assert_eq!(store.revoke_coupon(&request(7), id, "admin:kim").await.unwrap(), ChangeOutcome::Repeated);
     let revoked = store.coupon(id).await.unwrap().unwrap();
     assert_eq!((revoked.state, revoked.expires_at), (CouponState::Expired, NOW));
     assert_eq!(store.reserve_coupon(id, &"ann".into(), &hold, NOW).await.unwrap(), None);
-    assert_eq!(store.revoke_coupon(&request(8), id).await.unwrap(), ChangeOutcome::Outdated);
+    assert_eq!(store.revoke_coupon(&request(8), id, "admin:kim").await.unwrap(), ChangeOutcome::Outdated);
 }

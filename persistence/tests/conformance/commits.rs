@@ -191,7 +191,7 @@ pub(crate) async fn no_commit_is_missed_by_who_follows(fixture: &Fixture) {
 pub(crate) async fn members_and_coupons_are_told_of(fixture: &Fixture) {
     let (store, writer) = (&*fixture.store, fixture.writer(5).await);
     let ann = MemberRow { id: "ann".into(), grade: None, birth: None, updated_at: UnixMillis(1) };
-    store.put_members(std::slice::from_ref(&ann)).await.unwrap();
+    store.put_members(std::slice::from_ref(&ann), "admin:kim").await.unwrap();
     store.append(&writer.batch("a", 1, 1)).await.unwrap();
     let id = coupon(fixture, "ann", false).await.id;
     let (performance, hold) = ("a".into(), HoldId(1));
@@ -203,8 +203,8 @@ pub(crate) async fn members_and_coupons_are_told_of(fixture: &Fixture) {
     };
     let coupon_changes = vec![change(Bind), change(Redeem)];
     store.append(&AppendBatch { coupon_changes, ..writer.batch("a", 2, 2) }).await.unwrap();
-    store.put_members(&[ann]).await.unwrap();
-    store.delete_member(&"ann".into()).await.unwrap();
+    store.put_members(&[ann], "admin:nobody").await.unwrap();
+    store.delete_member(&"ann".into(), "admin:eve").await.unwrap();
 
     let rows = all_rows(store, 6).await;
     let tell = |row: &CommittedRow| match &row.person {
@@ -217,6 +217,8 @@ pub(crate) async fn members_and_coupons_are_told_of(fixture: &Fixture) {
     let issued = format!("COUPON_ISSUED ann Some({id})");
     let told: Vec<String> = rows.iter().map(tell).collect();
     assert_eq!(told, ["MEMBER_CHANGED ann None", "a 1", &issued, "a 2", &used, "MEMBER_DELETED ann None"]);
+    let causes: Vec<&str> = rows.iter().filter_map(|row| Some(&*row.person.as_ref()?.by)).collect();
+    assert_eq!(causes, ["admin:kim", "bff:web", "", "admin:eve"]);
     for (read, row) in rows.iter().enumerate() {
         assert_eq!(behind(store, &row.place).await, rows[read + 1..]);
         assert_eq!(store.committed_row(&row.place).await.unwrap().as_ref(), Some(row));

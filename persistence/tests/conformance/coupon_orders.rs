@@ -58,7 +58,7 @@ pub(crate) async fn a_coupon_follows_its_order(fixture: &Fixture) {
     // Its order has it: neither the buyer's other tab nor time takes it away.
     assert!(!store.give_back_coupon(id, &token()).await.unwrap());
     assert_eq!(store.give_back_stale_coupons(UnixMillis(u64::MAX), 10).await.unwrap(), 0);
-    assert_eq!(store.expire_coupons(UnixMillis(u64::MAX), 10).await.unwrap(), 0);
+    assert_eq!(store.expire_coupons(UnixMillis(u64::MAX), 10, "admin:kim").await.unwrap(), 0);
     assert!(store.reserve_coupon(id, &"ann".into(), &token(), NOW).await.unwrap().is_some());
     store.append(&changes(writer, 2, id, &[(Release, 7)])).await.unwrap();
     assert_eq!(standing(fixture, id).await, (CouponState::Issued, None));

@@ -38,6 +38,7 @@ fn wish(member: &str, request: u8) -> IssueWish {
         request: Some((request_id(request), Fingerprint(7))),
         expires_at: LATER,
         is_allowed: true,
+        by: "bff:web".into(),
     }
 }
 
@@ -235,9 +236,9 @@ pub(crate) async fn a_date_ends_a_coupon_but_not_one_being_paid_with(fixture: &F
         })
         .collect();
     store.reserve_coupon(ann, &"ann".into(), &token(1), NOW).await.unwrap().unwrap();
-    assert_eq!(store.expire_coupons(NOW, 10).await.unwrap(), 0);
-    assert_eq!(store.expire_coupons(LATER, 1).await.unwrap(), 1);
-    assert_eq!(store.expire_coupons(LATER, 10).await.unwrap(), 1);
+    assert_eq!(store.expire_coupons(NOW, 10, "admin:kim").await.unwrap(), 0);
+    assert_eq!(store.expire_coupons(LATER, 1, "admin:kim").await.unwrap(), 1);
+    assert_eq!(store.expire_coupons(LATER, 10, "admin:kim").await.unwrap(), 1);
     for id in ids {
         assert_eq!(stored(fixture, id).await.state, CouponState::Expired);
     }
@@ -249,5 +250,5 @@ pub(crate) async fn a_date_ends_a_coupon_but_not_one_being_paid_with(fixture: &F
     store.reserve_coupon(ann, &"ann".into(), &token(1), again).await.unwrap().unwrap();
     assert_eq!(store.give_back_stale_coupons(NOW, 10).await.unwrap(), 0);
     assert_eq!(store.give_back_stale_coupons(again, 10).await.unwrap(), 1);
-    assert_eq!(store.expire_coupons(LATER, 10).await.unwrap(), 1);
+    assert_eq!(store.expire_coupons(LATER, 10, "admin:kim").await.unwrap(), 1);
 }

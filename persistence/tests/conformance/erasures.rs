@@ -193,7 +193,7 @@ pub(crate) async fn damaged_names_are_noticed(fixture: &Fixture) {
 pub(crate) async fn what_is_kept_of_a_person_goes(fixture: &Fixture) {
     let store = &*fixture.store;
     let member = |id: &str| MemberRow { id: id.into(), grade: None, birth: None, updated_at: UnixMillis(1) };
-    store.put_members(&[member("ann"), member("ben")]).await.unwrap();
+    store.put_members(&[member("ann"), member("ben")], "admin:kim").await.unwrap();
     let call = AdminCallRow {
         called_at: UnixMillis(1),
         caller: "kim".into(),

@@ -31,7 +31,7 @@ pub(crate) async fn a_member_comes_back_as_sent(fixture: &Fixture) {
     let store = &fixture.store;
     let full = member("가 \"1\"\\", Some("vip"), Some((2004, 2, 29)));
     let plain = member("b", None, None);
-    assert_eq!(store.put_members(&[full.clone(), plain.clone()]).await.unwrap(), 2);
+    assert_eq!(store.put_members(&[full.clone(), plain.clone()], "admin:kim").await.unwrap(), 2);
     assert_eq!(store.member(&full.id).await.unwrap(), Some(full.clone()));
     assert_eq!(store.member(&plain.id).await.unwrap(), Some(plain.clone()));
     assert_eq!(store.member(&"c".into()).await.unwrap(), None);
@@ -43,14 +43,14 @@ pub(crate) async fn a_member_comes_back_as_sent(fixture: &Fixture) {
 pub(crate) async fn putting_members_again_changes_what_changed(fixture: &Fixture) {
     let store = &fixture.store;
     let mut members = vec![member("a", Some("vip"), Some((1990, 1, 2))), member("b", None, None)];
-    assert_eq!(store.put_members(&members).await.unwrap(), 2);
-    assert_eq!(store.put_members(&members).await.unwrap(), 0);
+    assert_eq!(store.put_members(&members, "admin:kim").await.unwrap(), 2);
+    assert_eq!(store.put_members(&members, "admin:kim").await.unwrap(), 0);
     // The last of several counts, whatever was there before.
     members.push(member("a", None, Some((1990, 1, 3))));
-    assert_eq!(store.put_members(&members).await.unwrap(), 1);
+    assert_eq!(store.put_members(&members, "admin:kim").await.unwrap(), 1);
     assert_eq!(store.member(&"a".into()).await.unwrap(), Some(members[2].clone()));
-    assert!(store.delete_member(&"a".into()).await.unwrap());
-    assert!(!store.delete_member(&"a".into()).await.unwrap());
+    assert!(store.delete_member(&"a".into(), "admin:kim").await.unwrap());
+    assert!(!store.delete_member(&"a".into(), "admin:kim").await.unwrap());
     assert_eq!(store.member(&"a".into()).await.unwrap(), None);
 }
 
@@ -62,7 +62,7 @@ pub(crate) async fn members_are_found_by_grade_and_birthday(fixture: &Fixture) {
         member("d", None, None),
         member("e", Some("vip"), Some((2000, 12, 31))),
     ];
-    fixture.store.put_members(&members).await.unwrap();
+    fixture.store.put_members(&members, "admin:kim").await.unwrap();
     let birthday = |month, day| MemberFilter::Birthday(MonthDay { month, day });
     assert_eq!(ids(fixture, &MemberFilter::All).await, ["a", "b", "c", "d", "e"]);
     assert_eq!(ids(fixture, &MemberFilter::Grade("vip".into())).await, ["a", "c", "e"]);
@@ -73,6 +73,6 @@ pub(crate) async fn members_are_found_by_grade_and_birthday(fixture: &Fixture) {
 
 pub(crate) async fn too_many_members_at_once_are_refused(fixture: &Fixture) {
     let many = vec![member("a", None, None); earlybird_persistence::MEMBERS_MAX + 1];
-    let refused = fixture.store.put_members(&many).await;
+    let refused = fixture.store.put_members(&many, "admin:kim").await;
     assert!(matches!(refused, Err(StoreError::Invalid { .. })), "{refused:?}");
 }

@@ -163,7 +163,7 @@ async fn workers_that_give_up_leave_no_server_processes_behind() {
     server.set_synchronous_standby("elsewhere").await.unwrap();
     for id in ["ann", "ben", "cleo"] {
         let member = MemberRow { id: id.into(), grade: None, birth: None, updated_at: UnixMillis(1) };
-        store.put_members(&[member]).await.unwrap_err();
+        store.put_members(&[member], "admin:kim").await.unwrap_err();
     }
     let count_waiting = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
     eventually(async || {

@@ -44,7 +44,7 @@ async fn nothing_is_left_in_a_file_of_who_was_erased() {
     let file = directory.path().join("store.db").display().to_string();
     let store = open(&format!("sqlite://{file}")).await.unwrap();
     let member = MemberRow { id: GUEST.into(), grade: None, birth: None, updated_at: UnixMillis(1) };
-    store.put_members(&[member]).await.unwrap();
+    store.put_members(&[member], "admin:kim").await.unwrap();
     let call = AdminCallRow {
         called_at: UnixMillis(1),
         caller: "kim".into(),

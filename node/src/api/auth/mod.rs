@@ -31,6 +31,7 @@ pub(crate) use sessions::BrowserSessions;
 pub use verifier::Verifier;
 
 use super::errors::{Problem, Reason};
+use crate::changes::BY_CALLER;
 
 /// The roles that a token can give.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -187,6 +188,11 @@ impl Caller {
             Some(identity) if buyer != Some(&identity.subject) => &identity.name_in_journal,
             _ => "",
         }
+    }
+
+    /// How the caller is named who changes this member or their coupons, or several.
+    pub(in crate::api) fn name_as_cause(&self, member: Option<&str>) -> &str {
+        Some(self.name_in_journal(member)).filter(|name| !name.is_empty()).unwrap_or(BY_CALLER)
     }
 
     /// Whether the caller may say of which grade a buyer is. Buyers would otherwise let themselves into a presale.

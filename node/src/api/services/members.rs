@@ -26,6 +26,7 @@ const FAULTS_TOLD_MAX: usize = 100;
 
 struct Import {
     api: Arc<Api>,
+    caller: Caller,
     messages: Streaming<v1::ImportMembersRequest>,
     /// The totals so far.
     progress: v1::ImportMembersResponse,
@@ -46,7 +47,8 @@ impl Import {
             return Err(Problem::invalid_field("members", what).into());
         }
         let (rows, faults) = self.check_members(message.members);
-        self.progress.written += self.api.node.members.put_members(&rows).await.map_err(Problem::from)?;
+        let written = self.api.node.members.put_members(&rows, self.caller.name_as_cause(None)).await;
+        self.progress.written += written.map_err(Problem::from)?;
         metrics::counter!("earlybird_members_imported_total").increment(rows.len() as u64);
         Ok(Some(v1::ImportMembersResponse { faults, ..self.progress.clone() }))
     }
@@ -143,6 +145,7 @@ impl Members for Services {
         let import = Import {
             end: self.0.end_of_stream(&caller),
             api: Arc::clone(&self.0),
+            caller,
             messages: request.into_inner(),
             progress: v1::ImportMembersResponse::default(),
         };
@@ -177,9 +180,15 @@ impl Members for Services {
         &self,
         request: Request<v1::DeleteMemberRequest>,
     ) -> Result<Response<v1::DeleteMemberResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
         let id = validate::member(request.into_inner().member_id)?;
-        self.0.node.members.delete_member(&id).await.map_err(Problem::from)?;
+        self.0
+            .node
+            .members
+            .delete_member(&id, caller.name_as_cause(Some(id.as_str())))
+            .await
+            .map_err(Problem::from)?;
         Ok(Response::new(v1::DeleteMemberResponse {}))
     }
 }

@@ -88,7 +88,7 @@ pub(crate) async fn assert_grade_is_not_taken_from_buyers(channel: Channel, perf
     seating.hold_seats(with(&token("web", "bff"), hold)).await.expect("the frontend says so");
 }
 
-async fn import_ann(channel: Channel) {
+pub(super) async fn import_ann(channel: Channel) {
     let ann = v1::Member { member_id: "ann".into(), grade: "vip".into(), ..Default::default() };
     let messages = tokio_stream::iter([v1::ImportMembersRequest { members: vec![ann] }]);
     let imported = MembersClient::new(channel).import_members(with(&token("ops", "admin"), messages)).await;

@@ -4,6 +4,7 @@ mod admin_calls;
 mod browsers;
 pub(crate) mod buyers;
 mod catalog;
+mod causes;
 mod connections;
 mod console;
 mod import;

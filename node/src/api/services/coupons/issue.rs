@@ -9,6 +9,7 @@ use earlybird_proto::v1::{self, issue_coupons_request::Audience};
 
 use super::{CouponMethod, hash_request, no_campaign, wire_coupon};
 use crate::api::Api;
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 use crate::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS, IssueError};
@@ -23,22 +24,26 @@ const KIND: &str = "issue-coupons";
 impl Api {
     pub(super) async fn issue_coupon(
         &self,
+        caller: &Caller,
         mut request: v1::IssueCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let stamp = (request_id, hash_request(CouponMethod::IssueCoupon, &request));
         let (campaign, member) = check_receiver(&request.campaign, request.member_id)?;
-        self.await_coupon(self.node.coupons.issue_coupon(campaign, member, stamp)).await
+        let by = caller.name_as_cause(Some(member.as_str()));
+        self.await_coupon(self.node.coupons.issue_coupon(campaign, member, stamp, by)).await
     }
 
     pub(super) async fn claim_coupon(
         &self,
+        caller: &Caller,
         mut request: v1::ClaimCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let stamp = (request_id, hash_request(CouponMethod::ClaimCoupon, &request));
         let (campaign, member) = check_receiver(&request.campaign, request.member_id)?;
-        self.await_coupon(self.node.coupons.claim_coupon(campaign, member, stamp)).await
+        let by = caller.name_as_cause(Some(member.as_str()));
+        self.await_coupon(self.node.coupons.claim_coupon(campaign, member, stamp, by)).await
     }
 
     async fn await_coupon(

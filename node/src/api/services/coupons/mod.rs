@@ -198,7 +198,7 @@ impl Coupons for Services {
         let caller = Caller::of_request(&request);
         caller.require_admin()?;
         see_campaign(&caller, "campaign", &request.get_ref().campaign)?;
-        Ok(Response::new(self.0.issue_coupon(request.into_inner()).await?))
+        Ok(Response::new(self.0.issue_coupon(&caller, request.into_inner()).await?))
     }
 
     async fn issue_coupons(
@@ -219,7 +219,7 @@ impl Coupons for Services {
         let caller = Caller::of_request(&request);
         caller.may_act_for(&request.get_ref().member_id)?;
         see_campaign(&caller, "campaign", &request.get_ref().campaign)?;
-        Ok(Response::new(self.0.claim_coupon(request.into_inner()).await?))
+        Ok(Response::new(self.0.claim_coupon(&caller, request.into_inner()).await?))
     }
 
     async fn revoke_coupon(
@@ -231,7 +231,7 @@ impl Coupons for Services {
         if caller.organiser().is_some() {
             self.0.get_coupon(&caller, &request.get_ref().name).await?;
         }
-        Ok(Response::new(self.0.revoke_coupon(request.into_inner()).await?))
+        Ok(Response::new(self.0.revoke_coupon(&caller, request.into_inner()).await?))
     }
 
     async fn get_coupon(

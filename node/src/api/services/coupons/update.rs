@@ -8,6 +8,7 @@ use super::campaign::{new_campaign, wire_campaign};
 use super::coupon::wire_coupon;
 use super::{no_campaign, no_coupon};
 use crate::api::Api;
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
 use crate::api::wire::violations::Violations;
@@ -57,6 +58,7 @@ impl Api {
 
     pub(super) async fn revoke_coupon(
         &self,
+        caller: &Caller,
         mut request: v1::RevokeCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
         let request_id = std::mem::take(&mut request.request_id);
@@ -64,7 +66,7 @@ impl Api {
         let change = changes::read_request(ChangeMethod::RevokeCoupon, &request_id, &request, now)?;
         let id = names::coupon("name", &request.name)?;
         loop {
-            let outcome = self.node.store.revoke_coupon(&change, id).await?;
+            let outcome = self.node.store.revoke_coupon(&change, id, caller.name_as_cause(None)).await?;
             if outcome == ChangeOutcome::RequestIdReused {
                 return Err(Problem::request_id_reused());
             }
