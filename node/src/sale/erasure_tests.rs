@@ -100,6 +100,7 @@ async fn a_buyer_is_erased_and_the_sale_goes_on() {
     // Another node may have read the state ahead, with the name.
     let completed = complete_state(&*node.store, shard.performance(), ahead).await.expect("it is read anew");
     assert!(shard.read_state(|state| completed.state == *state));
+    assert_eq!(completed.erasures, 1, "what is read from now on is of use, though there is no snapshot");
     let report = node.audit_performance(&id).await.expect("the journal is read");
     assert!(report.clean, "{report:?}");
     node.drain().await;

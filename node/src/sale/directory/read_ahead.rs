@@ -20,7 +20,7 @@ use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use super::Directory;
-use super::recovery::{RecoveredState, RecoveryError, complete_state};
+use super::recovery::{RecoveredState, RecoveryError, complete_state, read_start};
 use crate::catalog::PerformanceInfo;
 use crate::runtime::low_priority;
 
@@ -30,8 +30,8 @@ pub(crate) const READ_AHEAD_MAX: Duration = Duration::from_secs(4);
 const KEEP_AFTER: Duration = Duration::from_secs(3);
 /// Performances read ahead at a time. The store has more connections, which are left to buckets that have arrived already.
 const CONCURRENCY: usize = 4;
-/// About how many entries are read with one query. So few keep the database from its commits for less than a millisecond.
-const PAGE_ENTRIES: usize = 500;
+/// About how many entries are read with one query. So few keep a core of the database for about two milliseconds.
+const PAGE_ENTRIES: usize = 2_000;
 /// How long a state is kept for its bucket, and how many are.
 const KEPT_MAX: Duration = Duration::from_secs(10);
 const STATES_MAX: usize = 256;
@@ -110,8 +110,7 @@ async fn read_state(
     info: Arc<PerformanceInfo>,
     keep_from: Instant,
 ) -> Result<RecoveredState, RecoveryError> {
-    let snapshot = store.latest_snapshot(&info.id).await?;
-    let mut recovered = RecoveredState::from_snapshot(&info, snapshot.as_ref())?;
+    let mut recovered = RecoveredState::from_start(&info, &read_start(&*store, &info).await?)?;
     loop {
         let page = recovered.read_next_entries(&*store, &info, PAGE_ENTRIES).await?;
         recovered.replay_entries(&page)?;

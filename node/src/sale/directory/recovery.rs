@@ -33,18 +33,38 @@ pub(crate) struct RecoveredState {
     pub(crate) last_at: Timestamp,
     /// The last entry in the snapshot: entries after it count for the next one.
     pub(crate) snapshot: earlybird_engine::Sequence,
+    /// The records in the snapshot: the more there are, the later the next one is due.
+    pub(crate) snapshot_records: usize,
     /// The last entry after which the store knows the performance at rest; 0 if there was none.
     pub(crate) rest: earlybird_engine::Sequence,
-    /// How often names had been erased in the journal when the snapshot was read; 0 if there was none.
-    erasures: u64,
+    /// How often names had been erased in the journal before anything of it was read.
+    pub(crate) erasures: u64,
+}
+
+/// What a recovery begins with.
+pub(super) enum RecoveryStart {
+    Snapshot(SnapshotRow),
+    /// There is no snapshot, and names have been erased so often.
+    FirstEntry {
+        erasures: u64,
+    },
+}
+
+pub(super) async fn read_start(
+    store: &dyn Store,
+    info: &PerformanceInfo,
+) -> Result<RecoveryStart, StoreError> {
+    Ok(match store.latest_snapshot(&info.id).await? {
+        Some(row) => RecoveryStart::Snapshot(row),
+        None => RecoveryStart::FirstEntry { erasures: store.erasures(&info.id).await? },
+    })
 }
 
 pub(crate) async fn recover_state(
     store: &dyn Store,
     info: &PerformanceInfo,
 ) -> Result<RecoveredState, RecoveryError> {
-    let snapshot = store.latest_snapshot(&info.id).await?;
-    let mut recovered = RecoveredState::from_snapshot(info, snapshot.as_ref())?;
+    let mut recovered = RecoveredState::from_start(info, &read_start(store, info).await?)?;
     recovered.replay_journal(store, info).await?;
     Ok(recovered)
 }
@@ -54,8 +74,7 @@ pub(crate) async fn recover_beside_sales(
     store: &dyn Store,
     info: &Arc<PerformanceInfo>,
 ) -> Result<RecoveredState, RecoveryError> {
-    let snapshot = store.latest_snapshot(&info.id).await?;
-    let mut recovered = decode_in_thread(info, snapshot).await?;
+    let mut recovered = decode_in_thread(info, read_start(store, info).await?).await?;
     let mut page = read_decoded(store, info, recovered.state.sequence().0).await?;
     // The next page is read and decoded while another thread applies this one.
     while let Some(last) = page.last().filter(|_| page.len() >= JOURNAL_PAGE_ENTRIES) {
@@ -102,10 +121,10 @@ async fn in_thread<T: Send + 'static>(
 /// Decodes a snapshot. A large one takes hundreds of milliseconds.
 async fn decode_in_thread(
     info: &Arc<PerformanceInfo>,
-    snapshot: Option<SnapshotRow>,
+    start: RecoveryStart,
 ) -> Result<RecoveredState, RecoveryError> {
     let info = Arc::clone(info);
-    in_thread(move || RecoveredState::from_snapshot(&info, snapshot.as_ref())).await
+    in_thread(move || RecoveredState::from_start(&info, &start)).await
 }
 
 /// Replays what was written since a state was read.
@@ -135,16 +154,23 @@ pub(crate) async fn complete_state(
 
 impl RecoveredState {
     /// Decodes a snapshot. Without one, this is the state before the first entry.
-    pub(crate) fn from_snapshot(
-        info: &PerformanceInfo,
-        row: Option<&SnapshotRow>,
-    ) -> Result<Self, RecoveryError> {
+    pub(super) fn from_start(info: &PerformanceInfo, start: &RecoveryStart) -> Result<Self, RecoveryError> {
         // The hash tables get a new random seed each time, so that clients cannot choose ids that collide.
         let (layout, settings) = (Arc::clone(&info.layout), Arc::clone(&info.settings));
-        let Some(row) = row else {
-            let state = State::with_seed(layout, settings, random_seed());
-            let none = state.sequence();
-            return Ok(Self { snapshot: none, rest: none, state, last_at: Timestamp(0), erasures: 0 });
+        let row = match start {
+            RecoveryStart::Snapshot(row) => row,
+            &RecoveryStart::FirstEntry { erasures } => {
+                let state = State::with_seed(layout, settings, random_seed());
+                let (none, last_at) = (state.sequence(), Timestamp(0));
+                return Ok(Self {
+                    snapshot: none,
+                    snapshot_records: 0,
+                    rest: none,
+                    state,
+                    last_at,
+                    erasures,
+                });
+            }
         };
         let corrupt =
             |error: &dyn Display| RecoveryError::Corrupt(format!("snapshot {}: {error}", row.sequence));
@@ -154,9 +180,16 @@ impl RecoveredState {
         let snapshot = decode_snapshot(&row.body).map_err(|error| corrupt(&error))?;
         let state = State::restore_with_seed(layout, settings, random_seed(), snapshot)
             .map_err(|error| corrupt(&error))?;
-        let snapshot = state.sequence();
+        let (snapshot, snapshot_records) = (state.sequence(), state.records());
         let rest = if row.rests { snapshot } else { earlybird_engine::Sequence(0) };
-        Ok(Self { snapshot, rest, state, last_at: from_store(row.at), erasures: row.erasures })
+        Ok(Self {
+            snapshot,
+            snapshot_records,
+            rest,
+            state,
+            last_at: from_store(row.at),
+            erasures: row.erasures,
+        })
     }
 
     /// Whether this is the last entry of the state.
@@ -280,7 +313,7 @@ mod tests {
                 state_hash: Some(StateHash::new(written, "1.2.3")),
                 erasures: 0,
             };
-            let restored = RecoveredState::from_snapshot(carmen.performance(), Some(&row));
+            let restored = RecoveredState::from_start(carmen.performance(), &RecoveryStart::Snapshot(row));
             restored.map(|restored| restored.state.sequence().0).map_err(|error| error.to_string())
         };
         assert_eq!(restore(&body), Ok(0));
@@ -298,7 +331,8 @@ mod tests {
             // The only thread for long work is taken.
             let (over, is_over) = mpsc::channel::<()>();
             drop(spawn_blocking(move || is_over.recv()));
-            let mut decoding = Box::pin(decode_in_thread(carmen.performance(), None));
+            let mut decoding =
+                Box::pin(decode_in_thread(carmen.performance(), RecoveryStart::FirstEntry { erasures: 0 }));
             assert!(futures::poll!(&mut decoding).is_pending());
             drop(over);
             assert_eq!(decoding.await.expect("an empty state").state.sequence().0, 0);

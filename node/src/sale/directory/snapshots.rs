@@ -1,7 +1,7 @@
 //! Snapshots shorten recovery: only the entries after the newest one are replayed.
 //!
 //! The actor never pauses for a snapshot. A thread of low priority recovers the state from the store, as an activation does, and
-//! stores it, so a snapshot holds durable entries alone.
+//! stores it, so a snapshot holds durable entries alone. An activation that has replayed a long journal hands a copy over instead.
 //!
 //! The hash of each state stays when its snapshot is gone. A release that replays the journal and comes to another state is found by the
 //! audit.
@@ -22,7 +22,7 @@ use tokio::sync::mpsc;
 use super::recovery::{RecoveredState, RecoveryError, recover_state};
 use crate::runtime::low_priority;
 use crate::runtime::time::to_store;
-use crate::sale::shard::SnapshotRequest;
+use crate::sale::shard::{ReplayedState, SnapshotRequest};
 
 /// Most performances that wait for a snapshot: after an upgrade from a release that knew no rest, all that have ever sold a seat. One
 /// that finds the queue full asks again later.
@@ -49,12 +49,13 @@ pub(crate) fn start(
 ) -> io::Result<()> {
     let runtime = Handle::current();
     low_priority::spawn_thread("earlybird-snapshots", move || {
-        while let Some(request) = asked.blocking_recv() {
+        while let Some(mut request) = asked.blocking_recv() {
             if request.shard.upgrade().is_some_and(|shard| shard.is_invalidated()) {
                 continue;
             }
-            let name = &request.performance.id;
-            let made = AssertUnwindSafe(|| runtime.block_on(make_snapshot(&*store, writer, &request)));
+            let (replayed, name) = (request.replayed.take(), &request.performance.id);
+            let made =
+                AssertUnwindSafe(|| runtime.block_on(make_snapshot(&*store, writer, &request, replayed)));
             match catch_unwind(made) {
                 // Where another node owns the performance by now, that one makes its snapshots.
                 Ok(Ok(()) | Err(SnapshotError::Append(AppendError::Fenced { .. }))) => continue,
@@ -70,11 +71,17 @@ async fn make_snapshot(
     store: &dyn Store,
     writer: Incarnation,
     request: &SnapshotRequest,
+    replayed: Option<Box<ReplayedState>>,
 ) -> Result<(), SnapshotError> {
     let info = &request.performance;
-    // Before the journal is read: if a name is erased meanwhile, the store does not keep the snapshot.
-    let erasures = store.erasures(&info.id).await.map_err(RecoveryError::from)?;
-    let RecoveredState { state, last_at, .. } = recover_state(store, info).await?;
+    // If a name was erased since the state was read, the store does not keep the snapshot.
+    let ReplayedState { state, last_at, erasures } = match replayed {
+        Some(replayed) => *replayed,
+        None => {
+            let RecoveredState { state, last_at, erasures, .. } = recover_state(store, info).await?;
+            ReplayedState { state, last_at, erasures }
+        }
+    };
     let body = Bytes::from(encode_snapshot(&state.snapshot()));
     let state_hash = (state.form() >= Form::V4).then(|| StateHash::new(&body, env!("CARGO_PKG_VERSION")));
     let row = SnapshotRow {

@@ -63,7 +63,7 @@ use seat_map::SeatMapFeed;
 pub use seat_map::{SeatMapDelta, SeatMapSnapshot, SeatMapUpdate, SeatMapWatch};
 pub(crate) use shard_clock::ShardClock;
 use snapshot_request::SnapshotPace;
-pub(crate) use snapshot_request::SnapshotRequest;
+pub(crate) use snapshot_request::{ReplayedState, SnapshotRequest, is_snapshot_due};
 
 use super::reply::{Failure, Reply, ReplyTo, Unavailable};
 use crate::catalog::PerformanceInfo;

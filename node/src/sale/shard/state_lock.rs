@@ -1,5 +1,7 @@
-//! The lock of the state, for others than the actor who need it alone.
+//! The lock of the state, for others than the actor who need it alone; and the end of the state.
 
+use std::mem;
+use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_engine::State;
@@ -7,6 +9,22 @@ use parking_lot::RwLockWriteGuard;
 
 use super::Shard;
 use crate::runtime::blocking::block_here;
+use crate::runtime::low_priority::drop_in_thread;
+
+/// A state with more records takes longer to drop than a thread to start.
+const DROPPED_HERE_RECORDS_MAX: usize = 10_000;
+
+/// The last one to let go of a shard is often a session, just when the performance has a new owner and commands wait.
+impl Drop for Shard {
+    fn drop(&mut self) {
+        let state = self.state.get_mut();
+        if state.records() > DROPPED_HERE_RECORDS_MAX {
+            let (layout, settings) = (&self.performance.layout, &self.performance.settings);
+            let empty = State::with_seed(Arc::clone(layout), Arc::clone(settings), 0);
+            drop_in_thread(Some(mem::replace(state, empty)));
+        }
+    }
+}
 
 impl Shard {
     /// Copies the state. The lock that this takes is held for less than a millisecond, however large the state is.
