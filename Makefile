@@ -78,7 +78,8 @@ test-rust: ## All tests of the workspace, and the linter's
 	@command -v clippy-driver >/dev/null || { echo "Clippy is not installed: rustup component add clippy"; exit 1; }
 	$(MAKE) --no-print-directory programs
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
-	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" $(CARGO) test --locked --workspace
+	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" $(CARGO) test --locked --workspace 2>&1 \
+	| tee "$(TARGET)/tests.log" || { echo; echo "Why, from $(TARGET)/tests.log:"; grep -a -A3 "panicked at" "$(TARGET)/tests.log" | cut -c-500; exit 1; }
 
 .PHONY: test-web
 test-web: ## Seat map, shop, console and demo in a browser, against the programs that test-rust has built
