@@ -204,7 +204,7 @@ pub(crate) async fn members_and_coupons_are_told_of(fixture: &Fixture) {
     let coupon_changes = vec![change(Bind), change(Redeem)];
     store.append(&AppendBatch { coupon_changes, ..writer.batch("a", 2, 2) }).await.unwrap();
     store.put_members(&[ann], "admin:nobody").await.unwrap();
-    store.delete_member(&"ann".into(), "admin:eve").await.unwrap();
+    store.delete_member(&"ann".into(), "admin:ann").await.unwrap();
 
     let rows = all_rows(store, 6).await;
     let tell = |row: &CommittedRow| match &row.person {
@@ -218,7 +218,7 @@ pub(crate) async fn members_and_coupons_are_told_of(fixture: &Fixture) {
     let told: Vec<String> = rows.iter().map(tell).collect();
     assert_eq!(told, ["MEMBER_CHANGED ann None", "a 1", &issued, "a 2", &used, "MEMBER_DELETED ann None"]);
     let causes: Vec<&str> = rows.iter().filter_map(|row| Some(&*row.person.as_ref()?.by)).collect();
-    assert_eq!(causes, ["admin:kim", "bff:web", "", "admin:eve"]);
+    assert_eq!(causes, ["admin:kim", "bff:web", "", "admin:ann"]);
     for (read, row) in rows.iter().enumerate() {
         assert_eq!(behind(store, &row.place).await, rows[read + 1..]);
         assert_eq!(store.committed_row(&row.place).await.unwrap().as_ref(), Some(row));
@@ -235,6 +235,8 @@ pub(crate) async fn members_and_coupons_are_told_of(fixture: &Fixture) {
     store.erase_person(&"ann".into(), &alias, &"job".into()).await.unwrap();
     for row in rows.iter().filter(|row| row.person.is_some()) {
         let found = store.committed_row(&row.place).await.unwrap().unwrap();
-        assert_eq!((found.mark, found.person.unwrap().member), (row.mark, alias.clone()));
+        let person = found.person.unwrap();
+        assert_eq!((found.mark, person.member), (row.mark, alias.clone()));
+        assert_ne!(&*person.by, "admin:ann");
     }
 }
