@@ -8,29 +8,34 @@ use super::Node;
 use super::node_tests::{House, held, hold, until};
 use crate::config::{Config, LaneConfig, ShardConfig};
 
-/// It is of the journal alone: without the numbers that the new run skips.
+/// It is of the journal alone, without the numbers that the new run skips. When it is due follows from the size of the one before it.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_start_that_has_replayed_much_leaves_a_snapshot() {
     let mut house = House::new();
     house.hold_ack_memory = true;
-    let (node, shard) = house.start(&Config::default()).await;
-    for (request, buyer) in [(1, "ann"), (2, "ben"), (3, "cid")] {
-        held(shard.submit_and_wait(hold(request, buyer, request.into()), None).await);
-    }
-    node.drain().await;
-    drop((node, shard));
-    let shard = ShardConfig { snapshot_every_entries: 3, ..ShardConfig::default() };
-    let (node, shard) = house.start(&Config { shard, ..Config::default() }).await;
-    let id = &shard.performance().id;
-    let stored = async {
-        while node.store.latest_snapshot(id).await.expect("the store answers").is_none() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
+    for buyers in [[(1, "ann"), (2, "ben")], [(3, "cid"), (4, "dan")]] {
+        let (node, shard) = house.start(&Config::default()).await;
+        for (request, buyer) in buyers {
+            held(shard.submit_and_wait(hold(request, buyer, request.into()), None).await);
         }
-    };
-    tokio::time::timeout(Duration::from_secs(20), stored).await.expect("nobody has to buy for it");
-    let report = node.audit_performance(id).await.expect("the journal is read");
-    assert!(report.clean, "{report:?}");
-    node.drain().await;
+        let last = shard.read_state(|state| state.sequence().0);
+        node.drain().await;
+        drop((node, shard));
+
+        let shard = ShardConfig { snapshot_every_entries: 2, ..ShardConfig::default() };
+        let (node, shard) = house.start(&Config { shard, ..Config::default() }).await;
+        let id = &shard.performance().id;
+        let stored = async {
+            let latest = async || node.store.latest_snapshot(id).await.expect("the store answers");
+            while latest().await.is_none_or(|snapshot| snapshot.sequence.0 < last) {
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            }
+        };
+        tokio::time::timeout(Duration::from_secs(20), stored).await.expect("nobody has to buy for it");
+        let report = node.audit_performance(id).await.expect("the journal is read");
+        assert!(report.clean, "{report:?}");
+        node.drain().await;
+    }
 }
 
 /// A hold that was acknowledged from memory and lost is HOLD_NOT_FOUND for ever: its number never means another hold.
