@@ -30,8 +30,8 @@ pub(crate) const READ_AHEAD_MAX: Duration = Duration::from_secs(4);
 const KEEP_AFTER: Duration = Duration::from_secs(3);
 /// Performances read ahead at a time. The store has more connections, which are left to buckets that have arrived already.
 const CONCURRENCY: usize = 4;
-/// About how many entries are read with one query. So few keep a core of the database for about two milliseconds.
-const PAGE_ENTRIES: usize = 2_000;
+/// About how many entries are read with one query. So few keep a core of the database from its commits for less than a millisecond.
+const PAGE_ENTRIES: usize = 500;
 /// How long a state is kept for its bucket, and how many are.
 const KEPT_MAX: Duration = Duration::from_secs(10);
 const STATES_MAX: usize = 256;
