@@ -85,7 +85,20 @@ fn mark_of(checksum: Option<&[u8]>, seen: &[u8]) -> u64 {
 }
 
 macro_rules! commit_queries {
-    ($connection:ty, $dialect:literal) => {
+    ($connection:ty, $database:ty, $dialect:literal) => {
+        /// Runs a statement that changes members or coupons, and says who has caused that. Returns how many it has changed.
+        pub(crate) async fn execute_caused_by<'q>(
+            connection: &mut $connection,
+            query: sqlx::query::Query<'q, $database, impl sqlx::IntoArguments<'q, $database> + 'q>,
+            by: &str,
+        ) -> Result<u64, StoreError> {
+            let mut transaction = sqlx::Connection::begin(connection).await.map_err(store_error)?;
+            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
+            name_cause(&mut transaction, changed, by).await?;
+            transaction.commit().await.map_err(store_error)?;
+            Ok(changed)
+        }
+
         /// Says who has caused a change of so many members or coupons, which this transaction has just made.
         pub(crate) async fn name_cause(
             transaction: &mut $connection,
@@ -188,7 +201,7 @@ pub(crate) mod postgres {
     use crate::ids::{PerformanceId, Sequence};
     use crate::queries::{saturating, store_error};
 
-    commit_queries!(sqlx::PgConnection, "postgres");
+    commit_queries!(sqlx::PgConnection, sqlx::Postgres, "postgres");
 }
 
 /// Over a connection of SQLite.
@@ -199,5 +212,5 @@ pub(crate) mod sqlite {
     use crate::ids::{PerformanceId, Sequence};
     use crate::queries::{saturating, store_error};
 
-    commit_queries!(sqlx::SqliteConnection, "sqlite");
+    commit_queries!(sqlx::SqliteConnection, sqlx::Sqlite, "sqlite");
 }

@@ -57,7 +57,7 @@ pub struct PersonChange {
     pub coupon: Option<CouponId>,
     /// First moment at which the coupon cannot be used any more.
     pub expires_at: Option<UnixMillis>,
-    /// Who has caused it, as the call said that made the change. Empty for what an append has done, and an older release.
+    /// Who has caused it, such as `admin:kim`. Empty for coupons that an order has used or returned, and in rows of older releases.
     pub by: Box<str>,
 }
 

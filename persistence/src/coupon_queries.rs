@@ -247,11 +247,7 @@ macro_rules! coupon_queries {
             let query = sqlx::query(include_str!("../sql/shared/expire_coupons.sql"))
                 .bind(saturating(now.0))
                 .bind(page_limit(limit));
-            let mut transaction = connection.begin().await.map_err(store_error)?;
-            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
-            name_cause(&mut transaction, changed, by).await?;
-            transaction.commit().await.map_err(store_error)?;
-            Ok(changed)
+            execute_caused_by(connection, query, by).await
         }
 
         pub(crate) async fn give_back_stale_coupons(
@@ -326,13 +322,13 @@ fn outcomes(
 }
 
 pub(crate) mod postgres {
-    use crate::commit_queries::postgres::name_cause;
+    use crate::commit_queries::postgres::execute_caused_by;
 
     all_queries!(sqlx::PgConnection, "postgres");
 }
 
 pub(crate) mod sqlite {
-    use crate::commit_queries::sqlite::name_cause;
+    use crate::commit_queries::sqlite::execute_caused_by;
 
     all_queries!(sqlx::SqliteConnection, "sqlite");
 }

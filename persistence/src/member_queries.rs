@@ -59,8 +59,6 @@ fn check_count(count: usize) -> Result<(), StoreError> {
 
 macro_rules! member_queries {
     ($connection:ty, $dialect:literal) => {
-        use sqlx::Connection as _;
-
         use $crate::error::StoreError;
         use $crate::ids::BuyerId;
         use $crate::members::{MemberFilter, MemberRow};
@@ -74,11 +72,7 @@ macro_rules! member_queries {
         ) -> Result<u64, StoreError> {
             let sql = include_str!(concat!("../sql/", $dialect, "/put_members.sql"));
             let query = sqlx::query(sql).bind(super::sent(members)?);
-            let mut transaction = connection.begin().await.map_err(store_error)?;
-            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
-            name_cause(&mut transaction, changed, by).await?;
-            transaction.commit().await.map_err(store_error)?;
-            Ok(changed)
+            execute_caused_by(connection, query, by).await
         }
 
         pub(crate) async fn member(
@@ -147,23 +141,19 @@ macro_rules! member_queries {
             by: &str,
         ) -> Result<bool, StoreError> {
             let query = sqlx::query(include_str!("../sql/shared/delete_member.sql")).bind(id.as_str());
-            let mut transaction = connection.begin().await.map_err(store_error)?;
-            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
-            name_cause(&mut transaction, changed, by).await?;
-            transaction.commit().await.map_err(store_error)?;
-            Ok(changed > 0)
+            Ok(execute_caused_by(connection, query, by).await? > 0)
         }
     };
 }
 
 pub(crate) mod postgres {
-    use crate::commit_queries::postgres::name_cause;
+    use crate::commit_queries::postgres::execute_caused_by;
 
     member_queries!(sqlx::PgConnection, "postgres");
 }
 
 pub(crate) mod sqlite {
-    use crate::commit_queries::sqlite::name_cause;
+    use crate::commit_queries::sqlite::execute_caused_by;
 
     member_queries!(sqlx::SqliteConnection, "sqlite");
 }

@@ -1,6 +1,6 @@
 -- Who has caused what the outbox tells; empty where an older release has. Coupons of many callers are issued by one statement, so each says who
 -- asked for it.
--- In the order in which running nodes lock the two.
+-- Coupons first: a running node locks them before the outbox, except when it erases somebody.
 ALTER TABLE coupon ADD COLUMN issued_by text NOT NULL DEFAULT '';
 ALTER TABLE outbox ADD COLUMN caused_by text NOT NULL DEFAULT '';
 
