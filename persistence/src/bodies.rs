@@ -30,13 +30,12 @@ pub(crate) fn names_in(body: &[u8]) -> (Vec<&str>, Range<usize>) {
     names.unwrap_or((Vec::new(), 0..0))
 }
 
-/// A body with names between its start and the rest.
-pub(crate) fn join_names(start: &[u8], names: &[&str], rest: &[u8]) -> Vec<u8> {
-    let length = names.iter().map(|name| name.len() + 2).sum::<usize>() + start.len() + rest.len();
-    let mut body = Vec::with_capacity(length);
+/// Adds to `body` one with names between its start and the rest.
+pub(crate) fn join_names(mut body: Vec<u8>, start: &[u8], names: &[&str], rest: &[u8]) -> Vec<u8> {
     body.extend_from_slice(start);
     for name in names {
-        body = to_extend(name, body).expect("a vector takes a text");
+        body = to_extend(&name.len(), body).expect("a vector takes a number");
+        body.extend_from_slice(name.as_bytes());
     }
     body.extend_from_slice(rest);
     body
@@ -47,7 +46,7 @@ pub(crate) fn erase_in_snapshot(body: &[u8], name: &str, alias: &str) -> Option<
     let (mut names, place) = names_in(body);
     let known = names.iter_mut().find(|known| **known == name)?;
     *known = alias;
-    Some(join_names(&body[..place.start], &names, &body[place.end..]))
+    Some(join_names(Vec::new(), &body[..place.start], &names, &body[place.end..]))
 }
 
 #[cfg(test)]
@@ -59,7 +58,7 @@ mod tests {
         let body = b"\x05\x02\x03ann\x03benrest";
         assert_eq!(names_in(body), (vec!["ann", "ben"], 2..10));
         assert_eq!(count_names(b"\x05\x02rest"), Some((2, 2)));
-        assert_eq!(join_names(b"\x05\x02", &["ann", "ben"], b"rest"), body);
+        assert_eq!(join_names(Vec::new(), b"\x05\x02", &["ann", "ben"], b"rest"), body);
         for other in [&b""[..], b"\x04\x01\x03ann", b"\x05\x00rest", b"\x05\x01\x09ann", b"anything"] {
             assert_eq!(names_in(other), (vec![], 0..0), "{other:?}");
         }

@@ -20,6 +20,7 @@ type CommitColumns = (
     Option<Vec<u8>>,
     Option<Vec<u8>>,
     Option<Vec<u8>>,
+    Option<bool>,
     Option<Vec<u8>>,
     Option<Vec<u8>>,
 );
@@ -31,14 +32,28 @@ type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, S
 const OUTBOX_PAGE_ROWS: usize = 500;
 
 fn read_committed(columns: CommitColumns) -> Result<CommittedRow, StoreError> {
-    let (commit, performance, first, epoch, at, kind, body, count, checksum, chain, rewritten, before, names) =
-        columns;
+    let (
+        commit,
+        performance,
+        first,
+        epoch,
+        at,
+        kind,
+        body,
+        count,
+        sum,
+        chain,
+        rewritten,
+        moved,
+        before,
+        names,
+    ) = columns;
     let (commit, sequence) = (unsigned(commit, &performance)?, Sequence(unsigned(first, &performance)?));
     let place = CommitPlace { commit, performance: performance.into(), first: sequence };
-    let has_mark = checksum.is_some() || rewritten.is_none();
-    let mark = has_mark.then(|| mark_of(checksum.as_deref(), &body));
+    let has_mark = sum.is_some() || rewritten.is_none();
+    let mark = has_mark.then(|| mark_of(sum.as_deref(), &body));
     let mut entries = Vec::new();
-    let row = (first, epoch, at, kind, body, count, checksum, chain, rewritten, before, names);
+    let row = (first, epoch, at, kind, body, count, sum, chain, rewritten, moved, before, names);
     let entries = match read_row(row, &place.performance, Sequence::NONE, &mut entries) {
         Ok(()) => Ok(entries),
         Err(StoreError::Corrupt { what }) => Err(what.into()),

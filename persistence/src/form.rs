@@ -20,11 +20,13 @@ impl Form {
     /// The form of every release before there were forms.
     pub const FIRST: Self = Self(2);
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self(6);
+    pub const NEWEST: Self = Self(7);
     /// From this form on, the entries of a performance that are committed together share a row of the journal.
     pub(crate) const SHARED_ROWS: Self = Self(4);
     /// From this form on, the names of buyers stand before everything else in entries and snapshots, and are kept beside the journal.
     pub(crate) const NAMES_APART: Self = Self(5);
+    /// From this form on, a row has of each entry what differs from the one before, and one seed for the salts of all its names.
+    pub(crate) const PACKED_ROWS: Self = Self(7);
 
     /// The schema's version from the beginning of this form on.
     pub(crate) fn schema(self) -> i64 {
@@ -61,7 +63,8 @@ macro_rules! additions {
             "outbox",
             "organiser_accounts",
             "venue_summaries",
-            "causes"
+            "causes",
+            "commit_copies"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -3,17 +3,18 @@
 //! ```text
 //! sequence  the number of the first entry            entries   how many there are
 //! at_ms     when the last one was decided            checksum  SHA-256 of the row
-//! body      of each entry: milliseconds since the one before it, length, bytes
+//! body      of each entry: milliseconds since the one before it, length, bytes; from form 7 on these are packed, see `packing.rs`
 //! chain     SHA-256 of the chain of the row before, and of the checksum
 //! ```
 //!
 //! So the last chain stands for the whole journal: nobody changes or takes away a row without changing it. The `commit_number` is not in it:
-//! it gives the rows of all journals one order, see `commits.rs`.
+//! it gives the rows of all journals one order, see `commits.rs`, and is compared with a copy.
 //!
 //! From form 5 on, the names of buyers are in a row of their own beside it, see `names.rs`. In a row that begins with an entry of form 4 they
 //! are among the bytes that the checksum is over. When one of them is erased, the row keeps its checksum, and so the chain; what it says then is
 //! compared with `rewritten`. So somebody who can write to the database could change such a row without anybody noticing. The checksum of all
-//! later rows has a mark at its end, which is in the chain with it: none of them can be passed off as such a row.
+//! later rows has a mark at its end, which is in the chain with it: none of them can be passed off as such a row. The mark is the form that
+//! has brought the row's layout.
 //!
 //! Before form 4, each entry had a row of its own: its body is the entry, and there is neither checksum nor chain. The chain begins with
 //! the first row after those. Of such a row, `rewritten` only tells that a name was erased in it.
@@ -29,14 +30,14 @@ use crate::error::{AppendError, StoreError};
 use crate::hashes::Hash;
 use crate::ids::{Epoch, Form, PerformanceId, Sequence, UnixMillis};
 use crate::names::{keep_names, read_names};
+use crate::packing::{pack_entry, unpack_entry};
 use crate::rows::{corrupt, unsigned};
 
 /// The most bytes of a shared row, so that whoever reads a journal has room for what is read at once.
 const ROW_BYTES_MAX: usize = 64 << 20;
-/// Follows the hash in the checksum of a row that is never rewritten.
-const FINAL_MARK: u8 = Form::NAMES_APART.0;
 
-/// In the order of `journal.sql`. The last ones are the checksum of what was written over it, the chain of the row before, and the names.
+/// In the order of `journal.sql`. The last ones are the checksum of what was written over it, whether the number of its commit is damaged,
+/// the chain of the row before, and the names.
 pub(crate) type JournalColumns = (
     i64,
     i64,
@@ -47,6 +48,7 @@ pub(crate) type JournalColumns = (
     Option<Vec<u8>>,
     Option<Vec<u8>>,
     Option<Vec<u8>>,
+    Option<bool>,
     Option<Vec<u8>>,
     Option<Vec<u8>>,
 );
@@ -70,9 +72,13 @@ pub(crate) struct RowPlan<'a> {
     pub(crate) checksum: Option<Hash>,
     /// Who the buyers in it are, as it is stored; none if it has none, or has them among its entries.
     pub(crate) kept_names: Option<Vec<u8>>,
-    /// Whether the names of buyers are kept beside it.
-    has_names_apart: bool,
+    /// That of its first entry.
+    form: Form,
     names: Vec<&'a str>,
+    /// The bytes of all entries before they were packed.
+    entry_bytes: usize,
+    /// The last entry and the one before it, without names.
+    last_two: [Vec<u8>; 2],
 }
 
 impl<'a> RowPlan<'a> {
@@ -88,8 +94,10 @@ impl<'a> RowPlan<'a> {
             entries: 1,
             checksum: None,
             kept_names: None,
-            has_names_apart: entry.form >= Form::NAMES_APART,
+            form: entry.form,
             names: Vec::new(),
+            entry_bytes: 0,
+            last_two: Default::default(),
         }
     }
 
@@ -100,17 +108,24 @@ impl<'a> RowPlan<'a> {
     }
 
     fn add_entry(&mut self, entry: &'a JournalRow) -> Result<(), AppendError> {
-        if self.body.len() + entry.body.len() > ROW_BYTES_MAX {
+        self.entry_bytes += entry.body.len();
+        if self.entry_bytes > ROW_BYTES_MAX {
             let performance = self.performance;
             let what = format!("{performance}: more than {ROW_BYTES_MAX} bytes in one row of the journal");
             return Err(AppendError::TooLarge { what });
         }
         // Wraps where a clock has gone back, and wraps again when it is read.
         let passed_ms = entry.at.0.wrapping_sub(self.at.0);
-        let (names, place) = if self.has_names_apart { names_in(&entry.body) } else { (Vec::new(), 0..0) };
-        let (start, rest) = (&entry.body[..place.start], &entry.body[place.end..]);
-        let written = mem::take(&mut self.body).into_owned();
-        self.body = Cow::Owned(write_entry(written, passed_ms, &[start, rest]));
+        let (names, place) =
+            if self.form >= Form::NAMES_APART { names_in(&entry.body) } else { (Vec::new(), 0..0) };
+        let [nameless, before] = &mut self.last_two;
+        mem::swap(nameless, before);
+        nameless.clear();
+        nameless.extend_from_slice(&entry.body[..place.start]);
+        nameless.extend_from_slice(&entry.body[place.end..]);
+        let before = if self.form >= Form::PACKED_ROWS { &before[..] } else { &[] };
+        self.body =
+            Cow::Owned(write_entry(mem::take(&mut self.body).into_owned(), passed_ms, before, nameless));
         self.names.extend(names);
         self.at = entry.at;
         self.entries += 1;
@@ -121,9 +136,9 @@ impl<'a> RowPlan<'a> {
     pub(crate) fn seal(&mut self) {
         let numbers = [self.first.0, self.epoch.0, self.at.0, self.entries];
         let hash = hash_row(self.performance, numbers, self.kind, &self.body);
-        let (kept, names) = keep_names(&self.names).unzip();
-        let checksum = add_names(hash, names);
-        self.checksum = Some(if self.has_names_apart { mark_final(checksum) } else { checksum });
+        let (kept, names) = keep_names(&self.names, self.form).unzip();
+        let mark = [Form::PACKED_ROWS, Form::NAMES_APART].into_iter().find(|mark| self.form >= *mark);
+        self.checksum = Some(add_mark(add_names(hash, names), mark));
         self.kept_names = kept;
     }
 }
@@ -158,7 +173,7 @@ pub(crate) fn read_rows(
 ) -> Result<Vec<JournalRecord>, StoreError> {
     let (mut records, mut last_chain) = (Vec::new(), None);
     for mut row in rows {
-        let (.., chain, _, before, _) = &mut row;
+        let (.., chain, _, _, before, _) = &mut row;
         if let Some(last_chain) = last_chain.replace(chain.clone()) {
             *before = last_chain;
         }
@@ -169,7 +184,7 @@ pub(crate) fn read_rows(
 
 /// Adds the entries of a row that come after a place to `records`.
 pub(crate) fn read_row(
-    (first, epoch, at, kind, body, entries, checksum, chain, rewritten, before, names): JournalColumns,
+    (first, epoch, at, kind, body, entries, checksum, chain, rewritten, is_moved, before, names): JournalColumns,
     performance: &PerformanceId,
     after: Sequence,
     records: &mut Vec<JournalRecord>,
@@ -180,6 +195,9 @@ pub(crate) fn read_row(
     let last = first.saturating_add(entries).saturating_sub(1);
     let damaged =
         || corrupt(of, format_args!("has a damaged row in its journal, of the entries {first} to {last}"));
+    if is_moved == Some(true) {
+        return Err(damaged());
+    }
     let Some(checksum) = checksum.map(Hash::from_column) else {
         if entries != 1 || chain.is_some() {
             return Err(damaged());
@@ -195,10 +213,11 @@ pub(crate) fn read_row(
     };
     let rewritten = rewritten.map(Hash::from_column);
     let found = add_names(hash_row(performance, [first, epoch, at, entries], &kind, &body), names_hash);
-    let is_sound = match (checksum.as_bytes().len() > found.as_bytes().len(), rewritten) {
-        (true, None) => mark_final(found) == checksum,
-        (true, Some(_)) => false,
-        (false, rewritten) => found == *rewritten.as_ref().unwrap_or(&checksum),
+    let mark = checksum.as_bytes().get(found.as_bytes().len()).copied().map(Form);
+    let is_sound = match (mark, rewritten) {
+        (None, rewritten) => found == *rewritten.as_ref().unwrap_or(&checksum),
+        (Some(Form::NAMES_APART | Form::PACKED_ROWS), None) => add_mark(found, mark) == checksum,
+        (Some(_), _) => false,
     };
     if !is_sound {
         return Err(damaged());
@@ -207,27 +226,44 @@ pub(crate) fn read_row(
         let what = "in its journal that do not follow the row before: one is missing, or was changed";
         return Err(corrupt(of, format_args!("has entries {first} to {last} {what}")));
     }
-    let body = Bytes::from(body);
+    let read = read_entries(&body, entries, &names, mark == Some(Form::PACKED_ROWS)).ok_or_else(damaged)?;
+    let read = (first..).map(Sequence).zip(read).filter(|(sequence, _)| *sequence > after);
+    let epoch = Epoch(epoch);
+    records.extend(read.map(|(sequence, (at, body))| JournalRecord {
+        sequence,
+        epoch,
+        at,
+        kind: None,
+        body,
+    }));
+    Ok(())
+}
+
+/// The time and the bytes of each entry in the body of a shared row, with the names that are kept beside it. None if it is damaged.
+fn read_entries(
+    mut body: &[u8],
+    count: u64,
+    mut names: &[&str],
+    is_packed: bool,
+) -> Option<impl Iterator<Item = (UnixMillis, Bytes)> + use<>> {
     // Without any beside the row, each entry has its own.
     let has_names_apart = !names.is_empty();
-    let (mut at, mut rest, mut names) = (0_u64, &body[..], &names[..]);
-    for sequence in (first..=last).map(Sequence) {
-        let (passed_ms, entry, behind) = split_entry(rest).ok_or_else(damaged)?;
-        let (count, place) = count_names(entry).filter(|_| has_names_apart).unwrap_or_default();
-        let count = usize::try_from(count).ok();
-        let (own, others) = count.and_then(|count| names.split_at_checked(count)).ok_or_else(damaged)?;
-        (at, rest, names) = (at.wrapping_add(passed_ms), behind, others);
-        if sequence > after {
-            let body = if own.is_empty() {
-                body.slice_ref(entry)
-            } else {
-                join_names(&entry[..place], own, &entry[place..]).into()
-            };
-            let at = UnixMillis(at);
-            records.push(JournalRecord { sequence, epoch: Epoch(epoch), at, kind: None, body });
+    // All entries share one allocation.
+    let (mut whole, mut places) = (Vec::with_capacity(3 * body.len()), Vec::new());
+    let (mut at, mut entry) = (0_u64, Vec::new());
+    for _ in 0..count {
+        let ((passed_ms, length), behind) = postcard::take_from_bytes::<(u64, usize)>(body).ok()?;
+        if !is_packed {
+            entry.clear();
         }
+        (at, body) = (at.wrapping_add(passed_ms), unpack_entry(behind, &mut entry, length)?);
+        let (own, place) = count_names(&entry).filter(|_| has_names_apart).unwrap_or_default();
+        let (own, start) = (names.split_off(..usize::try_from(own).ok()?)?, whole.len());
+        whole = join_names(whole, &entry[..place], own, &entry[place..]);
+        places.push((UnixMillis(at), start..whole.len()));
     }
-    Ok(())
+    let whole = Bytes::from(whole);
+    Some(places.into_iter().map(move |(at, place)| (at, whole.slice(place))))
 }
 
 /// The entries of a row that has the names of buyers among its bytes. `count` is how many there are in a shared row, and none in another.
@@ -266,7 +302,7 @@ pub(crate) fn rewrite_row(
     let (mut written, mut rest) = (Vec::with_capacity(body.len()), &body[..]);
     for entry in entries {
         let (passed_ms, _, behind) = split_entry(rest).ok_or_else(damaged)?;
-        (written, rest) = (write_entry(written, passed_ms, &[entry]), behind);
+        (written, rest) = (write_entry(written, passed_ms, &[], entry), behind);
     }
     if !rest.is_empty() {
         return Err(damaged());
@@ -275,24 +311,23 @@ pub(crate) fn rewrite_row(
     Ok((written, hash))
 }
 
-/// Adds an entry to the body of a shared row.
-fn write_entry(body: Vec<u8>, passed_ms: u64, parts: &[&[u8]]) -> Vec<u8> {
-    let length = parts.iter().map(|part| part.len() as u64).sum::<u64>();
-    let mut body = postcard::to_extend(&(passed_ms, length), body).expect("a vector takes two numbers");
-    parts.iter().for_each(|part| body.extend_from_slice(part));
+/// Adds an entry to the body of a shared row. With nothing `before` it, it is written as it is.
+fn write_entry(body: Vec<u8>, passed_ms: u64, before: &[u8], entry: &[u8]) -> Vec<u8> {
+    let mut body = postcard::to_extend(&(passed_ms, entry.len()), body).expect("a vector takes two numbers");
+    pack_entry(&mut body, before, entry);
     body
 }
 
-/// The first entry in the body of a shared row, with the milliseconds before it and what comes behind it.
+/// The first entry in the body of a shared row that is not packed, with the milliseconds before it and what comes behind it.
 fn split_entry(body: &[u8]) -> Option<(u64, &[u8], &[u8])> {
     let ((passed_ms, length), behind) = postcard::take_from_bytes::<(u64, u64)>(body).ok()?;
     let (entry, behind) = behind.split_at_checked(usize::try_from(length).ok()?)?;
     Some((passed_ms, entry, behind))
 }
 
-fn mark_final(checksum: Hash) -> Hash {
+fn add_mark(checksum: Hash, mark: Option<Form>) -> Hash {
     let mut bytes = checksum.into_bytes();
-    bytes.push(FINAL_MARK);
+    bytes.extend(mark.map(|form| form.0));
     Hash::from_column(bytes)
 }
 

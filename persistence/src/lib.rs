@@ -53,6 +53,7 @@ mod names;
 mod open;
 mod options;
 mod order_list;
+mod packing;
 mod payment_queries;
 mod payments;
 mod plan;

@@ -8,19 +8,24 @@
 //! The checksum of a row, and so the chain, is over the hash of each salt and name. Whoever has a hash without its salt cannot try names on it.
 //! An alias is of one buyer in one journal, so a replay still finds what belongs together.
 //!
+//! From form 7 on, the salts of a row follow from one seed, until a name is erased in it: then the others are written out, and the seed goes.
+//!
 //! Before form 5 the names are in the entries themselves: see `journal_rows.rs`.
 
 use postcard::{take_from_bytes, to_extend};
 use ring::rand::{SecureRandom as _, SystemRandom};
 use serde::{Deserialize, Serialize};
+use siphasher::sip128::SipHasher24;
 
 use crate::hashes::Hash;
-use crate::ids::BuyerId;
+use crate::ids::{BuyerId, Form};
 
 /// Makes an alias longer than any name that a buyer can have.
 const ALIAS_START: &str = "erased-";
 /// Digits of an alias that are random, and as many that follow from them: a damaged alias would be another buyer.
 const ALIAS_DIGITS: usize = 32;
+/// Stands before a seed. Names with salts of their own begin with their number, which is never 0.
+const SEED_MARK: u8 = 0;
 
 /// A name as it is stored.
 #[derive(Serialize, Deserialize)]
@@ -66,15 +71,25 @@ fn check_digits(digits: &str) -> String {
 }
 
 /// The names of a row as they are stored, and the hash that stands for them in its checksum. None if there are no names.
-pub(crate) fn keep_names(names: &[&str]) -> Option<(Vec<u8>, Hash)> {
+pub(crate) fn keep_names(names: &[&str], form: Form) -> Option<(Vec<u8>, Hash)> {
     if names.is_empty() {
         return None;
     }
-    let mut salts = vec![[0; 16]; names.len()];
-    SystemRandom::new().fill(salts.as_flattened_mut()).expect("the system has random numbers");
-    let kept = names.iter().zip(salts).map(|(name, salt)| KeptName::Known { salt, name });
-    let kept: Vec<KeptName<'_>> = kept.collect();
-    Some((encode_names(&kept), hash_names(&kept)))
+    let mut seed = [0; 16];
+    SystemRandom::new().fill(&mut seed).expect("the system has random numbers");
+    let salted = salt_names(&seed, names);
+    let kept = match form >= Form::PACKED_ROWS {
+        true => to_extend(&(SEED_MARK, seed, names), Vec::new()).expect("a vector takes texts"),
+        false => encode_names(&salted),
+    };
+    Some((kept, hash_names(&salted)))
+}
+
+/// The seed is the key of SipHash, so no salt tells anything of another.
+fn salt_names<'a>(seed: &[u8; 16], names: &[&'a str]) -> Vec<KeptName<'a>> {
+    let hasher = SipHasher24::new_with_key(seed);
+    let salt = |place: u64| hasher.hash(&place.to_le_bytes()).as_bytes();
+    (0..).zip(names).map(|(place, name)| KeptName::Known { salt: salt(place), name }).collect()
 }
 
 /// Reads what [`keep_names`] returned. None if it is damaged.
@@ -99,6 +114,10 @@ fn encode_names(names: &[KeptName<'_>]) -> Vec<u8> {
 }
 
 fn decode_names(kept: &[u8]) -> Option<Vec<KeptName<'_>>> {
+    if let [SEED_MARK, seeded @ ..] = kept {
+        let ((seed, names), rest) = take_from_bytes::<([u8; 16], Vec<&str>)>(seeded).ok()?;
+        return rest.is_empty().then(|| salt_names(&seed, &names));
+    }
     let (names, rest) = take_from_bytes::<Vec<KeptName<'_>>>(kept).ok()?;
     (rest.is_empty() && names.iter().all(KeptName::is_sound)).then_some(names)
 }
@@ -112,31 +131,59 @@ fn hash_names(names: &[KeptName<'_>]) -> Hash {
 mod tests {
     use super::*;
 
+    const FORMS: [Form; 2] = [Form::NAMES_APART, Form::PACKED_ROWS];
+
+    fn contains(bytes: &[u8], part: &[u8]) -> bool {
+        bytes.windows(part.len()).any(|found| found == part)
+    }
+
     #[test]
     fn a_name_goes_and_its_hash_stays() {
-        let (kept, hash) = keep_names(&["ann", "ben", "ann"]).unwrap();
-        assert_eq!(read_names(&kept), Some((vec!["ann", "ben", "ann"], hash.clone())));
-        let (alias, other) = (new_alias(), new_alias());
-        assert!(alias != other && alias.as_str().len() > 64);
-        let erased = erase_name(&kept, "ann", alias.as_str()).unwrap();
-        let names = vec![alias.as_str(), "ben", alias.as_str()];
-        assert_eq!(read_names(&erased), Some((names, hash)));
-        assert!(!erased.windows(3).any(|part| part == b"ann"));
-        assert_eq!(erase_name(&erased, "ann", other.as_str()), None);
-        // Two rows with the same names do not show it.
-        assert!(keep_names(&["ann"]).unwrap().1 != keep_names(&["ann"]).unwrap().1);
+        for form in FORMS {
+            let (kept, hash) = keep_names(&["ann", "ben", "ann"], form).unwrap();
+            assert_eq!(read_names(&kept), Some((vec!["ann", "ben", "ann"], hash.clone())));
+            let (alias, other) = (new_alias(), new_alias());
+            assert!(alias != other && alias.as_str().len() > 64);
+            let erased = erase_name(&kept, "ann", alias.as_str()).unwrap();
+            let names = vec![alias.as_str(), "ben", alias.as_str()];
+            assert_eq!(read_names(&erased), Some((names, hash.clone())));
+            assert!(!contains(&erased, b"\x03ann"));
+            assert_eq!(erase_name(&erased, "ann", other.as_str()), None);
+            // Two rows with the same names do not show it.
+            assert!(keep_names(&["ann", "ben", "ann"], form).unwrap().1 != hash);
+        }
+    }
+
+    /// With either of them, names could be tried on the hash.
+    #[test]
+    fn the_seed_and_the_salt_go_with_a_name() {
+        let (kept, _) = keep_names(&["ann", "ben"], Form::PACKED_ROWS).unwrap();
+        let erased = erase_name(&kept, "ann", new_alias().as_str()).unwrap();
+        let is_left =
+            |name: &KeptName<'_>| matches!(name, KeptName::Known { salt, .. } if contains(&erased, salt));
+        assert!(decode_names(&kept).unwrap().iter().map(is_left).eq([false, true]));
+        assert!(!contains(&erased, &kept[1..17]));
+    }
+
+    /// Chains of journals are over this hash.
+    #[test]
+    fn the_salts_of_a_seed_are_fixed() {
+        let kept = [&[SEED_MARK][..], &[7; 16], b"\x02\x03ann\x03ben"].concat();
+        let hash = "e70d4ba3aa9f4efd6abd3a87d10468568ab30a615b62a48abca2cd8cb283c265";
+        assert_eq!(read_names(&kept).unwrap().1.to_string(), hash);
     }
 
     #[test]
     fn a_damaged_byte_is_noticed() {
-        let (kept, hash) = keep_names(&["ann", "ben"]).unwrap();
-        let kept = erase_name(&kept, "ann", new_alias().as_str()).unwrap();
-        for (place, flip) in (0..kept.len()).flat_map(|place| (0..8).map(move |bit| (place, 1 << bit))) {
-            let mut damaged = kept.clone();
-            damaged[place] ^= flip;
-            let found = read_names(&damaged);
-            assert!(found.is_none_or(|(_, found)| found != hash), "byte {place}");
+        let (seeded, hash) = keep_names(&["ann", "ben"], Form::PACKED_ROWS).unwrap();
+        for kept in [erase_name(&seeded, "ann", new_alias().as_str()).unwrap(), seeded] {
+            for (place, flip) in (0..kept.len()).flat_map(|place| (0..8).map(move |bit| (place, 1 << bit))) {
+                let mut damaged = kept.clone();
+                damaged[place] ^= flip;
+                let found = read_names(&damaged);
+                assert!(found.is_none_or(|(_, found)| found != hash), "byte {place}");
+            }
+            assert!(read_names(&[&kept[..], b"?"].concat()).is_none());
         }
-        assert!(read_names(&[&kept[..], b"?"].concat()).is_none());
     }
 }

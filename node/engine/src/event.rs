@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 use self::v2::EntryV2;
 use self::v3::EntryV3;
 use self::v4::EntryV4;
-use crate::{BuyerId, Form, HoldId, OrderId, RefundId, RequestId, SeatIndex, Sequence, Terms, Timestamp};
+use crate::{BuyerId, Form, HoldId, OrderId, RefundId, RequestStamp, SeatIndex, Sequence, Terms, Timestamp};
 
 pub(crate) mod v1;
 pub(crate) mod v2;
@@ -23,7 +23,7 @@ pub struct Entry {
     pub sequence: Sequence,
     /// When it was decided.
     pub at: Timestamp,
-    /// The request that caused it; none when a timer did.
+    /// The request that caused it, from form 7 on hashed; none when a timer did.
     pub request: Option<RequestStamp>,
     /// Who caused it, see [`caller_name`]; empty for the buyer that it is about, for timers and for the node itself.
     pub by: Box<str>,
@@ -67,15 +67,6 @@ pub fn caller_name(role: &str, name: &str) -> Box<str> {
 
 /// What one decision changes, in order.
 pub(crate) type Events = SmallVec<[Event; 1]>;
-
-/// A `request_id` with a fingerprint of the request's body, so that a reuse for another body is noticed (I8).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RequestStamp {
-    /// The caller's key.
-    pub id: RequestId,
-    /// Hash of the request without its `request_id`, made at the edge with a fixed function.
-    pub fingerprint: u64,
-}
 
 /// Seats of an event.
 pub type Seats = SmallVec<[SeatIndex; 4]>;

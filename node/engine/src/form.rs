@@ -17,11 +17,12 @@ impl Form {
     pub const V4: Self = Self(4);
     pub const V5: Self = Self(5);
     pub const V6: Self = Self(6);
+    pub const V7: Self = Self(7);
 
     /// The oldest that can still be written.
     pub const OLDEST: Self = Self::V2;
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self::V6;
+    pub const NEWEST: Self = Self::V7;
 
     /// The form of this number, if it can be written.
     #[must_use]

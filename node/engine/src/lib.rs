@@ -31,6 +31,7 @@ mod rejection;
 mod return_policy;
 mod settings;
 mod snapshot;
+mod stamp;
 mod state;
 mod terms;
 #[cfg(test)]
@@ -56,6 +57,7 @@ pub use rejection::*;
 pub use return_policy::ReturnPolicy;
 pub use settings::*;
 pub use snapshot::*;
+pub use stamp::RequestStamp;
 pub use state::{Counts, RefundState, SalePause, SeatStatus, State};
 pub use terms::v4::{SettingsV4, TermsV4};
 pub use terms::{Terms, TermsInForce};

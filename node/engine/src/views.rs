@@ -163,7 +163,7 @@ impl State {
     /// Whether a request was answered that is still remembered: it is then answered so again (I8).
     #[must_use]
     pub fn has_answered(&self, request: RequestId) -> bool {
-        self.requests.contains(request)
+        self.requests.find_sent(request).is_some()
     }
 
     /// A hold that lives, also one that has lapsed and waits for its timer.

@@ -94,7 +94,7 @@ fn a_request_has_one_effect() {
     script.request(7, [hold]).assert_clean();
     let hold = script.held("ann", &[2]);
     script.pass(4_999).request(7, [hold]);
-    script.assert_violates(Rule::OneEffect, 1, "the request 07070707-0707-0707-0707-070707070707");
+    script.assert_violates(Rule::OneEffect, 1, "had an effect before, 4999 ms earlier");
 }
 
 #[test]

@@ -1,6 +1,8 @@
--- The row at a place in the order of commits; the last columns are the chain of the row before, and the names of buyers.
-SELECT commit_number, performance_id, sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten, (
-        SELECT previous.chain FROM journal AS previous
+-- The row at a place in the order of commits; the columns are those of committed_rows.sql.
+SELECT commit_number, performance_id, sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten,
+    commit_copy <> journal.commit_number, (
+        SELECT CASE WHEN previous.commit_copy <> previous.commit_number THEN NULL ELSE previous.chain END
+        FROM journal AS previous
         WHERE previous.performance_id = $2 AND previous.sequence < $3
         ORDER BY previous.sequence DESC
         LIMIT 1

@@ -1,7 +1,8 @@
 -- Rows of all journals in the order of their commits: those behind the row ($1, $2, $3), of commits below $4. At most 500 rows, and no
 -- further one once they have 256 KiB. There are none if the row ($1, $2, $3) is gone: a failover may have lost it, and the numbers after it
 -- are given again.
--- The last columns are the chain of the row before, and the names of buyers. The joined table comes second on both databases.
+-- The last columns are whether the number of the commit is damaged, the chain of the row before, and the names of buyers. Nothing follows a
+-- row with a damaged number: a reader may have missed that one. The joined table comes second on both databases.
 WITH page AS (
     SELECT commit_number, performance_id, sequence, length(body) AS size
     FROM journal
@@ -19,8 +20,10 @@ measured AS (
         sum(size) OVER (ORDER BY commit_number, performance_id, sequence) - size AS size_before
     FROM page
 )
-SELECT journal.commit_number, journal.performance_id, journal.sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten, (
-        SELECT previous.chain FROM journal AS previous
+SELECT journal.commit_number, journal.performance_id, journal.sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten,
+    commit_copy <> journal.commit_number, (
+        SELECT CASE WHEN previous.commit_copy <> previous.commit_number THEN NULL ELSE previous.chain END
+        FROM journal AS previous
         WHERE previous.performance_id = journal.performance_id AND previous.sequence < journal.sequence
         ORDER BY previous.sequence DESC
         LIMIT 1

@@ -1,7 +1,8 @@
 -- The rows that have entries from $2 on: those that begin before $3, and the next one. That one tells a missing row from the end of the
--- journal. One that begins there is read whatever it says of its length, which may be damaged. The last columns are the chain of the row
--- before, and the names of buyers. That chain is looked up for the first row alone: the others follow the row before them.
-SELECT sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten,
+-- journal. One that begins there is read whatever it says of its length, which may be damaged. The last columns are whether the number
+-- of the commit is damaged, the chain of the row before, and the names of buyers. That chain is looked up for the first row alone: the others
+-- follow the row before them.
+SELECT sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten, commit_copy <> commit_number,
     CASE WHEN checksum IS NOT NULL AND sequence <= $2 THEN (
         SELECT previous.chain FROM journal AS previous
         WHERE previous.performance_id = $1 AND previous.sequence < journal.sequence

@@ -10,8 +10,10 @@ measured AS (
     SELECT performance_id, sequence, sum(size) OVER (ORDER BY performance_id, sequence) - size AS size_before
     FROM page
 )
-SELECT journal.commit_number, journal.performance_id, journal.sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten, (
-        SELECT previous.chain FROM journal AS previous
+SELECT journal.commit_number, journal.performance_id, journal.sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten,
+    commit_copy <> journal.commit_number, (
+        SELECT CASE WHEN previous.commit_copy <> previous.commit_number THEN NULL ELSE previous.chain END
+        FROM journal AS previous
         WHERE previous.performance_id = journal.performance_id AND previous.sequence < journal.sequence
         ORDER BY previous.sequence DESC
         LIMIT 1

@@ -34,7 +34,7 @@ type Chains<'a> = HashMap<&'a PerformanceId, Vec<u8>>;
 const ROWS_PER_INSERT: [usize; 4] = [128, 32, 8, 1];
 
 static INSERTS: LazyLock<HashMap<usize, String>> = LazyLock::new(|| {
-    inserts(include_str!("../../sql/sqlite/append_journal.sql"), "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
+    inserts(include_str!("../../sql/sqlite/append_journal.sql"), "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
 });
 
 static INSERTS_OF_NAMES: LazyLock<HashMap<usize, String>> =
@@ -173,6 +173,7 @@ async fn insert_rows(
             .bind(row.entries.cast_signed())
             .bind(row.checksum.as_ref().map(Hash::as_bytes))
             .bind(chain.map(Hash::into_bytes))
+            .bind(commit)
             .bind(commit);
     }
     query.execute(connection).await?;

@@ -240,3 +240,24 @@ pub(crate) async fn members_and_coupons_are_told_of(fixture: &Fixture) {
         assert_ne!(&*person.by, "admin:ann");
     }
 }
+
+/// Such a row is not where readers expect it. They hear of that at the next row of its journal, or at the row itself.
+pub(crate) async fn a_damaged_number_of_a_commit_is_named(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    for (performance, sequence) in ["early", "late"].into_iter().flat_map(|name| [(name, 1), (name, 2)]) {
+        fixture.store.append(&writer.batch(performance, sequence, sequence)).await.unwrap();
+    }
+    fixture.store.close().await;
+    for (performance, sequence, number) in [("early", 2, 1), ("late", 1, -1)] {
+        let which = format!("performance_id = '{performance}' AND sequence = {sequence}");
+        fixture.run(&format!("UPDATE journal SET commit_number = {number} WHERE {which}")).await;
+    }
+    let store = open(&fixture.url).await.unwrap();
+    let rows = all_rows(&*store, 3).await;
+    let mut faults: Vec<&str> =
+        rows.iter().filter_map(|row| row.entries.as_ref().err()).map(|what| &**what).collect();
+    faults.sort_unstable();
+    let late = "late has entries 2 to 2 in its journal that do not follow the row before: one is missing, or was changed";
+    assert_eq!(faults, ["early has a damaged row in its journal, of the entries 2 to 2", late]);
+    store.close().await;
+}

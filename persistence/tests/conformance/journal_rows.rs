@@ -180,7 +180,7 @@ pub(crate) async fn no_row_is_passed_off_as_one_whose_names_were_erased(fixture:
 }
 
 pub(crate) async fn a_damaged_row_is_named(fixture: &Fixture) {
-    const DAMAGES: [&str; 12] = [
+    const DAMAGES: [&str; 14] = [
         "sequence = 3",
         "epoch = epoch + 1",
         "at_ms = at_ms + 1",
@@ -191,6 +191,8 @@ pub(crate) async fn a_damaged_row_is_named(fixture: &Fixture) {
         "checksum = body",
         "checksum = NULL",
         "rewritten = checksum",
+        "commit_number = commit_number + 1000000000",
+        "commit_copy = commit_copy - 1",
         "chain = checksum",
         "chain = NULL",
     ];
@@ -214,4 +216,27 @@ pub(crate) async fn a_damaged_row_is_named(fixture: &Fixture) {
         assert!(what.starts_with(&format!("{damage} has {expected}")), "{what}");
     }
     store.close().await;
+}
+
+/// Entries of one commit are much alike. A row that begins in an older form is read by older releases, and stays as they know it.
+pub(crate) async fn a_row_has_what_differs_of_each_entry(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    for (performance, first_form) in [("a", 7), ("b", 6)] {
+        let mut batch = writer.batch(performance, 1, 100);
+        for (number, entry) in (0_u8..).zip(&mut batch.entries) {
+            entry.form = Form(if number == 0 { first_form } else { 7 });
+            let rest = vec![b'-'; 60 + usize::from(number % 3)];
+            entry.body =
+                [&[entry.form.0, 1, 3, b'a', b'n', b'0' + number % 10, number][..], &rest].concat().into();
+        }
+        fixture.store.append(&batch).await.unwrap();
+        let records = fixture.store.journal(&performance.into(), Sequence::NONE, 100).await.unwrap();
+        assert_same(&records, &batch.entries);
+    }
+    fixture.store.close().await;
+    fixture.run("DELETE FROM journal WHERE length(body) > 1500").await;
+    fixture.run("DELETE FROM journal_names WHERE length(names) > 500").await;
+    for table in ["journal", "journal_names"] {
+        assert_eq!([fixture.stored(table, "a").await, fixture.stored(table, "b").await], [vec![1], vec![]]);
+    }
 }

@@ -112,6 +112,7 @@ conformance! {
         rows_are_read_in_the_order_of_their_commits,
         the_past_is_read_by_performance,
         a_page_of_long_rows_is_short,
+        a_damaged_number_of_a_commit_is_named,
         what_older_releases_write_has_its_place,
         nothing_comes_after_a_row_that_is_gone,
         a_damaged_row_keeps_no_other_from_being_read,
@@ -169,6 +170,7 @@ conformance! {
         a_rewritten_row_is_noticed,
         no_row_is_passed_off_as_one_whose_names_were_erased,
         a_damaged_row_is_named,
+        a_row_has_what_differs_of_each_entry,
     },
     jobs::{
         a_job_is_created_once,

@@ -309,12 +309,13 @@ async fn a_restored_dump_is_followed_by_new_commits() {
     for table in ["journal", "outbox"] {
         fixture.run(&format!("UPDATE {table} SET commit_number = 1000000000000")).await;
     }
+    fixture.run("UPDATE journal SET commit_copy = commit_number").await;
     let store = open(&fixture.url).await.unwrap();
     store.append(&writer.batch("b", 1, 1)).await.unwrap();
     eventually(async || committed(&*store).await == ["b"]).await;
     let past =
         store.past_rows((&"".into(), Sequence::NONE), store.next_commit().await.unwrap()).await.unwrap();
-    assert_eq!(past.len(), 2);
+    assert_eq!(past.iter().filter(|row| row.entries.is_ok()).count(), 2);
     assert_eq!(store.past_rows((&PEOPLE.into(), Sequence::NONE), u64::MAX).await.unwrap().len(), 1);
     store.close().await;
 }
@@ -325,7 +326,7 @@ async fn an_index_is_built_beside_the_sale() {
     let Some(fixture) = Fixture::postgres().await else { return };
     let writer = fixture.writer(5).await;
     // As the release before leaves it.
-    fixture.run("ALTER TABLE journal DROP COLUMN commit_number").await;
+    fixture.run("ALTER TABLE journal DROP COLUMN commit_number CASCADE").await;
     fixture.run("DELETE FROM earlybird_addition WHERE name = 'commits'").await;
     // The build waits for who reads the database as it was before.
     let reading = "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT FROM venue";

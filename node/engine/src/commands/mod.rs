@@ -74,7 +74,7 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         form: state.next_form(),
         sequence: Sequence(state.sequence.0 + 1),
         at: now,
-        request: command.request,
+        request: command.request.map(|stamp| stamp.in_form(state.next_form())),
         by: command.by.clone(),
         store_away_since,
         events,

@@ -29,6 +29,8 @@ impl Answered {
 pub(crate) struct Requests {
     records: Slab<Remembered>,
     index: KeyIndex,
+    /// How many records are from before form 7, with the id as it was sent.
+    unhashed: usize,
     /// The first and the last record of the queue.
     oldest: OptionalSlot,
     newest: OptionalSlot,
@@ -77,6 +79,7 @@ impl Requests {
         Self {
             records,
             index,
+            unhashed: 0,
             oldest: OptionalSlot::NONE,
             newest: OptionalSlot::NONE,
             oldest_without_money: OptionalSlot::NONE,
@@ -84,13 +87,21 @@ impl Requests {
         }
     }
 
-    /// The answer that `stamp` was given, if it is remembered.
+    /// The answer that a request was given, if it is remembered. `stamp` is as it was sent.
     pub(crate) fn answer_of(&self, stamp: &RequestStamp) -> Result<Option<&Answer>, Rejection> {
-        match self.find(stamp.id) {
+        match self.find_sent(stamp.id) {
             None => Ok(None),
-            Some(known) if known.stamp.fingerprint == stamp.fingerprint => Ok(Some(&known.answer)),
+            Some(known) if [*stamp, stamp.in_form(Form::V7)].contains(&known.stamp) => {
+                Ok(Some(&known.answer))
+            }
             Some(_) => Err(Rejection::RequestIdReused),
         }
+    }
+
+    /// The request that was sent with this id. It is looked for twice only while some of before form 7 are remembered beside later ones.
+    pub(crate) fn find_sent(&self, id: RequestId) -> Option<&Answered> {
+        let hashed = if self.unhashed < self.records.len() { self.find(id.hashed()) } else { None };
+        hashed.or_else(|| if self.unhashed > 0 { self.find(id) } else { None })
     }
 
     fn slot_of(&self, id: RequestId) -> Option<u32> {
@@ -148,6 +159,7 @@ impl Requests {
     /// Adds the newest, from an entry or from a snapshot.
     pub(crate) fn push(&mut self, answered: Answered) {
         let (id, is_about_money) = (answered.stamp.id, answered.is_about_money());
+        self.unhashed += usize::from(!answered.stamp.is_hashed());
         let older = self.newest;
         let slot = self.records.insert(Remembered { answered, older, newer: OptionalSlot::NONE });
         self.index.insert(&id, slot);
@@ -174,6 +186,7 @@ impl Requests {
         }
         let Remembered { answered, older, newer } = self.records.remove(slot);
         self.index.remove(&answered.stamp.id, slot);
+        self.unhashed -= usize::from(!answered.stamp.is_hashed());
         match older.slot() {
             Some(older) => self.records.get_mut(older).newer = newer,
             None => self.oldest = newer,
@@ -216,7 +229,7 @@ impl Requests {
         are_many.then(|| newest.at.plus(limits.request_memory_ms))
     }
 
-    /// Whether the id is remembered.
+    /// Whether an id is remembered as an entry has it.
     pub(crate) fn contains(&self, id: RequestId) -> bool {
         self.find(id).is_some()
     }
@@ -268,6 +281,33 @@ mod tests {
         assert!(is_replayed(&mut stage, 1, hold("ann", &[1])));
         let last = Action::LeaveWaitlist { buyer: "ben".into(), seat: SeatIndex(1) };
         assert!(is_replayed(&mut stage, 199, last));
+    }
+
+    /// Nobody can try names on a fingerprint without the id, which no entry and no snapshot has.
+    #[test]
+    fn retries_are_known_across_the_beginning_of_hashed_ids() {
+        let (early, late) = (u64::MAX - 1, u64::MAX);
+        let mut stage = Stage::new(Limits::default());
+        stage.state.write_in_form(Form::V6);
+        assert!(!is_replayed(&mut stage, early, hold("ann", &[1])));
+        stage.state.write_in_form(Form::V7);
+        assert!(!is_replayed(&mut stage, late, hold("ben", &[2])));
+        let written = encode_snapshot(&stage.state.snapshot());
+        let has_id = |number| written.windows(16).any(|part| part == stamp(number).id.0);
+        assert_eq!([early, late].map(has_id), [true, false]);
+
+        let (layout, settings) = (stage.state.layout.clone(), stage.state.terms_in_force.settings.clone());
+        let snapshot = decode_snapshot(&written).expect("it was just written");
+        let restored = State::restore(layout, settings, snapshot).expect("it is consistent");
+        for mut stage in [Stage { state: restored, now: stage.now }, stage] {
+            for (number, action) in [(early, hold("ann", &[1])), (late, hold("ben", &[2]))] {
+                assert!(stage.state.has_answered(stamp(number).id));
+                assert!(is_replayed(&mut stage, number, action.clone()));
+                let request = Some(RequestStamp { fingerprint: 0, ..stamp(number) });
+                let reused = decide(&stage.state, stage.now, &Command { request, ..action.into() });
+                assert_eq!(reused.err(), Some(Rejection::RequestIdReused));
+            }
+        }
     }
 
     #[test]

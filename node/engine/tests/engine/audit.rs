@@ -88,7 +88,7 @@ impl Audit {
 
     /// The entry that answered a request, if any did.
     pub(crate) fn answered_by(&self, request: RequestId) -> Option<u64> {
-        self.answered.get(&request).copied()
+        self.answered.get(&request.hashed()).or(self.answered.get(&request)).copied()
     }
 
     fn event(&mut self, at: Timestamp, event: &Event, settings: &Settings) {

@@ -127,7 +127,9 @@ impl Ledger {
         self.timing.record_epoch(epoch, entry.at, findings);
         if let Some(stamp) = &entry.request {
             let sender = entry.events.first().and_then(|event| self.sender_of(event));
-            self.requests.remember_request(stamp.id, entry.at, sender, &self.settings.limits, findings);
+            // So that a request of an older form is known again in a later one.
+            let id = if entry.form < Form::V7 { stamp.id.hashed() } else { stamp.id };
+            self.requests.remember_request(id, entry.at, sender, &self.settings.limits, findings);
         }
         for event in &entry.events {
             self.apply_event(event, findings);

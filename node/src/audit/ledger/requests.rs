@@ -63,8 +63,10 @@ impl RequestBook {
                 && others <= u64::from(limits.requests_remembered_max)
                 && before.number_of_buyer.is_none_or(is_in_share)
         };
-        findings.require(Rule::OneEffect, !before.is_some_and(is_remembered), || {
-            format!("the request {} had an effect before", uuid::Uuid::from_bytes(id.0))
+        let repeated = before.filter(|before| is_remembered(*before));
+        findings.require(Rule::OneEffect, repeated.is_none(), || {
+            let since = repeated.map_or(0, |before| at.since(before.at).0);
+            format!("its request had an effect before, {since} ms earlier")
         });
     }
 }
