@@ -1,5 +1,5 @@
 //! Erases a buyer: their name gives way to an alias wherever it stands. In each performance that is another one, so that nobody can tell what
-//! else the same person has bought.
+//! else the same person has bought, except with coupons: those of one person share an alias, by which their campaigns count them.
 
 use std::time::Duration;
 

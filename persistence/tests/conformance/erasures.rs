@@ -2,13 +2,14 @@
 
 use bytes::Bytes;
 use earlybird_persistence::{
-    AdminCallRow, AppendBatch, BuyerId, Erasure, Form, JobEnd, MemberRow, NewJob, OrderFilter, OrderRow,
-    PerformanceId, Sequence, SnapshotRow, StateHash, Store, StoreError, UnixMillis, new_alias, open,
+    AdminCallRow, AppendBatch, BuyerId, Erasure, Fingerprint, Form, JobEnd, MemberRow, NewJob, OrderFilter,
+    OrderRow, PerformanceId, Sequence, SnapshotRow, StateHash, Store, StoreError, UnixMillis, new_alias,
+    open,
 };
 use sqlx::Connection;
 
 use crate::snapshots::snapshot;
-use crate::support::{Fixture, Writer, order, performance, venue};
+use crate::support::{Fixture, Writer, order, performance, request_id, venue};
 
 /// What a node writes: the form, who the buyers are, and the rest.
 fn body(names: &[&str], rest: &str) -> Bytes {
@@ -207,17 +208,18 @@ pub(crate) async fn what_is_kept_of_a_person_goes(fixture: &Fixture) {
         id: "job".into(),
         kind: "erasure".into(),
         arguments: r#"{"buyer":"ann"}"#.into(),
-        request: None,
+        request: Some((request_id(1), Fingerprint(7))),
         created_at: UnixMillis(1),
     };
     store.create_job(&job).await.unwrap();
-    let failed = NewJob { id: "failed before".into(), ..job.clone() };
+    let failed = NewJob { id: "failed before".into(), request: None, ..job.clone() };
     store.create_job(&failed).await.unwrap();
     let arguments = |ann: &str| format!(r#"{{"campaign":"ann","members":"{ann}\nben"}}"#);
     let gifts = NewJob {
         id: "gifts".into(),
         kind: "gifts".into(),
         arguments: arguments("ann").into(),
+        request: Some((request_id(2), Fingerprint(7))),
         ..job.clone()
     };
     store.create_job(&gifts).await.unwrap();
@@ -234,8 +236,10 @@ pub(crate) async fn what_is_kept_of_a_person_goes(fixture: &Fixture) {
     let calls = store.list_admin_calls(None, 10).await.unwrap();
     assert_eq!(*calls[0].1.request, format!("buyer_id: {alias}"));
     for id in [&job.id, &failed.id] {
-        assert_eq!(&*store.job(id).await.unwrap().unwrap().job.arguments, "{}");
+        let job = store.job(id).await.unwrap().unwrap().job;
+        assert_eq!((&*job.arguments, job.request), ("{}", None));
     }
     let gifts = store.job(&gifts.id).await.unwrap().unwrap();
     assert_eq!((&*gifts.job.arguments, &*gifts.progress.cursor), (&*arguments(alias.as_str()), ""));
+    assert_eq!(gifts.job.request, Some((request_id(2), Fingerprint(0))), "no name can be tried on it");
 }

@@ -40,7 +40,8 @@ impl Kafka {
             let line = timeout(PATIENCE, self.records.next_line()).await.expect("there is more");
             let line = line.expect("a pipe").expect("it runs");
             let record = serde_json::from_str(&line).expect("JSON");
-            // After a crash some may come again.
+            // After a crash the last message may come again. The first record is not in it.
+            assert_ne!(known.first(), Some(&record), "it goes on where it has stopped");
             if !known.contains(&record) {
                 known.push(record);
             }
@@ -75,8 +76,10 @@ async fn check_sink(plan: Plan) {
         command.spawn().expect("it starts")
     };
     let (mut sink, mut records) = (run(), Vec::new());
-    hold_each(&house, 0..5).await;
-    kafka.read(5, &mut records).await;
+    for seats in [0..1, 1..5] {
+        hold_each(&house, seats.clone()).await;
+        kafka.read(seats.len(), &mut records).await;
+    }
     sink.kill().await.expect("it runs");
     hold_each(&house, 5..10).await;
     let _sink = run();
