@@ -76,7 +76,7 @@ pub trait ReceiverStore {
     ) -> Result<Option<Box<str>>, StoreError>;
 
     /// Notes how far the sending has come, and what became of at most [`DELIVERIES_MAX`] changes, each named once. Forgets some that are
-    /// older than a month. Returns false, and notes nothing, if the receiver has another revision by now.
+    /// older than a month, but none that was skipped. Returns false, and notes nothing, if the receiver has another revision by now.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]; it may be repeated.

@@ -298,6 +298,14 @@ async fn who_follows_from_now_does_not_wait_for_those_who_are_behind() {
 }
 
 #[tokio::test]
+async fn each_way_that_a_hold_ends_has_its_type() {
+    let mut journals = Journals::new().await;
+    journals.write("a", [released(1), Event::Expired { hold: HoldId(2) }]).await;
+    let told = tell_all(&read(&journals.changes(), "", &ChangeFilter::default()).await);
+    assert_eq!(told, ["a/1-0 RELEASED", "a/2-0 LAPSED"]);
+}
+
+#[tokio::test]
 async fn a_cursor_that_is_not_of_these_journals_is_refused() {
     let (mut journals, mut others) = (Journals::new().await, Journals::new().await);
     journals.write("a", [held(1, "ann", &[1])]).await;
@@ -311,6 +319,13 @@ async fn a_cursor_that_is_not_of_these_journals_is_refused() {
     let lost = ChangesError::Lost.to_string();
     assert_eq!(refusal(&others.changes(), &cursor).await, Some(lost.clone()), "another has this place");
     assert_eq!(refusal(&Journals::new().await.changes(), &cursor).await, Some(lost.clone()));
+    let now = changes.cursor_of_now().await.unwrap();
+    assert_eq!(
+        [refusal(&changes, &now).await, refusal(&others.changes(), &now).await],
+        [None, Some(lost.clone())]
+    );
+    let of_nothing = Journals::new().await.changes().cursor_of_now().await.unwrap();
+    assert_eq!(tell_all(&read(&changes, &of_nothing, &all).await), ["a/1-0 HELD"], "nothing is left out");
     journals.write("a", [released(1)]).await;
     let later = read(&changes, "", &all).await.remove(0).cursor;
     assert_eq!(refusal(&others.changes(), &later).await, Some(lost), "it is ahead");

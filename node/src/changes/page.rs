@@ -18,6 +18,21 @@ pub(crate) struct ChangePage {
 }
 
 impl Changes {
+    /// The change at a place, if there is one.
+    ///
+    /// # Errors
+    /// The store does not answer, or the journal is damaged.
+    pub(crate) async fn read_change(
+        &self,
+        performance: &PerformanceId,
+        place: ChangePlace,
+    ) -> Result<Option<Change>, ChangesError> {
+        match self.read_page(performance, place, place).await {
+            Err(ChangesError::Lost) => Ok(None),
+            page => Ok(page?.changes.pop().map(|(_, change)| change)),
+        }
+    }
+
     /// Reads changes of a performance from one place up to another one, both included.
     ///
     /// # Errors
@@ -36,7 +51,9 @@ impl Changes {
             return Ok(read_people(&rows, last));
         }
         let after = Sequence(first.0.saturating_sub(1));
-        let records = self.store.journal(performance, after, PAGE_ENTRIES).await?;
+        let wanted =
+            usize::try_from(last.0.saturating_sub(after.0)).unwrap_or(usize::MAX).clamp(1, PAGE_ENTRIES);
+        let records = self.store.journal(performance, after, wanted).await?;
         let name = names::of_performance(performance);
         let (mut changes, mut number) = (Vec::new(), first.0);
         for record in records.iter().take(PAGE_ENTRIES) {

@@ -83,8 +83,17 @@ impl Changes {
     /// # Errors
     /// The store does not answer.
     pub(crate) async fn cursor_of_now(&self) -> Result<String, StoreError> {
-        let since = self.store.next_commit().await?;
-        Ok(Cursor { since, reads_past: false, last: None }.write())
+        Ok(self.cursor_before(self.store.next_commit().await?).await?.write())
+    }
+
+    /// The cursor behind all commits below a number. It names some row of them, by which another cluster sees that it is not its own. If there is
+    /// none, it stands before the first change, wherever it is used.
+    async fn cursor_before(&self, since: u64) -> Result<Cursor, StoreError> {
+        let rows = self.store.past_rows((&PerformanceId::from(""), Sequence::NONE), since).await?;
+        let name =
+            |row: CommittedRow| LastRow { place: row.place, mark: row.mark.unwrap_or_default(), part: None };
+        let last = rows.into_iter().next().map(name);
+        Ok(Cursor { since, reads_past: last.is_none(), last })
     }
 
     /// Begins to read behind a cursor. An empty one stands before the first change.
@@ -126,8 +135,10 @@ impl Changes {
         let is_behind = cursor != NOW;
         let is_new = cursor.is_empty() || !is_behind;
         let mut rows = Rows::default();
-        let cursor = if is_new {
-            Cursor { since: next, reads_past: cursor.is_empty(), last: None }
+        let cursor = if cursor.is_empty() {
+            Cursor { since: next, reads_past: true, last: None }
+        } else if cursor == NOW {
+            self.cursor_before(next).await?
         } else {
             let cursor = Cursor::parse(cursor).map_err(ChangesError::Cursor)?;
             if cursor.since > next {

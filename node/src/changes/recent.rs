@@ -22,7 +22,7 @@ pub(super) const READ_EVERY: Duration = Duration::from_millis(25);
 const LONG_PAGE_ROWS: usize = 100;
 /// After so long without more, whoever waits checks that the journals still have what was read: a failover may have lost it.
 const CHECK_AFTER: Duration = Duration::from_secs(5);
-/// What nobody has read on for so long is forgotten.
+/// What was read so long ago is forgotten: it may have the name of somebody who has been erased since.
 const FORGET_AFTER: Duration = Duration::from_secs(10);
 /// Pages that are kept for those who are a little behind.
 const PAGES_MAX: usize = 16;
@@ -36,13 +36,14 @@ pub(super) struct Recent {
 /// All rows between two places, in pages.
 struct KeptRows {
     start: CommitPlace,
-    pages: VecDeque<Rows>,
+    /// Each with the moment at which it was read.
+    pages: VecDeque<(Rows, Instant)>,
     read_next_at: Instant,
 }
 
 impl KeptRows {
     fn end(&self) -> &CommitPlace {
-        self.pages.back().and_then(|rows| rows.last()).map_or(&self.start, |row| &row.place)
+        self.pages.back().and_then(|(rows, _)| rows.last()).map_or(&self.start, |row| &row.place)
     }
 
     fn is_forgotten(&self) -> bool {
@@ -66,8 +67,8 @@ impl Recent {
         let Some(kept) = kept.as_ref().filter(|kept| !kept.is_forgotten() && *place >= kept.start) else {
             return ReaderPlace::Alone;
         };
-        let page = kept.pages.iter().find(|rows| rows.last().is_some_and(|row| row.place > *place));
-        page.map_or(ReaderPlace::AtEnd, |rows| ReaderPlace::Within(Arc::clone(rows)))
+        let page = kept.pages.iter().find(|(rows, _)| rows.last().is_some_and(|row| row.place > *place));
+        page.map_or(ReaderPlace::AtEnd, |(rows, _)| ReaderPlace::Within(Arc::clone(rows)))
     }
 
     /// Lets a reader join behind which there is no row. Returns false if there are some by now.
@@ -100,10 +101,11 @@ impl Recent {
         let pause = if rows.len() < LONG_PAGE_ROWS { READ_EVERY } else { Duration::ZERO };
         kept.read_next_at = Instant::now() + pause;
         if !rows.is_empty() {
-            kept.pages.push_back(rows);
+            kept.pages.push_back((rows, Instant::now()));
         }
-        if kept.pages.len() > PAGES_MAX
-            && let Some(first) = kept.pages.pop_front()
+        let is_old = |(_, read_at): &(Rows, Instant)| read_at.elapsed() >= FORGET_AFTER;
+        while (kept.pages.len() > PAGES_MAX || kept.pages.front().is_some_and(is_old))
+            && let Some((first, _)) = kept.pages.pop_front()
             && let Some(row) = first.last()
         {
             kept.start = row.place.clone();
@@ -185,5 +187,27 @@ impl Changes {
 
     async fn require_known(&self, place: &CommitPlace) -> Result<(), ChangesError> {
         if self.is_lost(place).await? { Err(ChangesError::Lost) } else { Ok(()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use earlybird_persistence::Sequence;
+
+    use super::*;
+    use crate::changes::change::ChangeRow;
+
+    #[test]
+    fn a_page_is_forgotten_while_others_follow() {
+        let (recent, start) = (Recent::default(), CommitPlace::before(1));
+        let place = CommitPlace { commit: 1, performance: "a".into(), first: Sequence(1) };
+        assert!(recent.join(&start));
+        recent.add(&start, vec![ChangeRow { place: place.clone(), mark: 0, changes: Ok(Vec::new()) }].into());
+        for is_kept in [true, false] {
+            recent.kept.lock().as_mut().expect("somebody follows").pages[0].1 -= FORGET_AFTER / 2;
+            recent.add(&place, Rows::default());
+            assert_eq!(matches!(recent.find(&start), ReaderPlace::Within(_)), is_kept);
+            assert!(matches!(recent.find(&place), ReaderPlace::AtEnd));
+        }
     }
 }

@@ -193,7 +193,7 @@ impl Deliveries {
             if receiver.secret.is_empty() {
                 receiver.secret = before.map_or_else(new_secret, |before| before.secret);
             }
-            let start = Progress { cursor: self.changes.cursor_of_now().await?, ..Progress::default() };
+            let start = Progress::from_cursor(self.changes.cursor_of_now().await?);
             let revision = known.map_or(0, |row| row.revision);
             let row = ReceiverRow { id: id.clone(), revision, body: receiver.write() };
             if self.store.put_receiver(&row, &start.write()).await?.is_some() {
@@ -276,11 +276,7 @@ impl Deliveries {
         performance: &PerformanceId,
         place: ChangePlace,
     ) -> Result<(), DeliveryError> {
-        let is_known = match self.changes.read_page(performance, place, place).await {
-            Err(ChangesError::Lost) => false,
-            page => !page?.changes.is_empty(),
-        };
-        if !is_known {
+        if self.changes.read_change(performance, place).await?.is_none() {
             return Err(DeliveryError::Change("there is no such change"));
         }
         let replay = |progress: &mut Progress| {

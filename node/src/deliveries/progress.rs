@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{PerformanceId, StoreError};
+use earlybird_proto::time;
 use earlybird_proto::v1::Change;
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
@@ -20,6 +21,9 @@ use tokio::time::Instant;
 
 use super::receiver::TRIES_MAX;
 use crate::changes::{ChangePlace, parse_change_id};
+
+/// How much later than another a change may be committed that has happened before it. In an outage that may be more.
+const COMMITTED_LATER_MS_MAX: u64 = 10 * 60 * 1_000;
 
 /// As it is stored, in JSON.
 #[derive(Default, Serialize, Deserialize)]
@@ -30,6 +34,12 @@ pub(super) struct Progress {
     pub(super) lines: BTreeMap<String, Line>,
     /// When the last request was sent that the receiver has accepted.
     pub(super) accepted_at_ms: u64,
+    /// The time of the latest change that the stream has told.
+    #[serde(default)]
+    heard_until_ms: u64,
+    /// Changes from before this are not sent, where the stream has begun anew.
+    #[serde(default)]
+    not_before_ms: u64,
     /// The lines that are being sent, each with the first of the changes that have come for it since.
     #[serde(skip)]
     pub(super) under_way: BTreeMap<String, Option<ChangePlace>>,
@@ -96,6 +106,18 @@ impl Line {
 }
 
 impl Progress {
+    /// That of a receiver which has nothing to get from before this cursor.
+    pub(super) fn from_cursor(cursor: String) -> Self {
+        Self { cursor, ..Self::default() }
+    }
+
+    /// Begins the stream anew, since the store does not know the cursor any more. The time tells what was heard already; some of that is
+    /// sent again.
+    pub(super) fn begin_anew(&mut self, created_at_ms: u64) {
+        self.cursor.clear();
+        self.not_before_ms = self.heard_until_ms.saturating_sub(COMMITTED_LATER_MS_MAX).max(created_at_ms);
+    }
+
     /// # Errors
     /// [`StoreError::Corrupt`].
     pub(super) fn read(text: &str) -> Result<Self, StoreError> {
@@ -109,8 +131,15 @@ impl Progress {
 
     /// Adds changes of the stream, which are encoded, to the lines of their performances.
     pub(super) fn add_changes(&mut self, changes: &[Bytes]) {
-        let read = |change: &Bytes| parse_change_id(&Change::decode(change.clone()).ok()?.id);
-        for (performance, place) in changes.iter().filter_map(read) {
+        for change in changes.iter().filter_map(|change| Change::decode(change.clone()).ok()) {
+            let Some((performance, place)) = parse_change_id(&change.id) else { continue };
+            // What stands for a damaged row has no time.
+            if let Some(at_ms) = change.change_time.as_ref().map(time::unix_ms) {
+                if at_ms < self.not_before_ms {
+                    continue;
+                }
+                self.heard_until_ms = self.heard_until_ms.max(at_ms);
+            }
             let line = self.lines.entry(performance.to_string());
             let line = line.or_insert_with(|| Line::new(performance.as_str(), place));
             line.last = line.last.max(place);
@@ -191,6 +220,26 @@ mod tests {
     fn tell(progress: &Progress) -> Vec<String> {
         let tell = |(key, line): (&String, &Line)| format!("{key}: {:?} to {:?}", line.next, line.last);
         progress.lines.iter().map(tell).collect()
+    }
+
+    #[test]
+    fn a_stream_that_begins_anew_leaves_out_what_was_heard_long_ago() {
+        let at_minute = |minute: u64| {
+            let (id, change_time) =
+                (format!("performances/a/changes/{minute}-0"), Some(time::timestamp(minute * 60_000)));
+            Bytes::from(Change { id, change_time, ..Change::default() }.encode_to_vec())
+        };
+        for (heard, created_at_ms, expected) in
+            [(&[30][..], 0, "a: (20, 0) to (40, 0)"), (&[], 60_001, "a: (19, 0) to (40, 0)")]
+        {
+            let mut progress = Progress::from_cursor("lost".into());
+            heard.iter().for_each(|minute| progress.add_changes(&[at_minute(*minute)]));
+            progress.lines.clear();
+            let mut progress = Progress::read(&progress.write()).expect("it was just written");
+            progress.begin_anew(created_at_ms);
+            progress.add_changes(&[1, 19, 20, 30, 40].map(at_minute));
+            assert_eq!((progress.cursor.as_str(), tell(&progress)), ("", vec![expected.to_owned()]));
+        }
     }
 
     #[test]

@@ -92,7 +92,7 @@ impl Worker {
     /// # Errors
     /// The store does not answer, or the journals cannot be read.
     pub(super) async fn run(self: Arc<Self>, mut progress: Progress) -> Result<(), ChangesError> {
-        let (_reading, mut news) = self.follow_changes(&progress.cursor).await?;
+        let (_reading, mut news) = self.follow_changes(&mut progress).await?;
         // In tasks of their own: the store may have given a connection to one of them while this one waits for it.
         let mut sending = JoinSet::new();
         let mut saved_at = Instant::now();
@@ -150,12 +150,16 @@ impl Worker {
     }
 
     /// Reads the stream in a task of its own, one message ahead.
-    async fn follow_changes(&self, cursor: &str) -> Result<(AbortOnDropHandle<()>, News), ChangesError> {
+    async fn follow_changes(
+        &self,
+        progress: &mut Progress,
+    ) -> Result<(AbortOnDropHandle<()>, News), ChangesError> {
         let filter = ChangeFilter { types: self.receiver.types(), ..ChangeFilter::default() };
-        let reader = match self.changes.follow_for_node(cursor, filter.clone()).await {
+        let reader = match self.changes.follow_for_node(&progress.cursor, filter.clone()).await {
             Err(error @ ChangesError::Lost) => {
-                tracing::error!(%error, receiver = %self.id, "webhooks go on with what happens from now on");
-                self.changes.follow_for_node(&self.changes.cursor_of_now().await?, filter).await?
+                tracing::warn!(%error, receiver = %self.id, "webhooks go on by the time of changes, and repeat some");
+                progress.begin_anew(self.receiver.created_at_ms);
+                self.changes.follow_for_node(&progress.cursor, filter).await?
             }
             reader => reader?,
         };
@@ -292,6 +296,30 @@ fn write_message(change: &Change) -> Value {
 mod tests {
     use super::*;
     use crate::deliveries::TRIES_MAX;
+
+    #[test]
+    fn a_receiver_is_away_after_three_days_in_which_it_has_accepted_nothing() {
+        let after = |tries: u32, is_refused: bool| {
+            let mut line = Line::new("a", (1, 0));
+            (0..tries).for_each(|_| line.count_try(is_refused, Timestamp(1_000)));
+            let (performance, sequence, answer, tried_at) =
+                ("a".into(), Sequence(1), "".into(), to_store(Timestamp(1_000)));
+            let row = DeliveryRow {
+                performance,
+                sequence,
+                part: 0,
+                state: DeliveryState::Failed,
+                tries,
+                answer,
+                tried_at,
+            };
+            SentLine { key: "a".into(), rest: Some(line), deliveries: vec![row] }
+        };
+        assert!(after(TRIES_MAX, false).is_receiver_away(999));
+        assert!(!after(TRIES_MAX, false).is_receiver_away(1_001), "it has accepted another since");
+        assert!(!after(TRIES_MAX - 1, false).is_receiver_away(999));
+        assert!(!after(TRIES_MAX, true).is_receiver_away(999), "who refuses is there");
+    }
 
     #[test]
     fn all_tries_take_three_days() {

@@ -77,6 +77,10 @@ pub(crate) async fn what_was_sent_is_known_for_a_month(fixture: &Fixture) {
     assert!(save(&[delivery(5, failed, AT + 1 + MONTH_MS)]).await.unwrap());
     assert_eq!(list(delivered, None, 10).await.len(), 1);
     assert_eq!(store.list_deliveries(&other, failed, None, 10).await.unwrap().len(), 1);
+    let later: Vec<_> = (6..=9).map(|number| delivery(number, failed, AT + 3 * MONTH_MS)).collect();
+    assert!(save(&later).await.unwrap());
+    assert_eq!(list(delivered, None, 10).await, []);
+    assert_eq!(list(DeliveryState::Skipped, None, 10).await.len(), 1, "it is kept for a replay");
 
     let too_many: Vec<_> = (0..=DELIVERIES_MAX as u64).map(|number| delivery(number, failed, AT)).collect();
     let refused = save(&too_many).await;

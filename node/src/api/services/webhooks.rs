@@ -1,6 +1,8 @@
 //! The `Webhooks` service.
 
-use earlybird_persistence::{DeliveryRow, DeliveryState, PerformanceId, ReceiverId, Sequence, UnixMillis};
+use earlybird_persistence::{
+    DeliveryRow, DeliveryState, PerformanceId, ReceiverId, Sequence, StoreError, UnixMillis,
+};
 use earlybird_proto::v1::change::Type;
 use earlybird_proto::v1::{self, webhooks_server::Webhooks};
 use tonic::{Request, Response, Status};
@@ -11,7 +13,7 @@ use crate::api::wire::page::Listing;
 use crate::api::wire::time::wire_time;
 use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
-use crate::changes::{ChangePlace, change_id, parse_change_id};
+use crate::changes::{ChangePlace, ChangesError, change_id, parse_change_id};
 use crate::deliveries::{DeliveryError, Receiver, TRIES_MAX};
 use crate::runtime::time::from_store;
 
@@ -46,7 +48,7 @@ fn wire_receiver(id: &ReceiverId, receiver: &Receiver) -> v1::Receiver {
     }
 }
 
-fn wire_delivery(row: &DeliveryRow) -> v1::Delivery {
+fn wire_delivery(row: &DeliveryRow, sent: Option<v1::Change>) -> v1::Delivery {
     let state = match row.state {
         DeliveryState::Delivered => v1::delivery::State::Delivered,
         DeliveryState::Failed => v1::delivery::State::Failed,
@@ -58,6 +60,7 @@ fn wire_delivery(row: &DeliveryRow) -> v1::Delivery {
         tries: row.tries,
         answer: row.answer.to_string(),
         try_time: Some(wire_time(from_store(row.tried_at))),
+        sent,
     }
 }
 
@@ -116,10 +119,16 @@ impl Api {
         let last =
             |row: &DeliveryRow| format!("{} {} {} {}", row.tried_at, row.performance, row.sequence, row.part);
         let next_page_token = DELIVERIES.cut_page(&of, &mut rows, size, last);
-        Ok(v1::ListDeliveriesResponse {
-            deliveries: rows.iter().map(wire_delivery).collect(),
-            next_page_token,
-        })
+        let mut deliveries = Vec::with_capacity(rows.len());
+        for row in &rows {
+            let sent = match self.node.changes.read_change(&row.performance, (row.sequence.0, row.part)).await
+            {
+                Err(ChangesError::Damaged(_) | ChangesError::Store(StoreError::Corrupt { .. })) => None,
+                read => read?,
+            };
+            deliveries.push(wire_delivery(row, sent));
+        }
+        Ok(v1::ListDeliveriesResponse { deliveries, next_page_token })
     }
 }
 

@@ -13,6 +13,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Redirect, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use earlybird_persistence::testing::TempPostgres;
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::campaign::Discount;
@@ -189,6 +190,30 @@ async fn check_crash(plan: Plan) {
     .await;
 }
 
+/// A dump that is restored on another server has numbers of commits that are still to come there, and so has the receiver's cursor.
+#[tokio::test]
+async fn a_receiver_misses_nothing_when_the_database_moves() {
+    let Some(server) = Options::on_postgres().await else { return };
+    let plan = Plan { server, ..Plan::default() }.with("EARLYBIRD_WEBHOOKS__PRIVATE_ADDRESSES", "true");
+    let mut house = House::build(plan).await;
+    house.hold("too-early", &[0]).await.expect("a free seat");
+    let (mails, url) = Service::start(|_| ACCEPTED).await;
+    client(&house).put_receiver(receiver(MAILS, &url)).await.expect("a receiver");
+    house.hold("ann", &[1]).await.expect("a free seat");
+    eventually("it has accepted one", async || list(&house, Became::Delivered).await.pop()).await;
+    let disable = v1::DisableReceiverRequest { name: MAILS.into(), ..Default::default() };
+    client(&house).disable_receiver(disable).await.expect("a receiver");
+    house.hold("ben", &[2]).await.expect("a free seat");
+    house.server.kill9().await;
+    let moved = "UPDATE journal SET commit_number = 1000000000000, commit_copy = 1000000000000";
+    TempPostgres::shared().expect("it runs").execute(&house.server.store(), moved).await.expect("a table");
+    house.server.restart().await;
+    mails.requests.lock().clear();
+    client(&house).put_receiver(receiver(MAILS, &url)).await.expect("a receiver");
+    house.hold("cid", &[3]).await.expect("a free seat");
+    mails.until_told(&["HELD ann", "HELD ben", "HELD cid"]).await;
+}
+
 /// Only the later changes of its performance wait for one that is refused.
 #[tokio::test]
 async fn a_change_that_is_refused_can_be_skipped_and_sent_again() {
@@ -215,6 +240,13 @@ async fn a_change_that_is_refused_can_be_skipped_and_sent_again() {
     webhooks.skip_delivery(skip(&failed.0)).await.expect("others wait for it");
     mails.until_told(&["HELD ben", "HELD dan", "HELD cid"]).await;
     assert_eq!(list(&house, Became::Skipped).await, [(failed.0.clone(), "skipped by hand".to_owned())]);
+    let skipped = v1::ListDeliveriesRequest {
+        parent: MAILS.into(),
+        state: Became::Skipped.into(),
+        ..Default::default()
+    };
+    let skipped = webhooks.list_deliveries(skipped).await.expect("a page").into_inner().deliveries.remove(0);
+    assert_eq!(skipped.sent.map(|sent| (sent.r#type(), sent.buyer_id)), Some((Type::Held, "ben".into())));
     let (status, reason, _) = failure(webhooks.skip_delivery(skip(&failed.0)).await);
     assert_eq!(reason, Reason::InvalidField, "{status}");
 

@@ -4,18 +4,23 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::Router;
+use axum::extract::State;
+use axum::http::HeaderMap;
 use bytes::Bytes;
 use earlybird_persistence::Form;
 use earlybird_persistence::testing::skips_postgres;
 use earlybird_proto::v1::changes_client::ChangesClient;
-use earlybird_proto::v1::{Change, ReadChangesRequest};
+use earlybird_proto::v1::webhooks_client::WebhooksClient;
+use earlybird_proto::v1::{Change, PutReceiverRequest, ReadChangesRequest, Receiver};
 use parking_lot::Mutex;
 use prost::Message as _;
+use tokio::net::TcpListener;
 use tonic::{Code, Status};
 
-use super::{Cluster, disperse, until_acknowledged};
+use super::{Cluster, PERFORMANCES, disperse, until_acknowledged};
 use crate::chaos::eventually;
-use crate::chaos::house;
+use crate::chaos::house::{self, Client};
 use crate::chaos::server::Release;
 
 /// The ids of changes, in the order in which they were told.
@@ -97,5 +102,52 @@ async fn a_cursor_is_good_for_any_node_after_moves_kills_and_an_upgrade() {
     let told = told.lock().clone();
     println!("{} changes", all.len());
     assert!(of_each(&told) == of_each(&all), "nothing is missing, comes twice or in another order");
+    cluster.judge(servers, Vec::new()).await;
+}
+
+/// Whichever node sends to the receiver, it is killed once.
+#[tokio::test(flavor = "multi_thread")]
+async fn another_node_goes_on_sending_webhooks() {
+    if skips_postgres().expect("PostgreSQL may be left out") {
+        return;
+    }
+    let told = Arc::new(Told::default());
+    let hear = async |State(told): State<Arc<Told>>, headers: HeaderMap| {
+        let id = headers["webhook-id"].to_str().expect("a text").to_owned();
+        let mut told = told.lock();
+        if !told.contains(&id) {
+            told.push(id);
+        }
+    };
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let url = format!("http://{}/", listener.local_addr().expect("an address"));
+    let app = Router::new().fallback(hear).with_state(Arc::clone(&told));
+    tokio::spawn(async move { axum::serve(listener, app).await });
+
+    let cluster = Cluster::of(2).await.with("WEBHOOKS__PRIVATE_ADDRESSES", "true");
+    let mut servers = cluster.start().await;
+    let receiver = Some(Receiver { name: "receivers/mails".into(), url, ..Default::default() });
+    let mut webhooks = WebhooksClient::new(house::connect(&cluster.sites[0].endpoint()));
+    webhooks.put_receiver(PutReceiverRequest { receiver }).await.expect("a receiver");
+    let mut seat = 0;
+    let mut hold_in_each = async |client: Client| {
+        seat += 1;
+        for performance in PERFORMANCES {
+            eventually("it is served", async || client.seat_map(performance).await.ok()).await;
+            let (buyer, patience) = (format!("buyer-{seat}"), Duration::from_secs(20));
+            client.hold(performance, &buyer, &[seat], patience).await.expect("a free seat");
+        }
+        seat as usize * PERFORMANCES.len()
+    };
+    for killed in [0, 1] {
+        hold_in_each(cluster.client(killed)).await;
+        servers.remove(killed).kill().await;
+        let holds = hold_in_each(cluster.client(1 - killed)).await;
+        eventually("the receiver has all", async || (told.lock().len() >= holds).then_some(())).await;
+        servers.insert(killed, cluster.sites[killed].start().await);
+    }
+    let all = Told::default();
+    read(&cluster.sites[0].endpoint(), &mut String::new(), false, &all).await.expect("all is told");
+    assert_eq!(of_each(&told.lock()), of_each(&all.lock()));
     cluster.judge(servers, Vec::new()).await;
 }
