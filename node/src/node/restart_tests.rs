@@ -13,16 +13,18 @@ use crate::config::{Config, LaneConfig, ShardConfig};
 async fn a_start_that_has_replayed_much_leaves_a_snapshot() {
     let mut house = House::new();
     house.hold_ack_memory = true;
-    for buyers in [[(1, "ann"), (2, "ben")], [(3, "cid"), (4, "dan")]] {
+    for requests in [1..=1, 2..=5] {
         let (node, shard) = house.start(&Config::default()).await;
-        for (request, buyer) in buyers {
-            held(shard.submit_and_wait(hold(request, buyer, request.into()), None).await);
+        for request in requests {
+            held(
+                shard.submit_and_wait(hold(request, &format!("buyer-{request}"), request.into()), None).await,
+            );
         }
         let last = shard.read_state(|state| state.sequence().0);
         node.drain().await;
         drop((node, shard));
 
-        let shard = ShardConfig { snapshot_every_entries: 2, ..ShardConfig::default() };
+        let shard = ShardConfig { snapshot_every_entries: 1, ..ShardConfig::default() };
         let (node, shard) = house.start(&Config { shard, ..Config::default() }).await;
         let id = &shard.performance().id;
         let stored = async {

@@ -10,6 +10,7 @@ use foldhash::fast::FixedState;
 use hashbrown::HashTable;
 
 use super::shareable::Shareable;
+use crate::{BuyerId, HoldId, RequestId};
 
 /// Keys of a table on average. A table has up to twice as many, and to move those takes a tenth of a millisecond.
 const KEYS_PER_TABLE: usize = 16_384;
@@ -41,17 +42,36 @@ impl Indexed {
     }
 }
 
+/// What something is found by.
+pub(crate) trait Key: Hash {
+    fn hash_by(&self, hasher: &FixedState) -> u32 {
+        hasher.hash_one(self) as u32
+    }
+}
+
+impl Key for BuyerId {}
+impl Key for RequestId {}
+
+impl Key for HoldId {
+    /// Holds are made in the order of their numbers, and mostly end so. So eight that follow each other stand side by side, in one line of the
+    /// cache. They differ in the highest bits as well, by which `hashbrown` tells neighbours apart.
+    fn hash_by(&self, hasher: &FixedState) -> u32 {
+        let (run, place) = (hasher.hash_one(self.0 / 8) as u32, (self.0 % 8) as u32);
+        ((run & !7) | place) ^ (place << 29)
+    }
+}
+
 impl KeyIndex {
     pub(crate) fn new(seed: u64) -> Self {
         Self { tables: vec![Shareable::default()], keys: 0, hasher: FixedState::with_seed(seed) }
     }
 
-    fn indexed<K: Hash + ?Sized>(&self, key: &K, slot: u32) -> Indexed {
-        Indexed { slot, hash: self.hasher.hash_one(key) as u32 }
+    fn indexed<K: Key>(&self, key: &K, slot: u32) -> Indexed {
+        Indexed { slot, hash: key.hash_by(&self.hasher) }
     }
 
     /// The slot of `key`; `has_key` tells whether a slot's value has it.
-    pub(crate) fn find<K: Hash + ?Sized>(&self, key: &K, has_key: impl Fn(u32) -> bool) -> Option<u32> {
+    pub(crate) fn find<K: Key>(&self, key: &K, has_key: impl Fn(u32) -> bool) -> Option<u32> {
         let wanted = self.indexed(key, 0);
         let table = &self.tables[table_of(wanted.hash, self.tables.len())];
         let found = table.find(wanted.wide_hash(), |other| other.hash == wanted.hash && has_key(other.slot));
@@ -59,7 +79,7 @@ impl KeyIndex {
     }
 
     /// Adds a key that is not there.
-    pub(crate) fn insert<K: Hash + ?Sized>(&mut self, key: &K, slot: u32) {
+    pub(crate) fn insert<K: Key>(&mut self, key: &K, slot: u32) {
         if self.keys == self.tables.len() * KEYS_PER_TABLE {
             self.add_table();
         }
@@ -81,7 +101,7 @@ impl KeyIndex {
     }
 
     /// Removes a key that is there.
-    pub(crate) fn remove<K: Hash + ?Sized>(&mut self, key: &K, slot: u32) {
+    pub(crate) fn remove<K: Key>(&mut self, key: &K, slot: u32) {
         let removed = self.indexed(key, slot);
         let table = table_of(removed.hash, self.tables.len());
         let found = self.tables[table].get_mut().find_entry(removed.wide_hash(), |other| other.slot == slot);
@@ -113,6 +133,9 @@ fn table_of(hash: u32, count: usize) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    impl Key for u32 {}
+    impl Key for u64 {}
 
     #[test]
     fn finds_every_key_while_tables_are_added() {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use earlybird_engine::{Entry, State, Timestamp, decode_entry, decode_snapshot, evolve};
 use earlybird_persistence::{JournalRecord, Sequence, SnapshotRow, Store, StoreError};
+use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 
 use crate::catalog::PerformanceInfo;
@@ -14,6 +15,8 @@ use crate::runtime::time::from_store;
 
 /// About how many entries are read with one query.
 const JOURNAL_PAGE_ENTRIES: usize = 10_000;
+/// Decoded pages that may wait to be applied, so that a slow query does not leave the other core idle.
+const PAGES_AHEAD_MAX: usize = 3;
 /// Entries replayed before other tasks get their turn: about a millisecond.
 const REPLAY_ENTRIES: usize = 1_000;
 
@@ -76,19 +79,27 @@ pub(crate) async fn recover_beside_sales(
 ) -> Result<RecoveredState, RecoveryError> {
     let mut recovered = decode_in_thread(info, read_start(store, info).await?).await?;
     let mut page = read_decoded(store, info, recovered.state.sequence().0).await?;
-    // The next page is read and decoded while another thread applies this one.
-    while let Some(last) = page.last().filter(|_| page.len() >= JOURNAL_PAGE_ENTRIES) {
-        let next = read_decoded(store, info, last.sequence.0);
-        let applying = in_thread(move || recovered.apply_entries(page.iter().map(Ok)).map(|()| recovered));
-        // Both to their end: the first fault in the journal is the one to name.
-        let (next, applied) = tokio::join!(next, applying);
-        recovered = applied?;
-        page = next?;
-    }
     if page.is_empty() {
         return Ok(recovered);
     }
-    in_thread(move || recovered.apply_entries(page.iter().map(Ok)).map(|()| recovered)).await
+    // The next pages are read and decoded while another thread applies this one.
+    let (sender, mut pages) = mpsc::channel::<Vec<Entry>>(PAGES_AHEAD_MAX);
+    let applying = in_thread(move || {
+        while let Some(page) = pages.blocking_recv() {
+            recovered.apply_entries(page.iter().map(Ok))?;
+        }
+        Ok(recovered)
+    });
+    let reading = async move {
+        loop {
+            let last = page.last().filter(|_| page.len() >= JOURNAL_PAGE_ENTRIES).map(|last| last.sequence.0);
+            let (Ok(()), Some(last)) = (sender.send(page).await, last) else { return Ok(()) };
+            page = read_decoded(store, info, last).await?;
+        }
+    };
+    // Both to their end: the first fault in the journal is the one to name.
+    let (applied, read) = tokio::join!(applying, reading);
+    applied.and_then(|recovered| read.map(|()| recovered))
 }
 
 /// Reads the page of entries that follows one.
@@ -287,8 +298,6 @@ fn random_seed() -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::mpsc;
-
     use earlybird_engine::encode_snapshot;
     use earlybird_persistence::{StateHash, UnixMillis};
 
@@ -329,7 +338,7 @@ mod tests {
             let house = House::new();
             let (node, carmen) = house.start(&Config::default()).await;
             // The only thread for long work is taken.
-            let (over, is_over) = mpsc::channel::<()>();
+            let (over, is_over) = std::sync::mpsc::channel::<()>();
             drop(spawn_blocking(move || is_over.recv()));
             let mut decoding =
                 Box::pin(decode_in_thread(carmen.performance(), RecoveryStart::FirstEntry { erasures: 0 }));

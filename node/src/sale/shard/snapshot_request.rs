@@ -35,10 +35,11 @@ impl From<&Arc<Shard>> for SnapshotRequest {
     }
 }
 
-/// Whether a snapshot is due so many entries after the last one. It is due after `every_entries`, or later for a large state, so that it is
-/// not written too often: after half as many entries as the last one had records.
+/// Whether a snapshot is due so many entries after the last one. It is due after `every_entries`, or later for a large state: after twice as
+/// many entries as the last one had records. To make a snapshot costs as much for each record as to replay two entries, and the sale shares its
+/// cores and its database with that.
 pub(crate) fn is_snapshot_due(entries: u64, records: u64, every_entries: u64) -> bool {
-    entries >= every_entries.max(records / 2)
+    entries >= every_entries.max(records.saturating_mul(2))
 }
 
 /// Tells when the next snapshot of a performance is due.
