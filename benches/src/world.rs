@@ -83,8 +83,15 @@ impl World {
             let server = tokio::task::spawn_blocking(TempPostgres::start_new).await??;
             drop(self.postgres.set(server));
         }
-        let server = self.postgres.get().context("PostgreSQL was just started")?;
-        Ok(server.new_database().await?)
+        Ok(self.postgres()?.new_database().await?)
+    }
+
+    /// The run's PostgreSQL.
+    ///
+    /// # Errors
+    /// When no database was made yet.
+    pub fn postgres(&self) -> anyhow::Result<&TempPostgres> {
+        self.postgres.get().context("PostgreSQL has not been started")
     }
 
     /// The release binary of the server.

@@ -56,6 +56,8 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         let old = Figure::per_second(median(old_rates));
         rows.push(row(Goal::TimesPeer(TIMES_OLD)).against("the older release", old));
     }
+    // A database that has run for a while uses the files of its log again. A new one makes each of them while a commit waits.
+    world.postgres()?.execute(&database, "CHECKPOINT").await?;
     for (per_second, p99_ms_max) in [(PER_SECOND_MIN / 2.0, P99_MS_MAX), (most / 2.0, P99_AT_HALF_MS_MAX)] {
         let span = world.span();
         let timing = Timing { per_second, warm_up: span.warm_up, measured: span.measured * 2 };

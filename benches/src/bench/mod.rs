@@ -112,23 +112,31 @@ pub async fn run(world: &World, only: &[String]) -> anyhow::Result<Measured> {
     Ok(measured)
 }
 
-/// A rate beside that of an older release. A machine changes its speed within seconds, and whoever comes second finds it warmer. So the
-/// two take many short turns, each first in every other one.
+/// A rate beside that of an older release.
 async fn beside_older<N>(
     world: &World,
     what: &str,
     mut nodes: [N; 2],
     measure: impl AsyncFn(&mut N, Span) -> anyhow::Result<f64>,
 ) -> anyhow::Result<Row> {
+    let [ours, old] = take_turns(world, async |which| measure(&mut nodes[which], TURN).await).await?;
+    Ok(Row::new(what, ours, Goal::TimesPeer(TIMES_OLD)).against("the older release", old))
+}
+
+/// The mean rates of two, which `measure` knows as 0 and 1. A machine changes its speed within seconds, and whoever comes second finds it warmer.
+/// So the two take many short turns, each first in every other one.
+async fn take_turns(
+    world: &World,
+    mut measure: impl AsyncFnMut(usize) -> anyhow::Result<f64>,
+) -> anyhow::Result<[Figure; 2]> {
     let turns = world.rounds() * TURNS_PER_ROUND;
     let mut rates = [0.0; 2];
     for turn in 0..turns {
         for which in [turn % 2, 1 - turn % 2] {
-            rates[which] += measure(&mut nodes[which], TURN).await? / turns as f64;
+            rates[which] += measure(which).await? / turns as f64;
         }
     }
-    let [ours, old] = rates.map(Figure::per_second);
-    Ok(Row::new(what, ours, Goal::TimesPeer(TIMES_OLD)).against("the older release", old))
+    Ok(rates.map(Figure::per_second))
 }
 
 /// The middle one; of two, the better.

@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use rush::connect::Dialer;
 
-use super::{median, quantile_ms};
+use super::{TURN, quantile_ms, take_turns};
 use crate::house;
 use crate::load::{Acknowledged, Mix, Readers, Timing, closed, latencies, open};
 use crate::row::{Figure, Goal, Row};
@@ -28,17 +28,14 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let node = world.node(&[]).await?;
     let venue = house::import(&node.dialer, "hall", SEATS).await?;
     let mut scripts = put_on_sale(&node.dialer, &venue, "gala").await?;
-    let (mut alone, mut followed) = (Vec::new(), Vec::new());
-    for _ in 0..world.rounds() {
-        let (rate, _, same) = closed(&node.dialer, scripts, IN_FLIGHT, world.span()).await?;
-        alone.push(rate);
-        let _readers = Readers::open(&node.dialer, READERS).await?;
-        let (rate, _, same) = closed(&node.dialer, same, IN_FLIGHT, world.span()).await?;
-        followed.push(rate);
+    let measure = async |which: usize| {
+        let _readers = Readers::open(&node.dialer, [0, READERS][which]).await?;
+        let (rate, _, same) = closed(&node.dialer, std::mem::take(&mut scripts), IN_FLIGHT, TURN).await?;
         scripts = same;
         ensure!(!scripts.iter().any(Mix::is_sold_out), "no seat is free any more");
-        eprintln!("  {:.0?}/s alone, {rate:.0}/s with readers", alone.last());
-    }
+        Ok(rate)
+    };
+    let [alone, followed] = take_turns(world, measure).await?;
 
     let buyers = put_on_sale(&node.dialer, &venue, "encore").await?;
     let readers = Readers::open(&node.dialer, READERS).await?;
@@ -55,12 +52,11 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         waited.saturating_record(u64::try_from(micros).unwrap_or(u64::MAX));
     }
 
-    let figure = |rates| Figure::per_second(median(rates));
     let what = format!("session, 99.5% rejected, with {READERS} readers of changes");
     let heard =
         format!("{PER_SECOND:.0} requests/s: from the reply to a hold until a reader hears of it, p99");
     Ok(vec![
-        Row::new(what, figure(followed), Goal::TimesPeer(LEFT)).against("without readers", figure(alone)),
+        Row::new(what, followed, Goal::TimesPeer(LEFT)).against("without readers", alone),
         Row::new(heard, Figure::milliseconds(quantile_ms(&waited, 0.99)), Goal::AtMost(HEARD_MS_MAX)),
     ])
 }

@@ -4,9 +4,10 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use earlybird_proto::v1::changes_client::ChangesClient;
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::session_response::Result as Reply;
-use earlybird_proto::v1::{GetSeatMapRequest, SeatCounts, SessionRequest};
+use earlybird_proto::v1::{GetSeatMapRequest, ListHistoryRequest, SeatCounts, SessionRequest};
 use rush::connect::{Dialer, Wire, seating};
 
 use super::median;
@@ -37,26 +38,32 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         ];
         let entries = 2 * cycles * SEATS + SEATS + RELEASED;
         for (name, url) in stores {
-            let took = of_store(world, &url, *cycles).await.with_context(|| name.to_owned())?;
+            let (took, history) = of_store(world, &url, *cycles).await.with_context(|| name.to_owned())?;
             eprintln!("  {name}, {entries} entries: {took:?}");
             let what = format!("recovery of {entries} entries, {name}, process start to first answer");
             let took_ms = Figure::milliseconds(took.as_secs_f64() * 1_000.0);
             rows.push(Row::new(what, took_ms, Goal::AtMost(*ms_max)));
+            let what = format!("history of a seat in {entries} entries, {name}");
+            rows.push(Row::new(what, Figure::milliseconds(history.as_secs_f64() * 1_000.0), Goal::None));
         }
     }
     if let Some(old) = &world.old {
-        let ours = measure_file(world, &world.program().await?).await?;
-        let older = measure_file(world, old).await.context("the older release")?;
-        let what = format!("{} entries on disk, SQLite", SEATS + RELEASED);
-        let row = Row::new(what, Figure::bytes(ours), Goal::AtMostTimesPeer(TIMES_OLD));
-        rows.push(row.against("the older release", Figure::bytes(older)));
+        for store in ["PostgreSQL", "SQLite"] {
+            let ours = measure_growth(world, &world.program().await?, store).await?;
+            let older = measure_growth(world, old, store).await.context("the older release")?;
+            let what = format!("what {} entries add on disk, {store}", SEATS + RELEASED);
+            let row = Row::new(what, Figure::bytes(ours), Goal::AtMostTimesPeer(TIMES_OLD));
+            rows.push(row.against("the older release", Figure::bytes(older)));
+        }
     }
     Ok(rows)
 }
 
-async fn of_store(world: &World, url: &str, cycles: u32) -> anyhow::Result<Duration> {
+/// How long a recovery takes, and the history of a seat.
+async fn of_store(world: &World, url: &str, cycles: u32) -> anyhow::Result<(Duration, Duration)> {
     let mut node = world.node_on(url, &WITHOUT_SNAPSHOTS).await?;
-    let performance = sell(&node.dialer, cycles).await?;
+    let performance = put_on_sale(&node.dialer).await?;
+    sell(&node.dialer, &performance, cycles).await?;
     let mut times = Vec::new();
     for _ in 0..world.rounds() {
         node.kill();
@@ -68,30 +75,48 @@ async fn of_store(world: &World, url: &str, cycles: u32) -> anyhow::Result<Durat
         let expected = SeatCounts { free: RELEASED, held: SEATS - RELEASED, ..SeatCounts::default() };
         ensure!(map.counts == Some(expected), "{expected:?} was written, {:?} came back", map.counts);
     }
-    Ok(Duration::from_secs_f64(median(times)))
+    let began = Instant::now();
+    let request = ListHistoryRequest { parent: performance, seat: Some(0), ..ListHistoryRequest::default() };
+    let history = ChangesClient::new(node.dialer.channel(0)).list_history(request).await?.into_inner();
+    ensure!(history.changes.len() == 2 * (cycles as usize + 1), "the history is {history:?}");
+    Ok((Duration::from_secs_f64(median(times)), began.elapsed()))
 }
 
-/// The bytes of a store in which the shorter journal was written, once its node has ended.
-async fn measure_file(world: &World, program: &Path) -> anyhow::Result<f64> {
+/// The bytes by which a store grows when the shorter journal is written: the venue is there before. Each size is taken while no node runs.
+async fn measure_growth(world: &World, program: &Path, store: &str) -> anyhow::Result<f64> {
     let folder = world.make_folder()?;
     let file = folder.join("sale.db");
-    let url = format!("sqlite://{}", file.display());
-    let mut node = Earlybird::start(program, &folder, &url, &WITHOUT_SNAPSHOTS).await?;
-    sell(&node.dialer, 0).await?;
-    node.terminate().await?;
-    Ok(std::fs::metadata(&file)?.len() as f64)
+    let is_file = store == "SQLite";
+    let url = if is_file { format!("sqlite://{}", file.display()) } else { world.make_database().await? };
+    let measure = async |mut node: Earlybird| -> anyhow::Result<u64> {
+        node.terminate().await?;
+        Ok(if is_file {
+            std::fs::metadata(&file)?.len()
+        } else {
+            world.postgres()?.database_bytes(&url).await?
+        })
+    };
+    let node = Earlybird::start(program, &folder, &url, &WITHOUT_SNAPSHOTS).await?;
+    let performance = put_on_sale(&node.dialer).await?;
+    let before = measure(node).await?;
+    let node = Earlybird::start(program, &folder, &url, &WITHOUT_SNAPSHOTS).await?;
+    sell(&node.dialer, &performance, 0).await?;
+    Ok(measure(node).await?.saturating_sub(before) as f64)
 }
 
-/// Writes the journal of a performance, and returns its name.
-async fn sell(dialer: &Dialer, cycles: u32) -> anyhow::Result<String> {
+/// Returns the name of the performance.
+async fn put_on_sale(dialer: &Dialer) -> anyhow::Result<String> {
     let venue = house::import(dialer, "hall", SEATS).await?;
-    let performance = house::perform(dialer, &venue, "gala", Duration::from_secs(3_600)).await?;
-    let (wire, mut commands) = (dialer.channel(0), Commands::new(&performance));
+    house::perform(dialer, &venue, "gala", Duration::from_secs(3_600)).await
+}
+
+/// Writes the journal of a performance.
+async fn sell(dialer: &Dialer, performance: &str, cycles: u32) -> anyhow::Result<()> {
+    let (wire, mut commands) = (dialer.channel(0), Commands::new(performance));
     for _ in 0..cycles {
         hold_and_release(&wire, &mut commands, SEATS).await?;
     }
-    hold_and_release(&wire, &mut commands, RELEASED).await?;
-    Ok(performance)
+    hold_and_release(&wire, &mut commands, RELEASED).await
 }
 
 /// Holds each seat, and gives so many back.

@@ -151,6 +151,19 @@ impl TempPostgres {
         Ok(cut)
     }
 
+    /// What the database at `url` takes on disk, with its indexes and without the log of the server.
+    ///
+    /// # Errors
+    /// When the server does not answer.
+    pub async fn database_bytes(&self, url: &str) -> Result<u64, HarnessError> {
+        let tried = "measure a database";
+        let mut connection = PgConnection::connect(url).await.map_err(HarnessError::of(tried))?;
+        let size = sqlx::query_scalar("SELECT pg_database_size(current_database())")
+            .fetch_one(&mut connection)
+            .await;
+        size.map(i64::cast_unsigned).map_err(HarnessError::of(tried))
+    }
+
     /// Runs statements in the database at `url`.
     ///
     /// # Errors
