@@ -23,11 +23,24 @@ pub(crate) fn count_names(body: &[u8]) -> Option<(u64, usize)> {
 
 /// The names in a body, and where they stand: at its beginning if it has none.
 pub(crate) fn names_in(body: &[u8]) -> (Vec<&str>, Range<usize>) {
-    let names = count_names(body).and_then(|(_, start)| {
-        let ((_, names), rest) = take_from_bytes::<(u8, Vec<&str>)>(body).ok()?;
-        (!names.is_empty()).then_some((names, start..body.len() - rest.len()))
-    });
-    names.unwrap_or((Vec::new(), 0..0))
+    let mut names = Vec::new();
+    let place = collect_names(body, &mut names);
+    (names, place)
+}
+
+/// The same, for many bodies without an allocation for each.
+pub(crate) fn collect_names<'b>(body: &'b [u8], names: &mut Vec<&'b str>) -> Range<usize> {
+    let Some((count @ 1.., start)) = count_names(body) else { return 0..0 };
+    let (known, mut rest) = (names.len(), &body[start..]);
+    for _ in 0..count {
+        let Ok((name, behind)) = take_from_bytes(rest) else {
+            names.truncate(known);
+            return 0..0;
+        };
+        names.push(name);
+        rest = behind;
+    }
+    start..body.len() - rest.len()
 }
 
 /// Adds to `body` one with names between its start and the rest.

@@ -25,7 +25,7 @@ use std::mem;
 use bytes::Bytes;
 
 use crate::batch::{JournalRecord, JournalRow};
-use crate::bodies::{count_names, join_names, names_in};
+use crate::bodies::{collect_names, count_names, join_names};
 use crate::error::{AppendError, StoreError};
 use crate::hashes::Hash;
 use crate::ids::{Epoch, Form, PerformanceId, Sequence, UnixMillis};
@@ -116,8 +116,8 @@ impl<'a> RowPlan<'a> {
         }
         // Wraps where a clock has gone back, and wraps again when it is read.
         let passed_ms = entry.at.0.wrapping_sub(self.at.0);
-        let (names, place) =
-            if self.form >= Form::NAMES_APART { names_in(&entry.body) } else { (Vec::new(), 0..0) };
+        let place =
+            if self.form >= Form::NAMES_APART { collect_names(&entry.body, &mut self.names) } else { 0..0 };
         let [nameless, before] = &mut self.last_two;
         mem::swap(nameless, before);
         nameless.clear();
@@ -126,7 +126,6 @@ impl<'a> RowPlan<'a> {
         let before = if self.form >= Form::PACKED_ROWS { &before[..] } else { &[] };
         self.body =
             Cow::Owned(write_entry(mem::take(&mut self.body).into_owned(), passed_ms, before, nameless));
-        self.names.extend(names);
         self.at = entry.at;
         self.entries += 1;
         Ok(())

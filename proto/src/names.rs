@@ -1,6 +1,6 @@
 //! The names of what the API shows, as `catalog.proto` explains them. `performance` is the whole name of one.
 
-use std::fmt::Display;
+use std::fmt::{Display, Write as _};
 
 /// What stands between an organiser and the rest of an id.
 const ORGANISER_END: &str = "--";
@@ -42,7 +42,10 @@ pub fn of_performance(id: impl Display) -> String {
 /// `performances/{performance}/holds/{hold}`.
 #[must_use]
 pub fn of_hold(performance: &str, hold: impl Display) -> String {
-    format!("{performance}/holds/{hold}")
+    // Each reply about a hold has one, and `format!` would allocate three times.
+    let mut name = String::with_capacity(performance.len() + 32);
+    write!(name, "{performance}/holds/{hold}").expect("a string takes any text");
+    name
 }
 
 /// `performances/{performance}/orders/{order}`.

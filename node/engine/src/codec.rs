@@ -14,6 +14,9 @@ use crate::snapshot::v3::SnapshotV3;
 use crate::snapshot::v4::SnapshotV4;
 use crate::{Entry, Event, Form, Snapshot};
 
+/// Room for the entry of a hold by a buyer whose name is a UUID.
+const USUAL_ENTRY_BYTES: usize = 128;
+
 /// Why bytes are not what they should be.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CodecError {
@@ -118,7 +121,8 @@ pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
 }
 
 fn encode<T: Serialize>(value: &T) -> Vec<u8> {
-    postcard::to_extend(value, Vec::new()).expect("postcard writes every type that this crate derives")
+    postcard::to_extend(value, Vec::with_capacity(USUAL_ENTRY_BYTES))
+        .expect("postcard writes every type that this crate derives")
 }
 
 fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, CodecError> {

@@ -64,6 +64,8 @@ struct BatchOutcome {
     replies: Vec<(ReplyTo, Action, Reply)>,
     /// Sent when their entries are durable, or those that they tell of.
     decided: Vec<DecidedCommand>,
+    /// How many those were in the batch before. They are large, and a vector that grows copies them each time.
+    decided_before: usize,
 }
 
 thread_local! {
@@ -191,6 +193,7 @@ impl ActorState {
 
             // 2. Decide them one after the other, each on the state that the one before left.
             let refusal = self.refusal_reason();
+            outcome.decided.reserve(outcome.decided_before.min(commands.len()));
             for queued in commands.drain(..) {
                 match refusal {
                     None if queued.may_take_long() && state.records() > FEW_RECORDS_MAX => {
@@ -209,6 +212,7 @@ impl ActorState {
 
             // 3. Queue the entries for the journal before the lock is released. A handoff takes this lock to seal the state, and
             //    then waits for the lane: it must find every decided entry there.
+            outcome.decided_before = outcome.decided.len();
             self.push_to_lane(&state, std::mem::take(&mut outcome.decided));
         }
 

@@ -360,7 +360,8 @@ fn answer_invalidated(batches: Vec<ShardBatch>) -> Vec<ShardBatch> {
 
 /// The rows of many batches, for one append.
 fn collect_rows(writer: Incarnation, batches: &[ShardBatch]) -> AppendBatch {
-    let mut append = AppendBatch { writer, ..AppendBatch::default() };
+    let entries = Vec::with_capacity(batches.iter().map(|batch| batch.commands.len()).sum());
+    let mut append = AppendBatch { writer, entries, ..AppendBatch::default() };
     for command in batches.iter().flat_map(|batch| &batch.commands) {
         append.entries.extend(command.row.clone());
         if let Some(projection) = &command.projection {
