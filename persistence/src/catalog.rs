@@ -12,6 +12,14 @@ pub struct RequestId(pub [u8; 16]);
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Fingerprint(pub u64);
 
+impl Fingerprint {
+    /// What a job keeps of it once a name in its arguments was erased: too little to find the name by trying, and enough to tell nearly every
+    /// other request from a repetition.
+    pub(crate) fn shortened(self) -> Self {
+        Self(self.0 & 255)
+    }
+}
+
 /// A venue to create, and the row that it becomes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NewVenue {

@@ -65,7 +65,7 @@ pub struct PersonChange {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CommittedRow {
     pub place: CommitPlace,
-    /// Tells it from a row that another cluster has at this place, or that this one had before a failover. None if it is of form 2 or 3, and
+    /// Tells it from a row that another cluster has at this place, or that this one had before a failover or a restore. None if it is of form 2 or 3, and
     /// a name was erased in it: then nobody knows its mark any more.
     pub mark: Option<u64>,
     /// What is wrong with it, if it is damaged. Others can be read all the same.

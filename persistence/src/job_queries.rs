@@ -107,8 +107,9 @@ macro_rules! job_queries {
             let query =
                 sqlx::query_as(include_str!("../sql/shared/job_by_request.sql")).bind(request.0.to_vec());
             let earlier = query.fetch_optional(connection).await.map_err(store_error)?;
+            let same = [fingerprint, fingerprint.shortened()].map(|fingerprint| Some((request, fingerprint)));
             Ok(match earlier.map(row).transpose()? {
-                Some(row) if row.job.request == Some((request, fingerprint)) => CreateOutcome::Replayed(row),
+                Some(row) if same.contains(&row.job.request) => CreateOutcome::Replayed(row),
                 Some(_) => CreateOutcome::RequestIdReused,
                 None => CreateOutcome::AlreadyExists,
             })

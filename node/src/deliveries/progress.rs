@@ -112,10 +112,11 @@ impl Progress {
     }
 
     /// Begins the stream anew, since the store does not know the cursor any more. The time tells what was heard already; some of that is
-    /// sent again.
-    pub(super) fn begin_anew(&mut self, created_at_ms: u64) {
+    /// sent again. A time that is still to come was that of a wrong clock, and tells nothing.
+    pub(super) fn begin_anew(&mut self, created_at_ms: u64, now: Timestamp) {
         self.cursor.clear();
-        self.not_before_ms = self.heard_until_ms.saturating_sub(COMMITTED_LATER_MS_MAX).max(created_at_ms);
+        let times = [self.heard_until_ms.saturating_sub(COMMITTED_LATER_MS_MAX), created_at_ms];
+        self.not_before_ms = times.into_iter().filter(|at_ms| *at_ms <= now.0).max().unwrap_or_default();
     }
 
     /// # Errors
@@ -229,14 +230,16 @@ mod tests {
                 (format!("performances/a/changes/{minute}-0"), Some(time::timestamp(minute * 60_000)));
             Bytes::from(Change { id, change_time, ..Change::default() }.encode_to_vec())
         };
-        for (heard, created_at_ms, expected) in
-            [(&[30][..], 0, "a: (20, 0) to (40, 0)"), (&[], 60_001, "a: (19, 0) to (40, 0)")]
-        {
+        for (heard, created_at_ms, expected) in [
+            (&[30][..], 0, "a: (20, 0) to (40, 0)"),
+            (&[], 60_001, "a: (19, 0) to (40, 0)"),
+            (&[90], 0, "a: (1, 0) to (40, 0)"),
+        ] {
             let mut progress = Progress::from_cursor("lost".into());
             heard.iter().for_each(|minute| progress.add_changes(&[at_minute(*minute)]));
             progress.lines.clear();
             let mut progress = Progress::read(&progress.write()).expect("it was just written");
-            progress.begin_anew(created_at_ms);
+            progress.begin_anew(created_at_ms, Timestamp(40 * 60_000));
             progress.add_changes(&[1, 19, 20, 30, 40].map(at_minute));
             assert_eq!((progress.cursor.as_str(), tell(&progress)), ("", vec![expected.to_owned()]));
         }

@@ -158,7 +158,7 @@ impl Worker {
         let reader = match self.changes.follow_for_node(&progress.cursor, filter.clone()).await {
             Err(error @ ChangesError::Lost) => {
                 tracing::warn!(%error, receiver = %self.id, "webhooks go on by the time of changes, and repeat some");
-                progress.begin_anew(self.receiver.created_at_ms);
+                progress.begin_anew(self.receiver.created_at_ms, self.clock.now());
                 self.changes.follow_for_node(&progress.cursor, filter).await?
             }
             reader => reader?,

@@ -42,6 +42,11 @@ pub(super) async fn build_index(connection: &mut PgConnection) -> Result<(), sql
 }
 
 impl PostgresStore {
+    /// A row with the mark that it has in this era.
+    fn mark_era(&self, row: CommittedRow) -> CommittedRow {
+        CommittedRow { mark: row.mark.map(|mark| mark ^ self.commit_era), ..row }
+    }
+
     /// Returns rows once they are durable. Without synchronous standbys all that can be read is.
     async fn confirm_rows(&self, rows: Vec<CommittedRow>) -> Result<Vec<CommittedRow>, StoreError> {
         if rows.is_empty() {
@@ -57,7 +62,7 @@ impl PostgresStore {
                 query.execute(connection).await.map(drop).map_err(store_error)
             })?;
         }
-        Ok(rows)
+        Ok(rows.into_iter().map(|row| self.mark_era(row)).collect())
     }
 }
 
@@ -96,6 +101,7 @@ impl CommitStore for PostgresStore {
     }
 
     async fn committed_row(&self, place: &CommitPlace) -> Result<Option<CommittedRow>, StoreError> {
-        on!(self.readers, |connection| queries::committed_row(connection, place))
+        let row = on!(self.readers, |connection| queries::committed_row(connection, place))?;
+        Ok(row.map(|row| self.mark_era(row)))
     }
 }

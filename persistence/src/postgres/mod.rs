@@ -68,6 +68,8 @@ pub struct PostgresStore {
     readers: Lanes,
     workers: Lanes,
     leases: Lanes,
+    /// Changes when a dump is restored, and then no node runs.
+    commit_era: u64,
 }
 
 /// Runs a call on a connection of the given lanes. A macro, since a closure that lends a connection to a future cannot
@@ -103,13 +105,13 @@ impl PostgresStore {
     pub async fn open(options: StoreOptions) -> Result<Self, OpenError> {
         options.validate()?;
         let address = open::address(&options.url)?;
-        open::migrate(&address, &options).await?;
+        let commit_era = open::migrate(&address, &options).await?;
         let writers = Lanes::new(address.clone(), Role::Writer, options.lanes, options.clone());
         let transfers = Lanes::new(address.clone(), Role::Writer, TRANSFER_CONNECTIONS, options.clone());
         let readers = Lanes::new(address.clone(), Role::Reader, options.readers, options.clone());
         let workers = Lanes::new(address.clone(), Role::Worker, options.workers, options.clone());
         let leases = Lanes::new(address, Role::Worker, LEASE_CONNECTIONS, options.clone());
-        Ok(Self { options, writers, transfers, readers, workers, leases })
+        Ok(Self { options, writers, transfers, readers, workers, leases, commit_era })
     }
 
     /// Sees to it that no statement whose answer was lost is committed from here on.

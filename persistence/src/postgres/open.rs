@@ -66,7 +66,8 @@ fn may_be_overheard(address: &PgConnectOptions) -> bool {
     !is_here && matches!(address.get_ssl_mode(), PgSslMode::Disable | PgSslMode::Allow | PgSslMode::Prefer)
 }
 
-pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) -> Result<(), OpenError> {
+/// Returns the era of the numbers of commits, see `commit_copies.sql`.
+pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) -> Result<u64, OpenError> {
     let unavailable = |source| OpenError::Unavailable { source };
     let connected = answer_within(options.connect_timeout, address.connect()).await.map_err(unavailable)?;
     let mut connection = connected.map_err(Cause::Database).map_err(unavailable)?;
@@ -81,6 +82,9 @@ pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) 
     if found > known {
         return Err(OpenError::TooNew { found, known });
     }
+    let era = sqlx::query_scalar("SELECT era FROM commit_era").fetch_one(&mut connection);
+    let era = answer_within(options.call_timeout, era).await.map_err(unavailable)?;
+    let era: i64 = era.map_err(Cause::Database).map_err(unavailable)?;
     match answer_within(INDEX_WAIT, commits::build_index(&mut connection)).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::warn!(%error, "cannot build an index yet: changes are read slowly"),
@@ -88,7 +92,7 @@ pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) 
     }
     // Best effort: the server notices a closed socket as well.
     let _ = answer_within(options.connect_timeout, connection.close()).await;
-    Ok(())
+    Ok(era.cast_unsigned())
 }
 
 /// Returns the server's version and the form that the database is in. An old server and a database in a newer form than `known`

@@ -261,3 +261,16 @@ pub(crate) async fn a_damaged_number_of_a_commit_is_named(fixture: &Fixture) {
     assert_eq!(faults, ["early has a damaged row in its journal, of the entries 2 to 2", late]);
     store.close().await;
 }
+
+pub(crate) async fn nobody_waits_for_a_damaged_number(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    fixture.store.append(&writer.batch("a", 1, 1)).await.unwrap();
+    fixture.store.close().await;
+    fixture.run(&format!("UPDATE journal SET commit_number = {}", i64::MAX)).await;
+    let store = open(&fixture.url).await.unwrap();
+    store.append(&writer.batch("b", 1, 1)).await.unwrap();
+    let behind = store.behind_last_commit().await.unwrap();
+    eventually(async || store.next_commit().await.unwrap() >= behind).await;
+    assert_eq!(places(&all_rows(&*store, 1).await), expected(&[("b", 1)]));
+    store.close().await;
+}

@@ -2,9 +2,9 @@
 
 use bytes::Bytes;
 use earlybird_persistence::{
-    AdminCallRow, AppendBatch, BuyerId, Erasure, Fingerprint, Form, JobEnd, MemberRow, NewJob, OrderFilter,
-    OrderRow, PerformanceId, Sequence, SnapshotRow, StateHash, Store, StoreError, UnixMillis, new_alias,
-    open,
+    AdminCallRow, AppendBatch, BuyerId, CreateOutcome, Erasure, Fingerprint, Form, JobEnd, MemberRow, NewJob,
+    OrderFilter, OrderRow, PerformanceId, Sequence, SnapshotRow, StateHash, Store, StoreError, UnixMillis,
+    new_alias, open,
 };
 use sqlx::Connection;
 
@@ -208,7 +208,7 @@ pub(crate) async fn what_is_kept_of_a_person_goes(fixture: &Fixture) {
         id: "job".into(),
         kind: "erasure".into(),
         arguments: r#"{"buyer":"ann"}"#.into(),
-        request: Some((request_id(1), Fingerprint(7))),
+        request: Some((request_id(1), Fingerprint(u64::MAX - 1))),
         created_at: UnixMillis(1),
     };
     store.create_job(&job).await.unwrap();
@@ -219,7 +219,7 @@ pub(crate) async fn what_is_kept_of_a_person_goes(fixture: &Fixture) {
         id: "gifts".into(),
         kind: "gifts".into(),
         arguments: arguments("ann").into(),
-        request: Some((request_id(2), Fingerprint(7))),
+        request: Some((request_id(2), Fingerprint(u64::MAX - 1))),
         ..job.clone()
     };
     store.create_job(&gifts).await.unwrap();
@@ -236,10 +236,15 @@ pub(crate) async fn what_is_kept_of_a_person_goes(fixture: &Fixture) {
     let calls = store.list_admin_calls(None, 10).await.unwrap();
     assert_eq!(*calls[0].1.request, format!("buyer_id: {alias}"));
     for id in [&job.id, &failed.id] {
-        let job = store.job(id).await.unwrap().unwrap().job;
-        assert_eq!((&*job.arguments, job.request), ("{}", None));
+        assert_eq!(&*store.job(id).await.unwrap().unwrap().job.arguments, "{}");
     }
+    let CreateOutcome::Replayed(again) = store.create_job(&job).await.unwrap() else {
+        panic!("it is repeated")
+    };
+    assert_eq!(again.job.request, Some((request_id(1), Fingerprint(254))));
+    let other = NewJob { request: Some((request_id(1), Fingerprint(u64::MAX))), ..job.clone() };
+    assert_eq!(store.create_job(&other).await.unwrap(), CreateOutcome::RequestIdReused);
     let gifts = store.job(&gifts.id).await.unwrap().unwrap();
     assert_eq!((&*gifts.job.arguments, &*gifts.progress.cursor), (&*arguments(alias.as_str()), ""));
-    assert_eq!(gifts.job.request, Some((request_id(2), Fingerprint(0))), "no name can be tried on it");
+    assert_eq!(gifts.job.request, Some((request_id(2), Fingerprint(254))), "no name can be tried on it");
 }

@@ -240,3 +240,22 @@ pub(crate) async fn a_row_has_what_differs_of_each_entry(fixture: &Fixture) {
         assert_eq!([fixture.stored(table, "a").await, fixture.stored(table, "b").await], [vec![1], vec![]]);
     }
 }
+
+/// No later row tells of it. Its seats would be sold again.
+pub(crate) async fn a_last_row_with_names_is_missed(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    fixture.store.append(&writer.batch("a", 1, 2)).await.unwrap();
+    let mut last = writer.batch("a", 3, 3);
+    last.entries[0].body = b"\x07\x01\x03annrest"[..].into();
+    fixture.store.append(&last).await.unwrap();
+    fixture.store.close().await;
+    fixture.run("UPDATE journal SET performance_id = 'b' WHERE sequence = 3").await;
+    let store = open(&fixture.url).await.unwrap();
+    for after in [0, 2] {
+        assert_eq!(
+            fault(&*store, "a", after).await,
+            "a has a damaged row in its journal, of the entries 3 to 3"
+        );
+    }
+    store.close().await;
+}

@@ -113,6 +113,7 @@ conformance! {
         the_past_is_read_by_performance,
         a_page_of_long_rows_is_short,
         a_damaged_number_of_a_commit_is_named,
+        nobody_waits_for_a_damaged_number,
         what_older_releases_write_has_its_place,
         nothing_comes_after_a_row_that_is_gone,
         a_damaged_row_keeps_no_other_from_being_read,
@@ -170,6 +171,7 @@ conformance! {
         a_rewritten_row_is_noticed,
         no_row_is_passed_off_as_one_whose_names_were_erased,
         a_damaged_row_is_named,
+        a_last_row_with_names_is_missed,
         a_row_has_what_differs_of_each_entry,
     },
     jobs::{

@@ -320,6 +320,35 @@ async fn a_restored_dump_is_followed_by_new_commits() {
     store.close().await;
 }
 
+/// A row that keeps its number is before others that have lost theirs, or a receiver's cursor is ahead of the server.
+#[tokio::test]
+async fn no_mark_outlives_a_restored_dump() {
+    let Some(fixture) = Fixture::postgres().await else { return };
+    let writer = fixture.writer(5).await;
+    for performance in ["a", "b"] {
+        fixture.store.append(&writer.batch(performance, 1, 1)).await.unwrap();
+    }
+    fixture.store.close().await;
+    // A restore runs no triggers.
+    let restored = [
+        "SELECT 'nothing'",
+        "SELECT 'nothing again'",
+        "UPDATE journal SET commit_number = 1000000000000, commit_copy = 1000000000000 WHERE performance_id = 'b'",
+        "SET session_replication_role = replica; INSERT INTO receiver VALUES ('mails', 1, '', '', 1000000000000)",
+        "SELECT 'nothing more'",
+    ];
+    let mut marks = Vec::new();
+    for statement in restored {
+        fixture.run(statement).await;
+        let store = open(&fixture.url).await.unwrap();
+        let first = store.past_rows((&"".into(), Sequence::NONE), u64::MAX).await.unwrap().remove(0);
+        assert_eq!(store.committed_row(&first.place).await.unwrap().as_ref(), Some(&first));
+        marks.push(first.mark);
+        store.close().await;
+    }
+    assert!(marks.windows(2).map(|pair| pair[0] == pair[1]).eq([true, false, false, true]), "{marks:?}");
+}
+
 /// A journal may have many gigabytes, and nobody could sell while its table was locked.
 #[tokio::test]
 async fn an_index_is_built_beside_the_sale() {

@@ -205,7 +205,8 @@ async fn a_receiver_misses_nothing_when_the_database_moves() {
     client(&house).disable_receiver(disable).await.expect("a receiver");
     house.hold("ben", &[2]).await.expect("a free seat");
     house.server.kill9().await;
-    let moved = "UPDATE journal SET commit_number = 1000000000000, commit_copy = 1000000000000";
+    let moved =
+        "UPDATE journal SET commit_number = 1000000000000, commit_copy = 1000000000000 WHERE sequence = 3";
     TempPostgres::shared().expect("it runs").execute(&house.server.store(), moved).await.expect("a table");
     house.server.restart().await;
     mails.requests.lock().clear();

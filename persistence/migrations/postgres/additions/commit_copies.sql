@@ -11,3 +11,17 @@ BEGIN
 END $$;
 CREATE TRIGGER commit_forgotten BEFORE UPDATE OF commit_number ON journal
     FOR EACH ROW WHEN (new.commit_number = 0) EXECUTE FUNCTION forget_commit_copy();
+
+-- Once numbers were taken back, no earlier place in the order of commits means what it did. The era is another one then, and is in the marks of
+-- all rows: so every earlier cursor is refused.
+CREATE TABLE commit_era (era bigint NOT NULL);
+INSERT INTO commit_era VALUES (0);
+
+-- The cursor of a receiver may be ahead of all rows, but not of the transaction that has saved it.
+ALTER TABLE receiver ADD COLUMN commit_number bigint NOT NULL DEFAULT 0;
+CREATE FUNCTION number_receiver() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    new.commit_number := pg_current_xact_id()::text::bigint;
+    RETURN new;
+END $$;
+CREATE TRIGGER receiver_saved BEFORE INSERT OR UPDATE ON receiver FOR EACH ROW EXECUTE FUNCTION number_receiver();
