@@ -77,9 +77,9 @@ test-rust: export CLIPPY_ARGS = -D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__
 test-rust: ## All tests of the workspace, and the linter's
 	@command -v clippy-driver >/dev/null || { echo "Clippy is not installed: rustup component add clippy"; exit 1; }
 	$(MAKE) --no-print-directory programs
+	$(CARGO) test --locked --workspace --no-run
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
-	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" $(CARGO) test --locked --workspace 2>&1 \
-	| tee "$(TARGET)/tests.log" || { echo; echo "Why, from $(TARGET)/tests.log:"; grep -a -A3 "panicked at" "$(TARGET)/tests.log" | cut -c-500; exit 1; }
+	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" CARGO="$(CARGO)" scripts/run-tests.sh "$(TARGET)"
 
 .PHONY: test-web
 test-web: ## Seat map, shop, console and demo in a browser, against the programs that test-rust has built

@@ -126,7 +126,7 @@ impl House {
                 return row;
             }
             assert!(started.elapsed() < PATIENCE, "waited in vain: {what}");
-            tokio::task::yield_now().await;
+            tokio::time::sleep(Duration::from_millis(2)).await;
         }
     }
 }

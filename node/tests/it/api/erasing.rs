@@ -43,7 +43,7 @@ async fn nor_has_any_column_on_postgresql() {
 
 /// Returns a house whose node has ended, and whose audit is clean.
 async fn erase_guest(plan: Plan) -> House {
-    let mut house = House::build(plan).await;
+    let mut house = House::build(plan.with("EARLYBIRD_JOBS__LEASE", "1s")).await;
     let mut coupons = spring(&house, Discount::AmountMinor(1_000)).await;
     issue(&mut coupons, GUEST).await;
     house.hold(OTHER, &[1]).await.expect("a free seat");

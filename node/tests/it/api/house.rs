@@ -1,6 +1,6 @@
 //! A small house to sell: a server of its own, and clients.
 
-use std::time::{Instant, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use earlybird_proto::v1;
 use earlybird_proto::v1::admin_client::AdminClient;
@@ -320,6 +320,7 @@ pub(super) async fn eventually<T>(what: &str, mut look: impl AsyncFnMut() -> Opt
             return found;
         }
         assert!(started.elapsed() < PATIENCE, "waited in vain: {what}");
-        tokio::task::yield_now().await;
+        // Not a wait for the result, only a pause so that looking does not take the processor from what is looked at.
+        tokio::time::sleep(Duration::from_millis(10)).await;
     }
 }

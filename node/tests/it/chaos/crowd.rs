@@ -1,4 +1,7 @@
 //! Buyers who hold and release over unary calls, each call awaited, and who remember what they were told.
+//!
+//! They buy as fast as they can while a test waits for their holds, and for a moment after that: then comes the fault. While the test waits
+//! for something else, they go on slowly, and leave the processor to other tests.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,6 +11,7 @@ use std::time::{Duration, Instant};
 use earlybird_proto::Reason;
 use earlybird_proto::v1::Hold;
 use futures::{StreamExt as _, stream};
+use parking_lot::Mutex;
 use tokio::task::JoinSet;
 use tonic::{Code, Status};
 
@@ -20,6 +24,9 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 const KEPT_EVERY: usize = 16;
 /// A pause after a call that failed, as a client makes.
 const PAUSE: Duration = Duration::from_millis(20);
+/// For how long a crowd stays fast after it was last waited for, and its pause between two holds from then on.
+const HURRY: Duration = Duration::from_millis(500);
+const SLOW_PAUSE: Duration = Duration::from_millis(50);
 
 /// A hold that was acknowledged, and never given back.
 #[derive(Clone, Debug)]
@@ -63,6 +70,7 @@ impl Done {
 struct Shared {
     stop: AtomicBool,
     kept: AtomicUsize,
+    waited_for_at: Mutex<Option<Instant>>,
 }
 
 /// Buyers at work.
@@ -91,7 +99,10 @@ impl Crowd {
 
     /// Waits until so many holds are kept.
     pub(crate) async fn until_acknowledged(&self, kept: usize) {
-        let enough = async || (self.acknowledged() >= kept).then_some(());
+        let enough = async || {
+            *self.shared.waited_for_at.lock() = Some(Instant::now());
+            (self.acknowledged() >= kept).then_some(())
+        };
         eventually("so many holds are acknowledged", enough).await;
     }
 
@@ -124,6 +135,9 @@ impl CrowdBuyer {
         let all = seats.clone();
         let mut holds: usize = 0;
         for turn in 0.. {
+            if self.shared.waited_for_at.lock().is_some_and(|at| at.elapsed() > HURRY) {
+                tokio::time::sleep(SLOW_PAUSE).await;
+            }
             if self.shared.stop.load(Ordering::Relaxed) {
                 break;
             }
