@@ -124,7 +124,8 @@ async fn migrate_locked(connection: &mut PgConnection, known: Form) -> Result<(i
         }
         // A dump has the index, too. Without it, or if the server chose not to use it, all of the journal would be read.
         if commits::has_index(connection).await? {
-            sqlx::query("SET enable_seqscan = off").execute(&mut *connection).await?;
+            // The small tables then look so costly to read that the server would compile the statement, for a quarter of a second.
+            connection.execute("SET enable_seqscan = off; SET jit = off").await?;
             let forget = sqlx::query(include_str!("../../sql/postgres/forget_commits.sql"));
             forget.execute(&mut *connection).await?;
         }
