@@ -126,8 +126,12 @@ async fn migrate_locked(connection: &mut PgConnection, known: Form) -> Result<(i
         if commits::has_index(connection).await? {
             // The small tables then look so costly to read that the server would compile the statement, for a quarter of a second.
             connection.execute("SET enable_seqscan = off; SET jit = off").await?;
-            let forget = sqlx::query(include_str!("../../sql/postgres/forget_commits.sql"));
-            forget.execute(&mut *connection).await?;
+            // Of nodes that start together one begins the era, and the others wait for it.
+            let mut transaction = connection.begin().await?;
+            let lock = sqlx::query("SELECT pg_advisory_xact_lock($1)").bind(MIGRATION_LOCK);
+            lock.execute(&mut *transaction).await?;
+            transaction.execute(include_str!("../../sql/postgres/forget_commits.sql")).await?;
+            transaction.commit().await?;
         }
     }
     Ok((server, form))

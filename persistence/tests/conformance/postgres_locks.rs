@@ -340,10 +340,11 @@ async fn no_mark_outlives_a_restored_dump() {
     let mut marks = Vec::new();
     for statement in restored {
         fixture.run(statement).await;
-        let store = open(&fixture.url).await.unwrap();
+        let (store, other) = tokio::try_join!(open(&fixture.url), open(&fixture.url)).unwrap();
         let first = store.past_rows((&"".into(), Sequence::NONE), u64::MAX).await.unwrap().remove(0);
-        assert_eq!(store.committed_row(&first.place).await.unwrap().as_ref(), Some(&first));
+        assert_eq!(other.committed_row(&first.place).await.unwrap().as_ref(), Some(&first));
         marks.push(first.mark);
+        other.close().await;
         store.close().await;
     }
     assert!(marks.windows(2).map(|pair| pair[0] == pair[1]).eq([true, false, false, true]), "{marks:?}");

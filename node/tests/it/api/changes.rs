@@ -136,6 +136,25 @@ async fn an_open_transaction_elsewhere_hides_nothing_that_was_acknowledged() {
 }
 
 /// They are in no journal, and come in the same stream.
+/// A server to which the database moves would give the numbers of those transactions to changes, and the reader would miss these.
+#[tokio::test]
+async fn a_cursor_of_now_does_not_move_with_transactions_of_others() {
+    let Some(server) = Options::on_postgres().await else { return };
+    let house = House::build(Plan { server, ..Plan::default() }).await;
+    house.hold("ann", &[0]).await.expect("a free seat");
+    let cursor_of_now = async || {
+        let mut stream = client(&house).read_changes(follow("now")).await.expect("a stream").into_inner();
+        stream.message().await.expect("the stream goes on").expect("a cursor comes first").cursor
+    };
+    let postgres = TempPostgres::shared().expect("it runs");
+    eventually("it stays behind the last change", async || {
+        let before = cursor_of_now().await;
+        postgres.execute(&house.server.store(), "SELECT pg_current_xact_id()").await.expect("a number");
+        (cursor_of_now().await == before).then_some(())
+    })
+    .await;
+}
+
 #[tokio::test]
 async fn coupons_are_told_of_with_what_they_pay() {
     let house = House::open().await;

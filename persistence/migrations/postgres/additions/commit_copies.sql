@@ -24,4 +24,4 @@ BEGIN
     new.commit_number := pg_current_xact_id()::text::bigint;
     RETURN new;
 END $$;
-CREATE TRIGGER receiver_saved BEFORE INSERT OR UPDATE ON receiver FOR EACH ROW EXECUTE FUNCTION number_receiver();
+CREATE TRIGGER receiver_saved BEFORE INSERT OR UPDATE OF progress ON receiver FOR EACH ROW EXECUTE FUNCTION number_receiver();
