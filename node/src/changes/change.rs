@@ -271,6 +271,13 @@ mod tests {
         write_person_change(Sequence(7), &person).expect("it is told").id
     }
 
+    #[test]
+    fn each_way_that_a_hold_ends_has_its_type() {
+        let events = [Event::Released { hold: HoldId(1) }, Event::Expired { hold: HoldId(2) }];
+        let types = events.map(|event| describe_event("performances/a", &event).map(|told| told.r#type()));
+        assert_eq!(types, [Some(Type::Released), Some(Type::Lapsed)]);
+    }
+
     /// The same numbers were given out before, and the database has forgotten it.
     #[test]
     fn a_restored_backup_gives_no_id_out_again() {

@@ -298,14 +298,6 @@ async fn who_follows_from_now_does_not_wait_for_those_who_are_behind() {
 }
 
 #[tokio::test]
-async fn each_way_that_a_hold_ends_has_its_type() {
-    let mut journals = Journals::new().await;
-    journals.write("a", [released(1), Event::Expired { hold: HoldId(2) }]).await;
-    let told = tell_all(&read(&journals.changes(), "", &ChangeFilter::default()).await);
-    assert_eq!(told, ["a/1-0 RELEASED", "a/2-0 LAPSED"]);
-}
-
-#[tokio::test]
 async fn a_cursor_that_is_not_of_these_journals_is_refused() {
     let (mut journals, mut others) = (Journals::new().await, Journals::new().await);
     journals.write("a", [held(1, "ann", &[1])]).await;

@@ -89,7 +89,7 @@ impl Changes {
     /// The cursor behind all commits below a number. It names some row of them, by which another cluster sees that it is not its own. If there is
     /// none, it stands before the first change, wherever it is used.
     async fn cursor_before(&self, next: u64) -> Result<Cursor, StoreError> {
-        // Not ahead of all rows: on another server, the numbers between would be given again.
+        // Right behind the last row: after a restore on another server, new rows may get the numbers between that row and `next`.
         let since = next.min(self.store.behind_last_commit().await?);
         let rows = self.store.past_rows((&PerformanceId::from(""), Sequence::NONE), since).await?;
         let name =

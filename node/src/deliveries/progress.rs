@@ -22,7 +22,7 @@ use tokio::time::Instant;
 use super::receiver::TRIES_MAX;
 use crate::changes::{ChangePlace, parse_change_id};
 
-/// How much later than another a change may be committed that has happened before it. In an outage that may be more.
+/// The longest usual time from a change to its commit: the stream may tell later changes first. An outage may make it longer.
 const COMMITTED_LATER_MS_MAX: u64 = 10 * 60 * 1_000;
 
 /// As it is stored, in JSON.
