@@ -86,7 +86,7 @@ test("tabs that nobody sees take no connection from the one that is seen", async
   for (const buyer of ["bob", "cat", "dan"]) {
     const tab = await page.context().newPage();
     await tab.goto(house.page({ buyer }));
-    await tab.waitForSelector("earlybird-seat-map canvas");
+    await tab.waitForSelector("earlybird-seat-map .surface");
     await setHidden(tab, true);
   }
   await press("Find the best 2 together");

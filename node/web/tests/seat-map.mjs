@@ -28,7 +28,7 @@ export async function visit(url, options) {
 
 /** Waits until the map shows the seats as they are, and follows them. */
 export async function findMap() {
-  await page.waitForSelector("earlybird-seat-map canvas");
+  await page.waitForSelector("earlybird-seat-map .surface");
   await eventually("seat map", () => page.evaluate(() => document.querySelector("earlybird-seat-map").state?.sale.liveSince < Infinity));
 }
 
@@ -55,7 +55,7 @@ export async function locate(seat) {
   let before;
   return eventually("map at rest", async () => {
     const at = await page.evaluate(each => document.querySelector("earlybird-seat-map").map.locate(each), seat);
-    const top = await page.evaluate(() => document.querySelector("earlybird-seat-map").map.canvas.getBoundingClientRect().top);
+    const top = await page.evaluate(() => document.querySelector("earlybird-seat-map").map.surface.getBoundingClientRect().top);
     const isResting = before && Math.abs(before[0] - at[0]) + Math.abs(before[1] - at[1]) < 0.01;
     before = at;
     return isResting && [at[0], at[1] + top];
@@ -86,7 +86,7 @@ export const isAt = does => eventually(`focus at "${does}"`, () => page.evaluate
 export async function tabTo(text) {
   const find = name => {
     const focused = document.activeElement?.shadowRoot?.activeElement ?? document.activeElement;
-    return name ? new RegExp(name).test(focused?.textContent.trim()) : focused?.tagName === "CANVAS";
+    return name ? new RegExp(name).test(focused?.textContent.trim()) : focused?.role === "application";
   };
   await eventually(text ?? "map by keyboard", async () => (await page.evaluate(find, text)) || (await page.keyboard.press("Tab"), false));
 }

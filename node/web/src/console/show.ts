@@ -72,8 +72,8 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   };
   const map = new SeatMap(host, {
     hall, looks, skin: createSkin(scheme(), sale.colors), inset: [12, 24, 24, 24], labels: {},
-    drawOver: (context, shown) => {
-      for (const seat of desk.seats) ring(context, shown.locate(seat), Math.max(12, hall.pitch * shown.view.scale * 0.72), shown.skin.ink);
+    drawOver: (pen, shown) => {
+      for (const seat of desk.seats) ring(pen(), shown.locate(seat), Math.max(12, hall.pitch * shown.view.scale * 0.72), shown.skin.ink);
       return false;
     },
     on: { press: seat => desk.showSeat(seat), openBlock: block => map.showBlock(block), point: () => {}, move: () => {} },

@@ -2,6 +2,7 @@
 
 import type { Hall } from "../hall/hall";
 import type { SeatMap } from "../map/seat-map";
+import type { Pen } from "../map/sheet";
 import { filled, type Skin } from "../map/style";
 import { SeatState } from "../seat-state";
 import { FONT, type Theme } from "../tokens";
@@ -19,7 +20,7 @@ export const createSkin = (theme: Theme): Skin => ({
 });
 
 /** Draws what has just changed larger. Returns whether there is something that shrinks. */
-export function showSparks(context: CanvasRenderingContext2D, map: SeatMap, hall: Hall, playback: Playback, theme: Theme, nowMs: number): boolean {
+export function showSparks(pen: Pen, map: SeatMap, hall: Hall, playback: Playback, theme: Theme, nowMs: number): boolean {
   const colors = stateColors(theme);
   const unit = hall.pitch * map.view.scale;
   let isMoving = false;
@@ -29,6 +30,7 @@ export function showSparks(context: CanvasRenderingContext2D, map: SeatMap, hall
     isMoving = true;
     const half = unit * (0.43 + 0.62 * (1 - age) ** 2);
     const [x, y] = map.locate(seat);
+    const context = pen();
     context.fillStyle = colors[playback.states[seat]];
     context.beginPath();
     context.roundRect(x - half, y - half, half * 2, half * 2, half / 2);

@@ -28,7 +28,7 @@ let startedAt = 0;
 const looks = new Uint8Array(hall.count);
 const map = new SeatMap(element("hall"), {
   hall, looks, skin: createSkin(theme()), inset: [16, 8, 16, 8],
-  drawOver: (context, shown) => showSparks(context, shown, hall, playback, theme(), now()),
+  drawOver: (pen, shown) => showSparks(pen, shown, hall, playback, theme(), now()),
 });
 dark.addEventListener("change", () => {
   map.skin = createSkin(theme());

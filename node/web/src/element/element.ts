@@ -26,6 +26,8 @@ import { formatSpan, WORDS, type Language } from "./words";
 
 /** How often counts and lists are brought up to date. Seats on the map change at once. */
 const PANEL_MS = 250;
+/** To paint 50,000 seats takes some milliseconds, and nobody looks at the small hall for the last change. */
+const OVERVIEW_MS = 1_000;
 /** One press of the buttons on the map. */
 const ZOOM = 1.8;
 /** A call without an answer is sent again after so long. */
@@ -200,16 +202,16 @@ export class EarlybirdSeatMap extends HTMLElement {
       looks: this.looks,
       skin: this.createSkin(state),
       labels: { freeOfBlock: sale.freeOfBlock },
-      drawOver: (context, map, now) => {
+      drawOver: (pen, map, now) => {
         const marks = { hall: sale.hall, theme: this.palette, buyer: state.buyer, pointed: this.pointed, reached: this.reached };
-        return drawMarks(context, map, marks, now);
+        return drawMarks(pen, map, marks, now);
       },
       on: {
         press: seat => this.press(seat),
         openBlock: block => this.showBlock(block),
         point: (seat, block) => this.point(seat, block),
         move: () => {
-          this.tip.hidden = true;
+          this.tip.hidden ||= true;
           this.overview?.follow();
           this.isStale = true;
         },
@@ -217,12 +219,12 @@ export class EarlybirdSeatMap extends HTMLElement {
     });
     this.overview = new Overview(this.map, sale.hall, this.looks);
     this.host.append(this.overview.element, this.zoom, this.tip);
-    const { canvas } = this.map;
-    canvas.tabIndex = 0;
-    canvas.setAttribute("role", "application");
-    canvas.addEventListener("keydown", event => this.pressKey(event));
-    canvas.addEventListener("focus", () => canvas.matches(":focus-visible") && this.reach({ seat: -1, block: Math.max(0, this.reached.block) }));
-    canvas.addEventListener("blur", () => this.reach(NOWHERE));
+    const { surface } = this.map;
+    surface.tabIndex = 0;
+    surface.setAttribute("role", "application");
+    surface.addEventListener("keydown", event => this.pressKey(event));
+    surface.addEventListener("focus", () => surface.matches(":focus-visible") && this.reach({ seat: -1, block: Math.max(0, this.reached.block) }));
+    surface.addEventListener("blur", () => this.reach(NOWHERE));
     this.render();
   }
 
@@ -262,10 +264,11 @@ export class EarlybirdSeatMap extends HTMLElement {
     const isOffline = streams.tick();
     if (isOffline !== state.isOffline) this.isStale = true;
     state.isOffline = isOffline;
-    if (this.isStale) this.render();
+    const isMoving = this.map?.isMoving;
+    if (this.isStale && !isMoving) this.render();
     // The cross on a lost seat goes after a while.
     if (state.buyer?.notice?.kind === "lost") this.map?.redraw();
-    this.overview?.refresh();
+    this.overview?.refresh(isMoving ? Infinity : OVERVIEW_MS);
     if (state.buyer) tickClocks(this.panel, state.buyer, seconds => this.speech.say(state.words.timeLeft(formatSpan(seconds, state.language))));
   }
 
@@ -275,7 +278,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     this.state.language = this.language;
     this.state.words = WORDS[this.language];
     this.map.skin = this.createSkin(this.state);
-    this.overview?.refresh(true);
+    this.overview?.refresh(0);
     this.render();
   };
 
@@ -290,12 +293,12 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (!this.tip.hidden) showTip(this.tip, map, state, this.pointed);
     update(this.bar, describeBar(state, map.showsBlocks || map.showsHall ? -1 : this.openBlock, map.showsBlocks, this.isList));
     update(this.zoom, describeZoom(words));
-    map.canvas.setAttribute("aria-label", words.map);
+    map.surface.setAttribute("aria-label", words.map);
     this.host.hidden = this.isList;
     this.list.hidden = !this.isList;
     update(this.list, this.isList ? describeList(state, this.openBlock) : []);
     // Who has pressed a button that is gone goes on with what follows from it.
-    if (part && !focused!.isConnected) (findNextStep(part) ?? map.canvas).focus();
+    if (part && !focused!.isConnected) (findNextStep(part) ?? map.surface).focus();
     this.speech.tell(state);
   }
 

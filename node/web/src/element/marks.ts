@@ -1,6 +1,7 @@
 // What is drawn over the seats: those that are the buyer's business, the pointer's ring and the keyboard's.
 
 import type { SeatMap } from "../map/seat-map";
+import type { Pen } from "../map/sheet";
 import type { Theme } from "../tokens";
 import { FONT } from "../tokens";
 import type { Buyer } from "./buyer";
@@ -33,11 +34,11 @@ const PULSE_MS = 1_600;
 type Paint = { fill: string; line?: string; ink: string; text: string; size?: number; ring?: string };
 
 /** Draws the marks. Returns whether one of them moves. */
-export function drawMarks(context: CanvasRenderingContext2D, map: SeatMap, marks: Marks, now: number): boolean {
+export function drawMarks(pen: Pen, map: SeatMap, marks: Marks, now: number): boolean {
   const { buyer, hall, theme } = marks;
   const unit = hall.pitch * map.view.scale;
   const draw = (seats: Iterable<number>, paint: Paint) => {
-    for (const seat of seats) drawSeat(context, map, hall, seat, unit, paint, theme.soft);
+    for (const seat of seats) drawSeat(pen(), map, hall, seat, unit, paint, theme.soft);
   };
   const mine = { fill: theme.ink, ink: theme.onink, text: "✓" };
   let isMoving = false;
@@ -50,14 +51,14 @@ export function drawMarks(context: CanvasRenderingContext2D, map: SeatMap, marks
     for (const { seats } of buyer.offers) {
       const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
       isMoving = !isStill;
-      context.globalAlpha = isStill ? 1 : 0.65 + 0.35 * Math.cos((now / PULSE_MS) * 2 * Math.PI);
+      pen().globalAlpha = isStill ? 1 : 0.65 + 0.35 * Math.cos((now / PULSE_MS) * 2 * Math.PI);
       draw(seats, { fill: theme.amber, ink: "#17161d", text: "", size: 1.24, ring: theme.amber });
-      context.globalAlpha = 1;
+      pen().globalAlpha = 1;
       for (const seat of seats) draw([seat], { fill: theme.amber, ink: "#17161d", text: hall.number[seat], size: 1.24 });
     }
   }
-  drawRing(context, map, marks, marks.pointed, unit, 2);
-  drawRing(context, map, marks, marks.reached, unit, 3.5);
+  drawRing(pen, map, marks, marks.pointed, unit, 2);
+  drawRing(pen, map, marks, marks.reached, unit, 3.5);
   return isMoving;
 }
 
@@ -102,15 +103,17 @@ function drawSeat(context: CanvasRenderingContext2D, map: SeatMap, hall: Hall, s
   context.restore();
 }
 
-function drawRing(context: CanvasRenderingContext2D, map: SeatMap, { hall, theme }: Marks, { seat, block }: Spot, unit: number, width: number) {
+function drawRing(pen: Pen, map: SeatMap, { hall, theme }: Marks, { seat, block }: Spot, unit: number, width: number) {
+  if ((map.showsBlocks ? block : seat) < 0) return;
+  const context = pen();
   context.strokeStyle = theme.ink;
   context.lineWidth = width;
   context.save();
-  if (seat >= 0 && !map.showsBlocks) {
+  if (!map.showsBlocks) {
     place(context, map, hall, seat);
     square(context, unit * 1.06);
     context.stroke();
-  } else if (block >= 0 && map.showsBlocks) {
+  } else {
     const { scale, x, y } = map.view;
     context.lineJoin = "round";
     context.beginPath();

@@ -7,8 +7,6 @@ import type { Inset } from "../map/view";
 import { h } from "./dom";
 
 const WIDTH_PX = 148;
-/** To paint 50,000 seats takes some milliseconds, and nobody looks here for the last change. */
-const REPAINT_MS = 1_000;
 
 export class Overview {
   private readonly canvas = document.createElement("canvas");
@@ -41,7 +39,7 @@ export class Overview {
   /** Moves the frame; near enough to be of use, it is shown. */
   follow() {
     const { map, scale, part: [left, top] } = this;
-    this.element.hidden = map.showsBlocks;
+    this.element.toggleAttribute("hidden", map.showsBlocks);
     if (this.element.hidden) return;
     const { view, size } = map;
     const { style } = this.frame;
@@ -50,10 +48,10 @@ export class Overview {
     style.height = `${(size.height / view.scale) * scale}px`;
   }
 
-  /** Paints the seats as they are now, if that was long ago. */
-  refresh(isRestyled = false) {
+  /** Paints the seats as they are now, if the picture is so old. */
+  refresh(ageMs: number) {
     const now = performance.now();
-    if (this.element.hidden || (!isRestyled && now < this.paintedAt + REPAINT_MS)) return;
+    if ((this.element.hidden && ageMs > 0) || now - this.paintedAt < ageMs) return;
     this.paintedAt = now;
     const { canvas, hall, looks, map: { skin }, part, scale } = this;
     paintPicture(canvas, hall, looks, skin.seats, skin.ground, WIDTH_PX * 2, part);

@@ -13,14 +13,14 @@ const PRESS_PX = 4;
 
 type Point = [number, number];
 
-export function listenToGestures(canvas: HTMLCanvasElement, gestures: Gestures) {
+export function listenToGestures(surface: HTMLElement, gestures: Gestures) {
   const down = new Map<number, Point>();
   let middle: Point = [0, 0];
   let span = 0;
   let moved = 0;
 
   const at = (event: MouseEvent): Point => {
-    const { left, top } = canvas.getBoundingClientRect();
+    const { left, top } = surface.getBoundingClientRect();
     return [event.clientX - left, event.clientY - top];
   };
   /** Where the fingers are together, and how far apart. */
@@ -30,14 +30,14 @@ export function listenToGestures(canvas: HTMLCanvasElement, gestures: Gestures) 
     return [[mean(0), mean(1)], points.length > 1 ? Math.hypot(points[0][0] - points[1][0], points[0][1] - points[1][1]) : 0];
   };
 
-  canvas.addEventListener("pointerdown", event => {
+  surface.addEventListener("pointerdown", event => {
     if (event.button !== 0) return;
-    canvas.setPointerCapture(event.pointerId);
+    surface.setPointerCapture(event.pointerId);
     if (down.size === 0) moved = 0;
     down.set(event.pointerId, at(event));
     [middle, span] = measure();
   });
-  canvas.addEventListener("pointermove", event => {
+  surface.addEventListener("pointermove", event => {
     if (down.size === 0) return gestures.point(event.pointerType === "touch" ? null : at(event));
     if (!down.has(event.pointerId)) return;
     down.set(event.pointerId, at(event));
@@ -54,10 +54,10 @@ export function listenToGestures(canvas: HTMLCanvasElement, gestures: Gestures) 
     if (down.size > 0) [middle, span] = measure();
     else if (event.type === "pointerup" && moved <= PRESS_PX) gestures.press(...at(event), event.pointerType === "touch");
   };
-  canvas.addEventListener("pointerup", lift);
-  canvas.addEventListener("pointercancel", lift);
-  canvas.addEventListener("pointerleave", () => gestures.point(null));
-  canvas.addEventListener("wheel", event => {
+  surface.addEventListener("pointerup", lift);
+  surface.addEventListener("pointercancel", lift);
+  surface.addEventListener("pointerleave", () => gestures.point(null));
+  surface.addEventListener("wheel", event => {
     event.preventDefault();
     // A pinch on a touchpad comes as a wheel with the control key, in smaller steps.
     gestures.zoom(Math.exp(-event.deltaY * (event.ctrlKey ? 0.01 : 0.0022)), ...at(event));

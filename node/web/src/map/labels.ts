@@ -1,6 +1,8 @@
 // The names of blocks, seen from afar, and the letters of rows whose ends are out of sight.
 
 import type { Block, Hall } from "../hall/hall";
+import type { Pixels } from "./raster";
+import type { Pen } from "./sheet";
 import type { Skin } from "./style";
 import type { Size, View } from "./view";
 
@@ -27,7 +29,7 @@ export class BlockNames {
   /** At the size of `COUNT_PX`. */
   private readonly widths: number[];
 
-  constructor(private readonly hall: Hall, context: CanvasRenderingContext2D, font: string) {
+  constructor(private readonly hall: Hall, private readonly free: ArrayLike<number>, context: OffscreenCanvasRenderingContext2D, font: string) {
     this.names = shortNames(hall.blocks);
     context.font = `700 ${COUNT_PX}px ${font}`;
     this.widths = hall.blocks.map(({ first, end }, index) => {
@@ -65,27 +67,29 @@ export class BlockNames {
     return holes;
   }
 
-  draw(context: CanvasRenderingContext2D, skin: Skin, view: View, free: ArrayLike<number>) {
-    if (!showsBlocks(this.hall, view.scale)) return;
-    const size = this.size(view.scale);
-    const shown = this.names.flatMap((name, index) => {
-      const [x, y] = this.hall.blocks[index].middle;
-      const place = { name, index, x: (x - view.x) * view.scale, y: (y - view.y) * view.scale };
-      return this.room(index, view.scale) ? [place] : [];
+  /** Writes the names that reach into a tile. */
+  write(context: OffscreenCanvasRenderingContext2D, { left, scale, top, width }: Pixels, holes: Float32Array, skin: Skin, density: number) {
+    const size = this.size(scale / density) * density;
+    const shown = this.hall.blocks.flatMap(({ middle: [x, y] }, index) => {
+      const at = index * 4;
+      const isInside = holes[at + 2] > Math.max(left, holes[at]) && holes[at] < left + width && holes[at + 3] > top && holes[at + 1] < top + width;
+      return isInside ? [{ index, x: x * scale - left, y: y * scale - top }] : [];
     });
-    context.textAlign = "center";
-    context.textBaseline = "middle";
+    if (!shown.length) return;
     context.font = `500 ${NAME_PX * size}px ${skin.font}`;
     context.fillStyle = skin.muted;
-    for (const { name, x, y } of shown) context.fillText(name, x, y - (COUNT_PX / 2 + 0.5) * size);
+    for (const { index, x, y } of shown) context.fillText(this.names[index], x, y - (COUNT_PX / 2 + 0.5) * size);
     context.font = `700 ${COUNT_PX * size}px ${skin.font}`;
     context.fillStyle = skin.ink;
-    for (const { index, x, y } of shown) context.fillText(String(free[index]), x, y + (NAME_PX / 2 + 2) * size);
+    for (const { index, x, y } of shown) context.fillText(String(this.free[index]), x, y + (NAME_PX / 2 + 2) * size);
   }
 }
 
+/** So wide is the edge of the view in which rows have their letters. */
+export const ROW_EDGE_PX = 64;
+
 /** Writes the letter of each row whose first seat is out of sight at the edge of the view. */
-export function drawRowLetters(context: CanvasRenderingContext2D, hall: Hall, skin: Skin, view: View, size: Size) {
+export function drawRowLetters(pen: Pen, hall: Hall, skin: Skin, view: View, size: Size) {
   const unit = hall.pitch * view.scale;
   if (unit < 16) return;
   const margin = 14;
@@ -93,9 +97,7 @@ export function drawRowLetters(context: CanvasRenderingContext2D, hall: Hall, sk
   const screenY = (seat: number) => (hall.y[seat] - view.y) * view.scale;
   const isSeen = (seat: number) =>
     screenX(seat) > margin && screenX(seat) < size.width - margin && screenY(seat) > margin && screenY(seat) < size.height - margin;
-  context.font = `650 12px ${skin.font}`;
-  context.textAlign = "center";
-  context.textBaseline = "middle";
+  const letters: { label: string; y: number; width: number }[] = [];
   for (const { box, rows, isSolid } of hall.blocks) {
     const isOutside = (box[2] - view.x) * view.scale < 0 || (box[0] - view.x) * view.scale > margin ||
       (box[3] - view.y) * view.scale < 0 || (box[1] - view.y) * view.scale > size.height;
@@ -106,11 +108,17 @@ export function drawRowLetters(context: CanvasRenderingContext2D, hall: Hall, sk
       while (seat < end && !isSeen(seat)) seat++;
       if (seat === end) continue;
       const back = Math.min(unit * 0.5, screenX(seat) - margin);
-      const y = screenY(seat) - back * hall.sin[seat];
-      context.fillStyle = skin.plate;
-      context.fillRect(0, y - unit / 2, screenX(seat) - back * hall.cos[seat] + 11, unit);
-      context.fillStyle = skin.muted;
-      context.fillText(label, margin, y + 0.5);
+      const width = screenX(seat) - back * hall.cos[seat] + 11;
+      if (width <= ROW_EDGE_PX) letters.push({ label, y: screenY(seat) - back * hall.sin[seat], width });
     }
   }
+  if (!letters.length) return;
+  const context = pen();
+  context.fillStyle = skin.plate;
+  for (const { y, width } of letters) context.fillRect(0, y - unit / 2, width, unit);
+  context.font = `650 12px ${skin.font}`;
+  context.textAlign = "center";
+  context.textBaseline = "middle";
+  context.fillStyle = skin.muted;
+  for (const { label, y } of letters) context.fillText(label, margin, y + 0.5);
 }

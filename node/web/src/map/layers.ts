@@ -3,15 +3,19 @@
 //   whole   the whole hall, under everything: there is always something to see
 //   exact   at the very scale of the view: for a picture that rests or is dragged
 //   steps   one for each doubling of the scale: for a picture that is being zoomed; dropped once it rests
+//
+// A layer is an element, with a canvas for each tile. The browser moves and enlarges it beside the page's thread, which only paints new tiles.
 
 import type { Hall } from "../hall/hall";
 import type { Painter } from "./painter";
 import type { Holes } from "./raster";
-import { Tile, TILE_PX } from "./tile";
+import { STEP_PX, Tile, TILE_PX } from "./tile";
 import type { Size, View } from "./view";
 
 /** A layer with more tiles forgets those that are out of sight. */
-const TILES_MAX = 64;
+const TILES_MAX = 48;
+/** A drag finds the tiles painted that it reaches within so many frames. */
+const FRAMES_AHEAD = 6;
 /** What a seat and its line reach from its middle, in parts of the distance of neighbours. */
 const SEAT_REACH = 0.62;
 
@@ -19,15 +23,18 @@ const SEAT_REACH = 0.62;
 type Pool = Tile[];
 
 export class Layer {
+  readonly element = document.createElement("div");
   private readonly tiles = new Map<number, Tile>();
 
   /** `scale` is device pixels for each unit of the plan. */
-  constructor(readonly scale: number, private readonly holes: Holes, private readonly hall: Hall, private readonly pool: Pool) {}
+  constructor(readonly scale: number, private readonly holes: Holes, private readonly hall: Hall, private readonly pool: Pool) {
+    this.element.style.cssText = "display:none;position:absolute;left:0;top:0;transform-origin:0 0;will-change:transform";
+  }
 
   /** Calls `take` with the place of each tile of a view, and `ring` more on each side, until it returns false. */
   private visit(view: View, size: Size, ring: number, take: (column: number, line: number) => boolean | void): boolean {
     const [left, top, right, bottom] = this.hall.box;
-    const index = (at: number) => Math.floor((at * this.scale) / TILE_PX);
+    const index = (at: number) => Math.floor((at * this.scale) / STEP_PX);
     const lastColumn = index(Math.min(view.x + size.width / view.scale, right)) + ring;
     const lastLine = index(Math.min(view.y + size.height / view.scale, bottom)) + ring;
     for (let line = index(Math.max(view.y, top)) - ring; line <= lastLine; line++) {
@@ -52,7 +59,7 @@ export class Layer {
       const tile = this.tile(column, line);
       if (tile.needsPaint(isMoving)) todo.push(tile);
     });
-    const middle = (at: number, length: number) => ((at + length / 2 / view.scale) * this.scale) / TILE_PX - 0.5;
+    const middle = (at: number, length: number) => ((at + length / 2 / view.scale) * this.scale) / STEP_PX - 0.5;
     const x = middle(view.x, size.width);
     const y = middle(view.y, size.height);
     const away = (tile: Tile) => (tile.column - x) ** 2 + (tile.line - y) ** 2;
@@ -60,6 +67,7 @@ export class Layer {
     for (const [done, tile] of todo.entries()) {
       // At least one, or a slow machine would never get on.
       if (done > 0 && performance.now() > until) return false;
+      if (!tile.isPainted) this.element.append(tile.canvas);
       painter.paint(tile, this.holes, density);
     }
     return true;
@@ -69,42 +77,43 @@ export class Layer {
     return this.visit(view, size, 0, (column, line) => this.tiles.get(keyOf(column, line))?.isPainted ?? false);
   }
 
-  draw(context: CanvasRenderingContext2D, view: View, size: Size, density: number) {
+  /** Shows it as a view has it, at a height among the layers. */
+  show(view: View, density: number, height: number) {
     const wanted = view.scale * density;
-    const ratio = wanted / this.scale;
-    const isExact = isSameScale(wanted, this.scale);
-    const left = Math.round(view.x * wanted);
-    const top = Math.round(view.y * wanted);
-    context.imageSmoothingEnabled = !isExact;
-    context.imageSmoothingQuality = "low";
-    this.visit(view, size, 0, (column, line) => {
-      const tile = this.tiles.get(keyOf(column, line));
-      if (!tile?.isPainted) return;
-      // Whole pixels, or seams would show between tiles.
-      const x0 = Math.round(column * TILE_PX * ratio) - left;
-      const y0 = Math.round(line * TILE_PX * ratio) - top;
-      const x1 = Math.round((column + 1) * TILE_PX * ratio) - left;
-      const y1 = Math.round((line + 1) * TILE_PX * ratio) - top;
-      if (isExact) context.drawImage(tile.canvas, x0, y0);
-      else context.drawImage(tile.canvas, x0, y0, x1 - x0, y1 - y0);
-    });
+    const ratio = isSameScale(wanted, this.scale) ? 1 : wanted / this.scale;
+    // Whole pixels, or the picture would be blurred.
+    const [left, top] = [view.x, view.y].map(at => -Math.round(at * wanted) / density);
+    Object.assign(this.element.style, { display: "", zIndex: height, transform: `translate(${left}px,${top}px) scale(${ratio / density})` });
   }
 
-  /** Marks seats as out of date. */
+  hide() {
+    this.element.style.display = "none";
+  }
+
+  /** Marks seats as out of date, and the counts of their blocks. */
   markStale(seats: Iterable<number>) {
-    const reach = this.hall.pitch * this.scale * SEAT_REACH + 1;
+    const { hall, holes, scale } = this;
+    const reach = hall.pitch * scale * SEAT_REACH + 1;
+    let block = -1;
     for (const seat of seats) {
-      const x = this.hall.x[seat] * this.scale;
-      const y = this.hall.y[seat] * this.scale;
-      for (let column = Math.floor((x - reach) / TILE_PX); column <= Math.floor((x + reach) / TILE_PX); column++) {
-        for (let line = Math.floor((y - reach) / TILE_PX); line <= Math.floor((y + reach) / TILE_PX); line++) {
-          const left = column * TILE_PX;
-          const top = line * TILE_PX;
-          this.tiles.get(keyOf(column, line))?.markStale([
-            Math.max(0, Math.floor(x - reach) - left), Math.max(0, Math.floor(y - reach) - top),
-            Math.min(TILE_PX, Math.ceil(x + reach) - left), Math.min(TILE_PX, Math.ceil(y + reach) - top),
-          ]);
-        }
+      const x = hall.x[seat] * scale;
+      const y = hall.y[seat] * scale;
+      this.markRect(x - reach, y - reach, x + reach, y + reach);
+      if (!holes || block === hall.block[seat]) continue;
+      block = hall.block[seat];
+      if (holes[block * 4] < holes[block * 4 + 2]) this.markRect(holes[block * 4], holes[block * 4 + 1], holes[block * 4 + 2], holes[block * 4 + 3]);
+    }
+  }
+
+  private markRect(x0: number, y0: number, x1: number, y1: number) {
+    for (let column = Math.floor((x0 - 1) / STEP_PX); column <= Math.floor(x1 / STEP_PX); column++) {
+      for (let line = Math.floor((y0 - 1) / STEP_PX); line <= Math.floor(y1 / STEP_PX); line++) {
+        const left = column * STEP_PX;
+        const top = line * STEP_PX;
+        this.tiles.get(keyOf(column, line))?.markStale([
+          Math.max(0, Math.floor(x0) - left), Math.max(0, Math.floor(y0) - top),
+          Math.min(TILE_PX, Math.ceil(x1) - left), Math.min(TILE_PX, Math.ceil(y1) - top),
+        ]);
       }
     }
   }
@@ -121,6 +130,7 @@ export class Layer {
     for (const [key, tile] of this.tiles) {
       if (kept.has(key)) continue;
       this.tiles.delete(key);
+      tile.canvas.remove();
       this.pool.push(tile);
     }
   }
@@ -129,6 +139,8 @@ export class Layer {
   close() {
     this.pool.push(...this.tiles.values());
     this.tiles.clear();
+    this.element.replaceChildren();
+    this.element.remove();
   }
 }
 
@@ -138,8 +150,11 @@ const keyOf = (column: number, line: number) => column * 65_536 + line;
 const isSameScale = (a: number, b: number) => Math.abs(a / b - 1) < 1e-4;
 
 export class Layers {
+  readonly element = document.createElement("div");
   /** How much the coarsest layer is enlarged that was drawn last. A frame rate alone says nothing of the picture. */
   enlargement = 1;
+  /** The view of the last frame. */
+  private before?: View;
   private exact: Layer | null = null;
   /** The next `exact`, until it covers the view. */
   private next: Layer | null = null;
@@ -149,12 +164,15 @@ export class Layers {
 
   /** `home` is the scale at which the whole hall fits, in CSS pixels. */
   constructor(private readonly hall: Hall, private readonly painter: Painter, home: number, private readonly density: number) {
+    this.element.style.isolation = "isolate";
     this.whole = this.create(home * density);
   }
 
   private create(scale: number): Layer {
     const holes = this.painter.names?.holes(scale / this.density, this.density) ?? null;
-    return new Layer(scale, holes, this.hall, this.pool);
+    const layer = new Layer(scale, holes, this.hall, this.pool);
+    this.element.append(layer.element);
+    return layer;
   }
 
   private get all(): Layer[] {
@@ -168,8 +186,8 @@ export class Layers {
     }
   }
 
-  /** Paints for as long as there is time, and draws the view. Returns whether all is as it should be. */
-  draw(context: CanvasRenderingContext2D, view: View, size: Size, isMoving: boolean, until: number): boolean {
+  /** Paints for as long as there is time, and shows the view. Returns whether all is as it should be. */
+  draw(view: View, size: Size, isMoving: boolean, until: number): boolean {
     const paint = (layer: Layer, end = until) => layer.paint(this.painter, view, size, this.density, end, isMoving);
     const wanted = view.scale * this.density;
     let isDone = !isMoving;
@@ -196,16 +214,31 @@ export class Layers {
       stack = [this.whole, ...(this.exact ? [this.exact] : []), ...(below ? [below] : []), isDone && this.exact ? this.exact : this.step(step)];
     }
     const top = stack[stack.length - 1];
-    isDone = paint(top) && isDone;
-    // One more ring of tiles is what a drag shows next.
-    if (isDone && top === this.exact) top.paint(this.painter, view, size, this.density, 0, false, 1);
+    const wasCovered = top.covers(view, size);
+    const isPainted = paint(top);
+    isDone &&= isPainted;
+    // One more tile of what a drag shows next: all around a picture that rests, ahead of one that moves.
+    if (wasCovered && isPainted && top === this.exact && performance.now() < until) {
+      top.paint(this.painter, this.lookAhead(view), size, this.density, 0, isMoving, isMoving ? 0 : 1);
+    }
+    this.before = view;
 
     let first = stack.length - 1;
     while (first > 0 && !stack[first].covers(view, size)) first--;
     this.enlargement = wanted / stack[first].scale;
-    for (const layer of stack.slice(first)) layer.draw(context, view, size, this.density);
-    for (const layer of this.all) if (layer !== this.whole) layer.trim(view, size);
+    for (const layer of this.all) {
+      const height = stack.lastIndexOf(layer);
+      if (height >= first) layer.show(view, this.density, height);
+      else layer.hide();
+      if (layer !== this.whole) layer.trim(view, size);
+    }
     return isDone;
+  }
+
+  private lookAhead({ scale, x, y }: View): View {
+    const most = STEP_PX / scale / this.density;
+    const ahead = (at: number, before = at) => at + Math.max(-most, Math.min(most, (at - before) * FRAMES_AHEAD));
+    return { scale, x: ahead(x, this.before?.x), y: ahead(y, this.before?.y) };
   }
 
   private step(step: number): Layer {
@@ -217,6 +250,7 @@ export class Layers {
 
   /** Frees what only a moving picture needs. */
   rest() {
+    for (const layer of this.steps.values()) layer.close();
     this.steps.clear();
     this.pool.length = 0;
   }

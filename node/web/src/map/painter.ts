@@ -1,8 +1,9 @@
-// Paints tiles: ground and plates, then seats, then numbers.
+// Paints tiles: ground and plates, then seats, then numbers or the names of blocks.
 
+import type { Box } from "../hall/geometry";
 import type { Area, Block, Hall } from "../hall/hall";
 import { BlockNames } from "./labels";
-import { paintSeats, type Holes, type Rect } from "./raster";
+import { paintSeats, type Holes, type Pixels } from "./raster";
 import type { Skin } from "./style";
 import { TILE_PX, type Tile } from "./tile";
 
@@ -23,57 +24,57 @@ export interface PainterOptions {
   looks: Uint8Array;
   /** Whether rows have their letters and seats their numbers. */
   labels: boolean;
-  /** Whether blocks have their names. */
-  names: boolean;
+  /** How many seats of each block are free. Without it blocks have no names. */
+  freeOfBlock?: ArrayLike<number> | undefined;
 }
 
 export class Painter {
-  private readonly scratch: CanvasRenderingContext2D;
+  private readonly scratch = new OffscreenCanvas(TILE_PX, TILE_PX).getContext("2d", { alpha: false, willReadFrequently: true })!;
   private readonly outlines: Path2D[];
   /** None for a hall whose blocks have no names. */
   readonly names: BlockNames | null;
 
   constructor(private readonly options: PainterOptions, public skin: Skin) {
-    const canvas = document.createElement("canvas");
-    canvas.width = canvas.height = TILE_PX;
-    this.scratch = canvas.getContext("2d", { willReadFrequently: true })!;
-    this.names = options.names ? new BlockNames(options.hall, this.scratch, skin.font) : null;
+    Object.assign(this.scratch, { textAlign: "center", textBaseline: "middle", lineJoin: "round", lineCap: "round" });
+    this.names = options.freeOfBlock ? new BlockNames(options.hall, options.freeOfBlock, this.scratch, skin.font) : null;
     this.outlines = options.hall.blocks.map(block => outline(block, options.hall));
   }
 
   paint(tile: Tile, holes: Holes, density: number) {
     const { hall, looks } = this.options;
     tile.plate ??= this.paintPlate(tile);
-    const rects = tile.takeStale();
-    for (const rect of rects) {
+    for (const rect of tile.takeStale()) {
       tile.clear(rect);
       paintSeats(tile.pixels, hall, looks, this.skin.seats, holes, rect);
     }
-    const all = rects.reduce(([a, b, c, d], [e, f, g, h]): Rect => [Math.min(a, e), Math.min(b, f), Math.max(c, g), Math.max(d, h)]);
-    tile.show(all);
-    if (this.options.labels && hall.pitch * tile.pixels.scale >= ROW_LETTERS_PX * density) this.write(tile, all, density);
+    const { scratch } = this;
+    scratch.putImageData(tile.image, 0, 0);
+    if (holes) this.names?.write(scratch, tile.pixels, holes, this.skin, density);
+    if (this.options.labels && hall.pitch * tile.pixels.scale >= ROW_LETTERS_PX * density) this.write(tile.pixels, density);
+    tile.context.transferFromImageBitmap(scratch.canvas.transferToImageBitmap());
+  }
+
+  /** Whether something within `margin` of a box is in a tile. */
+  private reaches([x0, y0, x1, y1]: Box, margin: number, { scale, left, top }: Pixels): boolean {
+    return (x1 + margin) * scale > left && (x0 - margin) * scale < left + TILE_PX && (y1 + margin) * scale > top && (y0 - margin) * scale < top + TILE_PX;
   }
 
   private paintPlate(tile: Tile): Uint32Array {
     const { hall } = this.options;
     const { scratch, skin } = this;
     const { scale, left, top } = tile.pixels;
-    scratch.setTransform(1, 0, 0, 1, 0, 0);
     scratch.fillStyle = skin.ground;
     scratch.fillRect(0, 0, TILE_PX, TILE_PX);
     scratch.setTransform(scale, 0, 0, scale, -left, -top);
-    scratch.lineJoin = scratch.lineCap = "round";
-    const isNear = ([x0, y0, x1, y1]: Block["box"], margin: number) =>
-      (x1 + margin) * scale > left && (x0 - margin) * scale < left + TILE_PX &&
-      (y1 + margin) * scale > top && (y0 - margin) * scale < top + TILE_PX;
     scratch.fillStyle = scratch.strokeStyle = skin.plate;
     scratch.lineWidth = hall.pitch * PLATE_PEN;
     hall.blocks.forEach((block, index) => {
-      if (skin.plate === skin.ground || !isNear(block.box, hall.pitch * 2)) return;
+      if (skin.plate === skin.ground || !this.reaches(block.box, hall.pitch * 2, tile.pixels)) return;
       if (block.isSolid) scratch.fill(this.outlines[index]);
       scratch.stroke(this.outlines[index]);
     });
-    for (const area of hall.areas) if (isNear(area.box, AREA_PEN)) this.paintArea(area, scale);
+    for (const area of hall.areas) if (this.reaches(area.box, AREA_PEN, tile.pixels)) this.paintArea(area, scale);
+    scratch.resetTransform();
     return new Uint32Array(scratch.getImageData(0, 0, TILE_PX, TILE_PX).data.buffer);
   }
 
@@ -91,41 +92,38 @@ export class Painter {
     scratch.font = `600 ${size}px ${skin.font}`;
     if (scratch.measureText(text.text).width > box[2] - box[0]) return;
     scratch.fillStyle = skin.stageInk;
-    scratch.textAlign = "center";
-    scratch.textBaseline = "middle";
     scratch.fillText(text.text, text.x, text.y + size * 0.04);
   }
 
   /** Writes the letters of the rows before their first seats, and numbers into the seats. */
-  private write(tile: Tile, [x0, y0, x1, y1]: Rect, density: number) {
+  private write(pixels: Pixels, density: number) {
     const { hall, looks } = this.options;
-    const { context, pixels: { left, scale, top } } = tile;
+    const context = this.scratch;
+    const { left, scale, top } = pixels;
     const unit = hall.pitch * scale;
-    context.save();
-    context.beginPath();
-    context.rect(x0, y0, x1 - x0, y1 - y0);
-    context.clip();
-    context.textAlign = "center";
-    context.textBaseline = "middle";
+    const isInside = (x: number, y: number) => Math.min(x, y) > -unit / 2 && Math.max(x, y) < TILE_PX + unit / 2;
     context.font = `600 ${Math.min(13, Math.max(9, unit / density / 2)) * density}px ${this.skin.font}`;
     context.fillStyle = this.skin.muted;
-    for (const { isSolid, rows } of hall.blocks) {
-      for (const { first, label } of isSolid ? rows : []) {
+    for (const block of hall.blocks) {
+      if (!block.isSolid || !this.reaches(block.box, hall.pitch * 3, pixels)) continue;
+      for (const { first, label } of block.rows) {
         const x = hall.x[first] * scale - left - hall.cos[first] * unit * 1.22;
         const y = hall.y[first] * scale - top - hall.sin[first] * unit * 1.22;
-        if (x > x0 - unit && x < x1 + unit && y > y0 - unit && y < y1 + unit) context.fillText(label, x, y);
+        if (isInside(x, y)) context.fillText(label, x, y);
       }
     }
     if (unit >= SEAT_NUMBERS_PX * density) {
       context.font = `600 ${Math.min(14 * density, unit * 0.4)}px ${this.skin.font}`;
-      hall.grid.visit((left + x0 - unit) / scale, (top + y0 - unit) / scale, (left + x1 + unit) / scale, (top + y1 + unit) / scale, seat => {
+      let inkBefore = "";
+      hall.grid.visit((left - unit) / scale, (top - unit) / scale, (left + TILE_PX + unit) / scale, (top + TILE_PX + unit) / scale, seat => {
         const { ink } = this.skin.seats[looks[seat]];
-        if (!ink) return;
-        context.fillStyle = ink;
-        context.fillText(hall.wheelchair.has(seat) ? WHEELCHAIR : hall.number[seat], hall.x[seat] * scale - left, hall.y[seat] * scale - top + unit * 0.02);
+        const x = hall.x[seat] * scale - left;
+        const y = hall.y[seat] * scale - top;
+        if (!ink || !isInside(x, y)) return;
+        if (ink !== inkBefore) context.fillStyle = inkBefore = ink;
+        context.fillText(hall.wheelchair.has(seat) ? WHEELCHAIR : hall.number[seat], x, y + unit * 0.02);
       });
     }
-    context.restore();
   }
 }
 

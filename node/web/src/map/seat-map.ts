@@ -1,11 +1,12 @@
-// A hall on a canvas, that one can move and zoom. It knows seats and how they look; what they mean is its user's.
+// A hall on canvases, that one can move and zoom. It knows seats and how they look; what they mean is its user's.
 
 import type { Box } from "../hall/geometry";
 import { findSeat, type Hall } from "../hall/hall";
 import { listenToGestures } from "./gestures";
-import { drawRowLetters, showsBlocks } from "./labels";
+import { drawRowLetters, ROW_EDGE_PX, showsBlocks } from "./labels";
 import { Layers } from "./layers";
 import { Painter } from "./painter";
+import { Sheet, type Pen } from "./sheet";
 import type { Skin } from "./style";
 import { centerOn, fitBox, flyBetween, zoomAround, type Inset, type Size, type View } from "./view";
 
@@ -32,8 +33,8 @@ export interface SeatMapOptions {
   inset?: Inset;
   /** From near, rows have letters and seats numbers. From afar, blocks have their names if their free places are given. */
   labels?: { freeOfBlock?: ArrayLike<number> };
-  /** Draws over the seats, in CSS pixels. Returns whether it moves, and wants a further frame. */
-  drawOver?: (context: CanvasRenderingContext2D, map: SeatMap, now: number) => boolean;
+  /** Draws over the seats. Returns whether it moves, and wants a further frame. */
+  drawOver?: (pen: Pen, map: SeatMap, now: number) => boolean;
   /** None of these for a map that is only looked at. */
   on?: {
     press(seat: number): void;
@@ -45,10 +46,13 @@ export interface SeatMapOptions {
 }
 
 export class SeatMap {
-  readonly canvas = document.createElement("canvas");
+  /** Lies over the picture, and takes pointers and keys. */
+  readonly surface = document.createElement("div");
   size: Size = { width: 0, height: 0 };
   view: View = { scale: 1, x: 0, y: 0 };
-  private readonly context = this.canvas.getContext("2d", { alpha: false })!;
+  private readonly picture = document.createElement("div");
+  private readonly marks = new Sheet();
+  private readonly rowLetters = new Sheet();
   private readonly painter: Painter;
   private readonly observer = new ResizeObserver(() => {
     this.isLaidOut = true;
@@ -67,9 +71,12 @@ export class SeatMap {
   private pointed = [-1, -1];
 
   constructor(readonly host: Element, private readonly options: SeatMapOptions) {
-    this.painter = new Painter({ hall: options.hall, looks: options.looks, labels: Boolean(options.labels), names: Boolean(options.labels?.freeOfBlock) }, options.skin);
-    this.canvas.style.cssText = "display:block;position:absolute;inset:0;width:100%;height:100%";
-    host.append(this.canvas);
+    this.painter = new Painter({ hall: options.hall, looks: options.looks, labels: Boolean(options.labels), freeOfBlock: options.labels?.freeOfBlock }, options.skin);
+    this.surface.className = "surface";
+    this.surface.style.cssText = "position:absolute;inset:0";
+    this.picture.style.cssText = "position:absolute;inset:0;contain:strict;pointer-events:none";
+    this.picture.ariaHidden = "true";
+    host.append(this.picture, this.surface);
     this.observer.observe(host);
     this.resize();
     if (options.on) this.listen();
@@ -80,7 +87,8 @@ export class SeatMap {
     this.observer.disconnect();
     cancelAnimationFrame(this.frame);
     clearTimeout(this.restTimer);
-    this.canvas.remove();
+    this.picture.remove();
+    this.surface.remove();
   }
 
   get skin(): Skin {
@@ -101,6 +109,11 @@ export class SeatMap {
 
   redraw() {
     if (!this.frame) this.frame = requestAnimationFrame(now => this.draw(now));
+  }
+
+  /** Whether it is being dragged or zoomed: whatever else takes long would be seen as a jerk. */
+  get isMoving(): boolean {
+    return Boolean(this.flight) || performance.now() - this.movedAt < REST_MS;
   }
 
   /** Whether blocks are shown rather than seats to choose; during a flight, at its end. */
@@ -185,8 +198,6 @@ export class SeatMap {
   private look(view: View) {
     this.view = view;
     this.movedAt = performance.now();
-    clearTimeout(this.restTimer);
-    this.restTimer = window.setTimeout(() => this.layers?.rest(), KEEP_MS);
     this.options.on?.move();
     this.redraw();
   }
@@ -201,14 +212,12 @@ export class SeatMap {
     const middle = [x + this.size.width / 2 / scale, y + this.size.height / 2 / scale];
     this.size = { width, height };
     this.density = Math.min(2, devicePixelRatio || 1);
-    this.canvas.width = Math.round(width * this.density);
-    this.canvas.height = Math.round(height * this.density);
     this.home = this.fit(this.options.hall.box).scale;
     this.layers = null;
     // A sheet that grows beside the map must not throw the buyer back to the whole hall.
     if (wasWhole) this.showHall(false);
     else this.go(centerOn(middle[0], middle[1], scale, this.size), Boolean(this.flight));
-    // A canvas is empty once its size changed: to wait for the next frame would flicker.
+    // To wait for the next frame would show the old picture in the new size.
     this.draw(performance.now());
   }
 
@@ -219,18 +228,22 @@ export class SeatMap {
     if (this.flight) this.fly(now);
     const start = performance.now();
     const { hall, labels, drawOver } = this.options;
-    const { context, density, size, skin, view } = this;
-    this.layers ??= new Layers(hall, this.painter, this.home, density);
-    context.setTransform(1, 0, 0, 1, 0, 0);
-    context.fillStyle = skin.ground;
-    context.fillRect(0, 0, this.canvas.width, this.canvas.height);
-    const isMoving = Boolean(this.flight) || start - this.movedAt < REST_MS;
-    const isDone = this.layers.draw(context, view, size, isMoving, start + (isMoving ? BUDGET_MS.moving : BUDGET_MS.resting));
-    context.setTransform(density, 0, 0, density, 0, 0);
-    if (labels?.freeOfBlock) this.painter.names?.draw(context, skin, view, labels.freeOfBlock);
-    const wantsMore = drawOver?.(context, this, now) ?? false;
-    if (labels) drawRowLetters(context, hall, skin, view, size);
+    const { density, isMoving, marks, picture, rowLetters, size, skin, view } = this;
+    if (!this.layers) {
+      this.layers = new Layers(hall, this.painter, this.home, density);
+      picture.style.background = skin.ground;
+      picture.replaceChildren(this.layers.element, marks.canvas, rowLetters.canvas);
+    }
+    const isDone = this.layers.draw(view, size, isMoving, start + (isMoving ? BUDGET_MS.moving : BUDGET_MS.resting));
+    const wantsMore = (isMoving && marks.follow(view, size)) || marks.draw(view, size, density, pen => drawOver?.(pen, this, now));
+    rowLetters.draw(view, { ...size, width: ROW_EDGE_PX }, density, pen => labels && !isMoving && drawRowLetters(pen, hall, skin, view, size));
     if (!isDone || wantsMore) this.redraw();
+    if (isDone) this.restTimer ||= window.setTimeout(() => this.rest(), KEEP_MS);
+  }
+
+  private rest() {
+    this.restTimer = 0;
+    if (!this.isMoving) this.layers?.rest();
   }
 
   private fly(now: number) {
@@ -241,8 +254,8 @@ export class SeatMap {
   }
 
   private listen() {
-    this.canvas.style.touchAction = "none";
-    listenToGestures(this.canvas, {
+    this.surface.style.touchAction = "none";
+    listenToGestures(this.surface, {
       drag: (dx, dy) => {
         const { scale, x, y } = this.view;
         this.go({ scale, x: x - dx / scale, y: y - dy / scale }, false);
@@ -279,7 +292,7 @@ export class SeatMap {
     const pointed = seat < 0 ? [-1, -1] : this.showsBlocks ? [-1, hall.block[seat]] : [seat, -1];
     if (pointed[0] === this.pointed[0] && pointed[1] === this.pointed[1]) return;
     this.pointed = pointed;
-    this.canvas.style.cursor = seat < 0 ? "grab" : "pointer";
+    this.surface.style.cursor = seat < 0 ? "grab" : "pointer";
     on?.point(pointed[0], pointed[1]);
     this.redraw();
   }

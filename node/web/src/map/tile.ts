@@ -3,35 +3,39 @@
 import type { Pixels, Rect } from "./raster";
 
 export const TILE_PX = 256;
+/** From one tile to the next. They share a line of pixels, or a seam would show between enlarged ones. */
+export const STEP_PX = TILE_PX - 1;
 /** With so many changes a tile is painted anew: that is cheaper than its patches. */
 const PATCHES_MAX = 60;
 const PATCH_DELAY_MS = 300;
 
 export class Tile {
   readonly canvas = document.createElement("canvas");
-  readonly context: CanvasRenderingContext2D;
   readonly pixels: Pixels;
   /** The ground and the plates, without seats. */
   plate: Uint32Array | null = null;
   isPainted = false;
   column = 0;
   line = 0;
-  private readonly image: ImageData;
+  readonly image = new ImageData(TILE_PX, TILE_PX);
+  /** Not one to draw with: that would cost something in each frame, also while it stays as it is. */
+  readonly context = this.canvas.getContext("bitmaprenderer", { alpha: false })!;
   private paintedAt = 0;
   private patches: Rect[] = [];
   private isStale = false;
 
   constructor() {
     this.canvas.width = this.canvas.height = TILE_PX;
-    this.context = this.canvas.getContext("2d", { alpha: false })!;
-    this.image = this.context.createImageData(TILE_PX, TILE_PX);
+    this.canvas.style.cssText = `position:absolute;width:${TILE_PX}px;height:${TILE_PX}px;contain:strict`;
     this.pixels = { data: new Uint32Array(this.image.data.buffer), width: TILE_PX, scale: 1, left: 0, top: 0 };
   }
 
   /** Makes it another part of the hall. Its canvas is used again, since a new one takes longer than to paint it. */
   reset(column: number, line: number, scale: number): this {
     Object.assign(this, { column, line, plate: null, isPainted: false, isStale: false, patches: [] });
-    Object.assign(this.pixels, { scale, left: column * TILE_PX, top: line * TILE_PX });
+    const [left, top] = [column * STEP_PX, line * STEP_PX];
+    Object.assign(this.pixels, { scale, left, top });
+    Object.assign(this.canvas.style, { left: `${left}px`, top: `${top}px` });
     return this;
   }
 
@@ -65,10 +69,5 @@ export class Tile {
     for (let line = y0; line < y1; line++) {
       for (let at = line * TILE_PX + x0, end = line * TILE_PX + x1; at < end; at++) this.pixels.data[at] = this.plate[at];
     }
-  }
-
-  /** Hands the pixels to the canvas, once for all patches: each hand-over copies a canvas that was drawn from. */
-  show([x0, y0, x1, y1]: Rect) {
-    this.context.putImageData(this.image, 0, 0, x0, y0, x1 - x0, y1 - y0);
   }
 }

@@ -1,0 +1,66 @@
+// What is on the screen. The map keeps its tiles and patches them, and the browser puts them together.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { eventually } from "./house.mjs";
+import { element, house, locate, open, openBlockOf, page, seatInSight } from "./seat-map.mjs";
+
+const readPicture = () => element().locator(".surface").screenshot();
+const block = seats => house.admin.blockSeats({ performance: house.performance, seats, requestId: randomUUID() });
+
+/** Waits until the map has nothing more to paint. */
+const rest = () => eventually("map at rest", () => page.evaluate(() => !document.querySelector("earlybird-seat-map").map.frame));
+
+/** The colour on the screen in a seat, above its number: red, green and blue. */
+async function readColor(seat) {
+  const [x, y] = await locate(seat);
+  const unit = await page.evaluate(() => {
+    const { map, state } = document.querySelector("earlybird-seat-map");
+    return map.view.scale * state.sale.hall.pitch;
+  });
+  const picture = await page.screenshot({ clip: { x: Math.floor(x), y: Math.floor(y - unit * 0.27), width: 1, height: 1 } });
+  return page.evaluate(async bytes => {
+    const context = new OffscreenCanvas(1, 1).getContext("2d");
+    context.drawImage(await createImageBitmap(new Blob([new Uint8Array(bytes)])), 0, 0);
+    return context.getImageData(0, 0, 1, 1).data.slice(0, 3).join(" ");
+  }, [...picture]);
+}
+
+test("a hall that was patched looks as one that is painted anew", async () => {
+  await open({ plan: "arena" });
+  await rest();
+  const before = await readPicture();
+  // Few in each tile, and some in each block, whose count changes.
+  await block(Array.from({ length: 100 }, (_, index) => index * 97));
+  await element().getByText("9,900 of 10,000").waitFor();
+  await rest();
+  const patched = await readPicture();
+  assert.ok(!patched.equals(before));
+  await page.evaluate(() => document.querySelector("earlybird-seat-map").restyle());
+  await rest();
+  assert.ok(patched.equals(await readPicture()));
+});
+
+for (const deviceScaleFactor of [1, 1.5]) {
+  test(`a seat is seen where it is pressed after a drag, at ${deviceScaleFactor} times the density`, async () => {
+    await open({ plan: "arena", browser: { deviceScaleFactor } });
+    await openBlockOf(400);
+    await locate(400);
+    await page.mouse.move(500, 450);
+    await page.mouse.down();
+    await page.mouse.move(430, 410, { steps: 5 });
+    await page.mouse.up();
+    const seat = await seatInSight();
+    const shows = (what, colors) => eventually(what, async () => colors.includes(await readColor(seat)));
+    const prices = ["84 0 149", "38 83 216"];
+    await shows("free seat", prices);
+    await page.mouse.click(...(await locate(seat)));
+    await shows("chosen seat", ["23 22 29"]);
+    await page.mouse.click(...(await locate(seat)));
+    await shows("seat that is free again", prices);
+    await block([seat]);
+    await shows("plate around a dot", ["243 243 247"]);
+    assert.deepEqual(page.faults, []);
+  });
+}
