@@ -121,7 +121,11 @@ pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
 }
 
 fn encode<T: Serialize>(value: &T) -> Vec<u8> {
-    postcard::to_extend(value, Vec::with_capacity(USUAL_ENTRY_BYTES))
+    encode_with_room(value, USUAL_ENTRY_BYTES)
+}
+
+pub(crate) fn encode_with_room<T: Serialize>(value: &T, bytes: usize) -> Vec<u8> {
+    postcard::to_extend(value, Vec::with_capacity(bytes))
         .expect("postcard writes every type that this crate derives")
 }
 

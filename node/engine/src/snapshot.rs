@@ -24,7 +24,7 @@ use crate::{State, Timestamp, check_invariants};
 
 /// A state without its layout and settings. A snapshot and the entries after it give the same state as all entries (I12).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Snapshot {
+pub struct Snapshot<Requests = AnsweredRequests> {
     pub(crate) form: Form,
     /// All buyers that anything refers to, in the order in which orders, holds, waitlists and track records name them. They stand before
     /// everything else, as in an entry: the rest stays the same whatever the buyers are called.
@@ -44,7 +44,7 @@ pub struct Snapshot {
     /// By seat; the waiters of each, first first.
     waitlists: Vec<(SeatIndex, Vec<BuyerNumber>)>,
     /// Oldest first.
-    requests: Vec<Answered>,
+    requests: Requests,
     cancelled_at: Option<Timestamp>,
     /// The oldest first.
     track_records: Vec<(BuyerNumber, TrackRecord)>,
@@ -56,6 +56,10 @@ pub struct Snapshot {
     #[serde(skip)]
     pub(crate) last_paused_hold: u64,
 }
+
+/// The requests that a snapshot remembers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AnsweredRequests(Vec<Answered>);
 
 impl Snapshot {
     /// The last entry that the snapshot knows.
@@ -125,6 +129,10 @@ impl State {
     /// The canonical form: as long as the live part of the state, so not for every command.
     #[must_use]
     pub fn snapshot(&self) -> Snapshot {
+        self.snapshot_with(AnsweredRequests(self.requests.iter().cloned().collect()))
+    }
+
+    pub(crate) fn snapshot_with<Requests>(&self, requests: Requests) -> Snapshot<Requests> {
         let mut buyers = BuyerNumbers::new(self);
         let orders = self.orders.iter();
         let orders = orders.map(|(_, order)| snapshot_order(order, buyers.number_of(order.buyer))).collect();
@@ -152,7 +160,7 @@ impl State {
             refunds: self.orders.refunds().map(|(id, refund)| (id, refund.clone())).collect(),
             blocked: blocked.map(|(seat, _)| seat).collect(),
             waitlists,
-            requests: self.requests.iter().cloned().collect(),
+            requests,
             cancelled_at: self.cancelled_at,
             track_records,
             pause: self.pause.clone(),
@@ -219,7 +227,7 @@ impl State {
             ensure(id > restoration.state.orders.last_refund_id(), "refunds are not in order")?;
             restoration.state.orders.push_refund(id, refund);
         }
-        for answered in snapshot.requests {
+        for answered in snapshot.requests.0 {
             ensure(!restoration.state.requests.contains(answered.stamp.id), "a request was answered twice")?;
             restoration.state.requests.push(answered);
         }

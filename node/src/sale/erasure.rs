@@ -224,6 +224,11 @@ async fn erase_suspended(
     if store.erasures(&erasure.performance).await? != erasures {
         return Err(StepError::Retry("another name was erased in the performance meanwhile".to_owned()));
     }
+    if shard.erasures() != erasures {
+        shard.close_shard(Unavailable::ShardRestarted);
+        directory.reload_shard(shard);
+        return Err(StepError::Retry("a failover of the database has lost an erasure".to_owned()));
+    }
 
     // 2. Leave the name where the buyer will come back with it.
     if has_business(shard, &erasure.buyer) || is_owed_money(store, shard, &erasure.buyer).await? {
@@ -246,7 +251,9 @@ async fn erase_suspended(
     // 4. Erase it in memory, too. If nobody knows whether it is erased in the store, load from there what is.
     match erased? {
         Ok(true) => {
-            shard.lock_state().rename_buyer(&buyer, &alias);
+            let mut state = shard.lock_state();
+            state.rename_buyer(&buyer, &alias);
+            shard.set_erasures(erasures + 1);
             Ok(ErasureOutcome::Erased)
         }
         Ok(false) => Err(StepError::NotOwner(shard.performance().id.clone())),

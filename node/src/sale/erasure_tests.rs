@@ -12,7 +12,7 @@ use earlybird_persistence::{Fingerprint, JobRow, JobState, RequestId};
 use tokio::time::timeout;
 
 use super::{ErasureOutcome, erase_suspended, plan_erasure};
-use crate::config::{Config, NodeConfig};
+use crate::config::{Config, NodeConfig, ShardConfig};
 use crate::jobs::{Arguments, StepError};
 use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, provider};
@@ -165,6 +165,58 @@ async fn callers_wait_while_a_performance_is_suspended() {
     assert_eq!(shard.submit_and_wait(hold(3, "cleo", 2), None).await, refused);
     drop(suspended);
     held(shard.submit_and_wait(hold(4, "cleo", 2), None).await);
+    node.drain().await;
+}
+
+/// Snapshots are made of the live state, which has the name a moment longer than the store.
+#[tokio::test(flavor = "multi_thread")]
+async fn no_snapshot_brings_a_name_back() {
+    let mut house = House::new();
+    house.starts_at = Some(Timestamp(1));
+    let shard = ShardConfig { snapshot_every_entries: 1, ..ShardConfig::default() };
+    let (node, shard) = house.start(&Config { shard, ..Config::default() }).await;
+    let id = shard.performance().id.clone();
+    release(&shard, 2, held(shard.submit_and_wait(hold(1, GUEST, 2), None).await)).await;
+
+    let suspended = node.directory.suspend_performance(&id).expect("it is not on the move");
+    suspended.settled_shard().await.expect("it is active");
+    assert!(shard.copy_for_snapshot(0).is_none(), "the name may be gone from the store by now");
+    drop(suspended);
+    assert!(shard.copy_for_snapshot(0).is_some());
+
+    assert_eq!(erase(&node, 1).await.state, JobState::Succeeded);
+    assert!(shard.copy_for_snapshot(1).is_some());
+    assert!(shard.copy_for_snapshot(0).is_none(), "a store that has lost the erasure has the name");
+    for number in 3..30 {
+        held(shard.submit_and_wait(hold(number, &format!("buyer-{number}"), number.into()), None).await);
+    }
+    let stored = async {
+        let latest = async || node.store.latest_snapshot(&id).await.expect("the store answers");
+        while latest().await.is_none_or(|snapshot| snapshot.sequence.0 <= 2) {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    timeout(Duration::from_secs(20), stored).await.expect("snapshots go on after an erasure");
+    let report = node.audit_performance(&id).await.expect("the journal is read");
+    assert!(report.clean, "{report:?}");
+    node.drain().await;
+    assert!(shard.copy_for_snapshot(1).is_none(), "nobody would erase a name in a shard that is closed");
+    drop((node, shard));
+    check_forgotten(&house).await;
+}
+
+/// In memory the buyer has an alias, which the next erasure would not find.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_state_is_loaded_anew_if_the_store_has_lost_an_erasure() {
+    let house = House::new();
+    let (node, shard) = house.start(&Config::default()).await;
+    release(&shard, 2, held(shard.submit_and_wait(hold(1, GUEST, 2), None).await)).await;
+    shard.lock_state().rename_buyer(&GUEST.into(), &"erased-in-vain".into());
+    shard.set_erasures(1);
+    assert_eq!(erase(&node, 1).await.state, JobState::Succeeded);
+    assert!(!shard.is_open());
+    let report = node.audit_performance(&shard.performance().id).await.expect("the journal is read");
+    assert!(report.clean, "{report:?}");
     node.drain().await;
 }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{BuyerNumber, Snapshot, SnapshotHold, SnapshotOrder};
+use super::{AnsweredRequests, BuyerNumber, Snapshot, SnapshotHold, SnapshotOrder};
 use crate::state::orders::Refund;
 use crate::state::requests::Answered;
 use crate::state::track_records::TrackRecord;
@@ -56,7 +56,7 @@ impl From<SnapshotV4> for Snapshot {
             refunds: (1..).map(RefundId).zip(old.refunds).collect(),
             blocked: old.blocked,
             waitlists,
-            requests: old.requests,
+            requests: AnsweredRequests(old.requests),
             cancelled_at: old.cancelled_at,
             track_records,
             pause: old.pause,
@@ -99,7 +99,7 @@ impl From<Snapshot> for SnapshotV4 {
             waitlists: waitlists
                 .map(|(seat, list)| (seat, list.into_iter().map(number_of).collect()))
                 .collect(),
-            requests: snapshot.requests,
+            requests: snapshot.requests.0,
             cancelled_at: snapshot.cancelled_at,
             track_records: track_records
                 .map(|(buyer, record)| (names[buyer.0 as usize].clone(), record))

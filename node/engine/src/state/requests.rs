@@ -215,11 +215,30 @@ impl Requests {
         self.index.share();
     }
 
+    /// Takes the index out. No request is found until it is put back.
+    pub(crate) fn take_index(&mut self) -> KeyIndex {
+        std::mem::replace(&mut self.index, KeyIndex::new(0))
+    }
+
+    pub(crate) fn put_index(&mut self, index: KeyIndex) {
+        self.index = index;
+    }
+
     /// All that are remembered, oldest first.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Answered> {
+        self.queue().skip_while(|answered| self.is_forgotten(answered))
+    }
+
+    /// How many those are.
+    pub(crate) fn count_remembered(&self) -> usize {
+        self.records.len() - self.queue().take_while(|answered| self.is_forgotten(answered)).count()
+    }
+
+    /// The same with those before them that are forgotten and not removed yet.
+    fn queue(&self) -> impl Iterator<Item = &Answered> {
         let record_at = |place: OptionalSlot| place.slot().map(|slot| self.records.get(slot));
         let records = std::iter::successors(record_at(self.oldest), move |record| record_at(record.newer));
-        records.map(|record| &record.answered).skip_while(|answered| self.is_forgotten(answered))
+        records.map(|record| &record.answered)
     }
 
     /// When the newest is outdated; none if there are few.

@@ -324,6 +324,7 @@ impl ActorState {
     ) -> (DecidedCommand, Answer) {
         let news = self.offer_news_of(state, entry);
         let answer = evolve(state, entry, &mut self.changed);
+        self.shard.set_last_entry_time(entry.at);
         let is_news = |event: &Event| changes_sale(event) || matches!(event, Event::PerformanceCancelled);
         if entry.events.iter().any(is_news) {
             self.shard.record_sale_change(state);

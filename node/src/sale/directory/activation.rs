@@ -21,7 +21,7 @@ use crate::sale::actor::{BATCH_COMMANDS_MAX, ShardActor, ShardActorArguments};
 use crate::sale::directory::ActivateError;
 use crate::sale::reply::Unavailable;
 use crate::sale::shard::offers::open_offers;
-use crate::sale::shard::{OfferNews, ReplayedState, Shard, ShardClock, SnapshotRequest, is_snapshot_due};
+use crate::sale::shard::{OfferNews, Shard, ShardClock, SnapshotRequest};
 
 /// How long a caller waits for a performance to be loaded, and before that for a turn.
 const ACTIVATION_WAIT_MAX: Duration = Duration::from_secs(5);
@@ -248,9 +248,8 @@ impl Directory {
         //    written after the journal was read would be missing in the state.
         let lane = self.lane(info.bucket);
         lane.wait_until_bucket_settled(info.bucket).await;
-        let mut recovered = self.recover_state(&info).await?;
-        let replayed = self.copy_for_snapshot(&mut recovered);
-        let RecoveredState { mut state, last_at, snapshot, snapshot_records, rest, .. } = recovered;
+        let recovered = self.recover_state(&info).await?;
+        let RecoveredState { mut state, last_at, snapshot, snapshot_records, rest, erasures } = recovered;
         let entries = state.sequence();
 
         // 3. Holds that are acknowledged from memory may have been lost in a crash. Skip as many numbers as each previous owner
@@ -291,10 +290,9 @@ impl Directory {
         let lease = Arc::clone(&self.parts.lease);
         let shard =
             Shard::new(info, epoch, lease, state, self.parts.config.inbox_capacity, generation, clock);
-        if replayed.is_none() {
-            shard.set_snapshot_sequence(snapshot);
-            shard.set_snapshot_records(snapshot_records);
-        }
+        shard.set_last_entry_time(last_at);
+        shard.set_erasures(erasures);
+        shard.set_newest_snapshot(snapshot, snapshot_records);
         shard.add_late_offers(unheard.into_iter());
         let shard = Arc::new(shard);
         self.start_actor(&shard, hold_ack_memory, rest).await.map_err(|error| {
@@ -302,10 +300,8 @@ impl Directory {
             ActivateError::Unavailable(Unavailable::ShardRestarted)
         })?;
         (self.parts.on_activation)(&shard);
-        if replayed.is_some() {
-            drop(
-                self.parts.snapshots.try_send(SnapshotRequest { replayed, ..SnapshotRequest::from(&shard) }),
-            );
+        if shard.take_due_snapshot(entries, self.parts.config.snapshot_every_entries) {
+            drop(self.parts.snapshots.try_send(SnapshotRequest::from(&shard)));
         }
         metrics::histogram!("earlybird_activation_seconds").record(started.elapsed());
         tracing::info!(performance = %id, %entries, took_ms = started.elapsed().as_millis(), "performance active");
@@ -346,16 +342,6 @@ impl Directory {
             RecoveryError::Store(error) => interpret_store_error(error),
             RecoveryError::Corrupt(what) => ActivateError::Corrupt(what),
         })
-    }
-
-    /// A copy of a state of which a snapshot is due, so that its journal need not be read once more. None while other snapshots wait.
-    fn copy_for_snapshot(&self, recovered: &mut RecoveredState) -> Option<Box<ReplayedState>> {
-        let RecoveredState { state, last_at, snapshot, snapshot_records, erasures, .. } = recovered;
-        let (entries, records) = (state.sequence().0 - snapshot.0, *snapshot_records as u64);
-        let is_due = is_snapshot_due(entries, records, self.parts.config.snapshot_every_entries);
-        let is_next = self.parts.snapshots.capacity() == self.parts.snapshots.max_capacity();
-        (is_due && is_next)
-            .then(|| Box::new(ReplayedState { state: state.fork(), last_at: *last_at, erasures: *erasures }))
     }
 
     async fn start_actor(

@@ -277,9 +277,11 @@ async fn copy_performance(house: &House, original: &PerformanceId, count: u32) {
             SELECT id, in_bucket, venue_id, randomblob(16), fingerprint, body, created_at_ms
             FROM copies, performance WHERE performance_id = '{original}';
         {entries}
-        INSERT INTO snapshot (performance_id, sequence, bucket, epoch, at_ms, body, rests)
-            SELECT id, sequence, in_bucket, epoch, at_ms, body, rests
+        INSERT INTO snapshot (performance_id, sequence, bucket, epoch, at_ms, body, rests, names_hash)
+            SELECT id, sequence, in_bucket, epoch, at_ms, body, rests, names_hash
             FROM copies, snapshot WHERE performance_id = '{original}';
+        INSERT INTO state_hash (performance_id, sequence, hash, made_by, has_names)
+            SELECT id, sequence, hash, made_by, has_names FROM copies, state_hash WHERE performance_id = '{original}';
         COMMIT"
     );
     execute_on_file(&house.file(), &statements).await.expect("they are stored");

@@ -1,7 +1,7 @@
 //! Snapshots shorten recovery: only the entries after the newest one are replayed.
 //!
-//! The actor never pauses for a snapshot. A thread of low priority recovers the state from the store, as an activation does, and
-//! stores it, so a snapshot holds durable entries alone. An activation that has replayed a long journal hands a copy over instead.
+//! The actor never pauses for a snapshot. A thread of low priority takes a copy of the state, waits until all its entries are durable, and
+//! stores it. Of a performance that is not active any more, it recovers the state from the store, as an activation does.
 //!
 //! The hash of each state stays when its snapshot is gone. A release that replays the journal and comes to another state is found by the
 //! audit.
@@ -12,9 +12,10 @@
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
-use earlybird_engine::{Form, encode_snapshot};
+use earlybird_engine::{Form, SnapshotSource, Timestamp};
 use earlybird_persistence::{AppendError, Incarnation, Sequence, SnapshotRow, StateHash, Store};
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
@@ -22,11 +23,13 @@ use tokio::sync::mpsc;
 use super::recovery::{RecoveredState, RecoveryError, recover_state};
 use crate::runtime::low_priority;
 use crate::runtime::time::to_store;
-use crate::sale::shard::{ReplayedState, SnapshotRequest};
+use crate::sale::shard::SnapshotRequest;
 
 /// Most performances that wait for a snapshot: after an upgrade from a release that knew no rest, all that have ever sold a seat. One
 /// that finds the queue full asks again later.
 pub(crate) const WAITING_MAX: usize = 65_536;
+/// How long the last entries of a copy may take to be durable.
+const DURABLE_WAIT_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Debug, thiserror::Error)]
 enum SnapshotError {
@@ -49,13 +52,12 @@ pub(crate) fn start(
 ) -> io::Result<()> {
     let runtime = Handle::current();
     low_priority::spawn_thread("earlybird-snapshots", move || {
-        while let Some(mut request) = asked.blocking_recv() {
+        while let Some(request) = asked.blocking_recv() {
             if request.shard.upgrade().is_some_and(|shard| shard.is_invalidated()) {
                 continue;
             }
-            let (replayed, name) = (request.replayed.take(), &request.performance.id);
-            let made =
-                AssertUnwindSafe(|| runtime.block_on(make_snapshot(&*store, writer, &request, replayed)));
+            let name = &request.performance.id;
+            let made = AssertUnwindSafe(|| runtime.block_on(make_snapshot(&*store, writer, &request)));
             match catch_unwind(made) {
                 // Where another node owns the performance by now, that one makes its snapshots.
                 Ok(Ok(()) | Err(SnapshotError::Append(AppendError::Fenced { .. }))) => continue,
@@ -71,34 +73,44 @@ async fn make_snapshot(
     store: &dyn Store,
     writer: Incarnation,
     request: &SnapshotRequest,
-    replayed: Option<Box<ReplayedState>>,
 ) -> Result<(), SnapshotError> {
     let info = &request.performance;
     // If a name was erased since the state was read, the store does not keep the snapshot.
-    let ReplayedState { state, last_at, erasures } = match replayed {
-        Some(replayed) => *replayed,
+    let erasures = store.erasures(&info.id).await.map_err(RecoveryError::from)?;
+    let (state, last_at) = match copy_durable_state(request, erasures).await {
+        Some(copy) => copy,
         None => {
-            let RecoveredState { state, last_at, erasures, .. } = recover_state(store, info).await?;
-            ReplayedState { state, last_at, erasures }
+            let RecoveredState { mut state, last_at, .. } = recover_state(store, info).await?;
+            (state.copy_for_snapshot(), last_at)
         }
     };
-    let body = Bytes::from(encode_snapshot(&state.snapshot()));
-    let state_hash = (state.form() >= Form::V4).then(|| StateHash::new(&body, env!("CARGO_PKG_VERSION")));
+    let (sequence, form, rests, records) =
+        (state.sequence(), state.form(), !state.has_deadlines(), state.records());
+    let body = Bytes::from(state.encode());
+    let state_hash = (form >= Form::V4).then(|| StateHash::new(&body, env!("CARGO_PKG_VERSION")));
     let row = SnapshotRow {
         performance: info.id.clone(),
         bucket: info.bucket,
         epoch: request.epoch,
-        sequence: Sequence(state.sequence().0),
+        sequence: Sequence(sequence.0),
         at: to_store(last_at),
-        rests: !state.has_deadlines(),
+        rests,
         body,
         state_hash,
         erasures,
     };
     store.put_snapshot(&row, writer).await?;
     if let Some(shard) = request.shard.upgrade() {
-        shard.set_snapshot_records(state.records());
+        shard.set_snapshot_records(records);
     }
     metrics::counter!("earlybird_snapshots_total").increment(1);
     Ok(())
+}
+
+/// A copy of the live state, and the time of its last entry, once that is durable.
+async fn copy_durable_state(request: &SnapshotRequest, erasures: u64) -> Option<(SnapshotSource, Timestamp)> {
+    let shard = request.shard.upgrade()?;
+    let (state, last_at) = shard.copy_for_snapshot(erasures)?;
+    shard.wait_until_durable(state.sequence(), DURABLE_WAIT_MAX).await.ok()?;
+    Some((state, last_at))
 }

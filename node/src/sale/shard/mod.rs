@@ -63,7 +63,7 @@ use seat_map::SeatMapFeed;
 pub use seat_map::{SeatMapDelta, SeatMapSnapshot, SeatMapUpdate, SeatMapWatch};
 pub(crate) use shard_clock::ShardClock;
 use snapshot_request::SnapshotPace;
-pub(crate) use snapshot_request::{ReplayedState, SnapshotRequest, is_snapshot_due};
+pub(crate) use snapshot_request::SnapshotRequest;
 
 use super::reply::{Failure, Reply, ReplyTo, Unavailable};
 use crate::catalog::PerformanceInfo;
@@ -135,7 +135,7 @@ impl Shard {
             lease,
             inbox: Inbox::new(inbox_capacity),
             sale_changes: SaleChanges::new(&state),
-            snapshots: SnapshotPace::new(&state),
+            snapshots: SnapshotPace::default(),
             state: RwLock::new(state),
             durable: watch::Sender::new(durable),
             offers: OfferFeed::new(),
@@ -379,16 +379,7 @@ impl Shard {
             }
             is_news
         });
-        self.snapshots.request_if_due(news.sequence, snapshot_every_entries)
-    }
-
-    /// Sets the last entry of the newest snapshot. Entries after it count for the next one, also those from before a restart.
-    pub(crate) fn set_snapshot_sequence(&self, sequence: Sequence) {
-        self.snapshots.set_sequence(sequence);
-    }
-
-    pub(crate) fn set_snapshot_records(&self, records: usize) {
-        self.snapshots.set_records(records);
+        self.take_due_snapshot(news.sequence, snapshot_every_entries)
     }
 
     pub(crate) fn publish_offer_news(&self, buyer: &BuyerId, news: OfferNews) {

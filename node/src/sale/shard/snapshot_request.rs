@@ -3,76 +3,83 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
-use earlybird_engine::{Sequence, State, Timestamp};
+use earlybird_engine::{Sequence, SnapshotSource, Timestamp};
 use earlybird_persistence::Epoch;
 
 use super::Shard;
 use crate::catalog::PerformanceInfo;
 
-/// Asks for a snapshot of a performance. Thousands may wait, so only the first of them may keep a state in memory.
+/// Asks for a snapshot of a performance. Thousands may wait, so none keeps a state in memory.
 pub(crate) struct SnapshotRequest {
     pub(crate) performance: Arc<PerformanceInfo>,
     pub(crate) epoch: Epoch,
     /// Gone when the performance has gone to rest.
     pub(crate) shard: Weak<Shard>,
-    /// What an activation has just replayed. Without it the journal is read.
-    pub(crate) replayed: Option<Box<ReplayedState>>,
-}
-
-/// A state that follows from the store alone.
-pub(crate) struct ReplayedState {
-    pub(crate) state: State,
-    /// Time of its last entry.
-    pub(crate) last_at: Timestamp,
-    /// How often names had been erased before it was read.
-    pub(crate) erasures: u64,
 }
 
 impl From<&Arc<Shard>> for SnapshotRequest {
     fn from(shard: &Arc<Shard>) -> Self {
         let (performance, epoch) = (Arc::clone(&shard.performance), shard.epoch);
-        Self { performance, epoch, shard: Arc::downgrade(shard), replayed: None }
+        Self { performance, epoch, shard: Arc::downgrade(shard) }
     }
 }
 
-/// Whether a snapshot is due so many entries after the last one. It is due after `every_entries`, or later for a large state: after twice as
-/// many entries as the last one had records. To make a snapshot costs as much for each record as to replay two entries, and the sale shares its
-/// cores and its database with that.
-pub(crate) fn is_snapshot_due(entries: u64, records: u64, every_entries: u64) -> bool {
-    entries >= every_entries.max(records.saturating_mul(2))
+impl Shard {
+    /// A copy of the state, and the time of its last entry, which may not be durable yet. None unless it has the names that the store has,
+    /// which counts `erasures`: a shard that is sealed or closed may be in the middle of one, and a failover of the database may have lost one.
+    pub(in crate::sale) fn copy_for_snapshot(&self, erasures: u64) -> Option<(SnapshotSource, Timestamp)> {
+        let mut state = self.lock_state();
+        let last_at = Timestamp(self.snapshots.last_entry_ms.load(Ordering::Relaxed));
+        let is_as_stored = !self.is_sealed() && !self.is_closed() && self.erasures() == erasures;
+        is_as_stored.then(|| (state.copy_for_snapshot(), last_at))
+    }
+
+    /// How often a name was erased in the state, or before it was loaded.
+    pub(in crate::sale) fn erasures(&self) -> u64 {
+        self.snapshots.erasures.load(Ordering::Relaxed)
+    }
+
+    pub(in crate::sale) fn set_erasures(&self, erasures: u64) {
+        self.snapshots.erasures.store(erasures, Ordering::Relaxed);
+    }
+
+    /// Records when the last entry was decided. The actor does so under the lock of the state.
+    pub(in crate::sale) fn set_last_entry_time(&self, at: Timestamp) {
+        self.snapshots.last_entry_ms.store(at.0, Ordering::Relaxed);
+    }
+
+    /// Sets the last entry of the newest snapshot. Entries after it count for the next one, also those from before a restart.
+    pub(in crate::sale) fn set_newest_snapshot(&self, sequence: Sequence, records: usize) {
+        self.snapshots.requested.store(sequence.0, Ordering::Relaxed);
+        self.set_snapshot_records(records);
+    }
+
+    pub(in crate::sale) fn set_snapshot_records(&self, records: usize) {
+        self.snapshots.records.store(records as u64, Ordering::Relaxed);
+    }
+
+    /// Whether a snapshot is due at this entry, which then counts as requested. It is due after `every_entries`, or later for a large state:
+    /// after twice as many entries as the last one had records. A snapshot writes every record again, and the sale shares its database
+    /// with that.
+    pub(in crate::sale) fn take_due_snapshot(&self, sequence: Sequence, every_entries: u64) -> bool {
+        let SnapshotPace { requested, records, .. } = &self.snapshots;
+        let entries = sequence.0.saturating_sub(requested.load(Ordering::Relaxed));
+        let is_due = entries >= every_entries.max(records.load(Ordering::Relaxed).saturating_mul(2));
+        if is_due {
+            requested.store(sequence.0, Ordering::Relaxed);
+        }
+        is_due
+    }
 }
 
-/// Tells when the next snapshot of a performance is due.
+/// What a shard knows for its next snapshot.
+#[derive(Default)]
 pub(super) struct SnapshotPace {
     /// The last entry when a snapshot was last requested.
     requested: AtomicU64,
     /// Number of records in the newest snapshot.
     records: AtomicU64,
-}
-
-impl SnapshotPace {
-    pub(super) fn new(state: &State) -> Self {
-        Self {
-            requested: AtomicU64::new(state.sequence().0),
-            records: AtomicU64::new(state.records() as u64),
-        }
-    }
-
-    /// Whether a snapshot is due at this entry, which then counts as requested.
-    pub(super) fn request_if_due(&self, sequence: Sequence, every_entries: u64) -> bool {
-        let entries = sequence.0.saturating_sub(self.requested.load(Ordering::Relaxed));
-        let is_due = is_snapshot_due(entries, self.records.load(Ordering::Relaxed), every_entries);
-        if is_due {
-            self.set_sequence(sequence);
-        }
-        is_due
-    }
-
-    pub(super) fn set_sequence(&self, sequence: Sequence) {
-        self.requested.store(sequence.0, Ordering::Relaxed);
-    }
-
-    pub(super) fn set_records(&self, records: usize) {
-        self.records.store(records as u64, Ordering::Relaxed);
-    }
+    /// By its time the store tells the last entry from another of its number, after a failover of the database.
+    last_entry_ms: AtomicU64,
+    erasures: AtomicU64,
 }
