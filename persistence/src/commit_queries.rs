@@ -26,7 +26,7 @@ type CommitColumns = (
 );
 
 /// In the order of `outbox_row.sql`.
-type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, String);
+type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, String, bool);
 
 /// As many as `outbox_rows.sql` returns at most.
 const OUTBOX_PAGE_ROWS: usize = 500;
@@ -63,10 +63,16 @@ fn read_committed(columns: CommitColumns) -> Result<CommittedRow, StoreError> {
 }
 
 fn read_outbox(columns: OutboxColumns) -> Result<CommittedRow, StoreError> {
-    let (commit, number, at, kind, member, coupon, expires_at, by) = columns;
+    let (commit, number, at, kind, member, coupon, expires_at, by, is_damaged) = columns;
     // Without the name, which may be erased.
     let mark = Some(mark_of(None, &[number, at].map(i64::to_be_bytes).concat()));
+    let commit = if is_damaged { commit.max(0) } else { commit };
     let (commit, first) = (unsigned(commit, PEOPLE)?, Sequence(unsigned(number, PEOPLE)?));
+    let place = CommitPlace { commit, performance: PEOPLE.into(), first };
+    if is_damaged {
+        let what = format!("the outbox of members and coupons has a damaged row, with the number {number}");
+        return Ok(CommittedRow { place, mark, entries: Err(what.into()), person: None });
+    }
     let optional = |number: Option<i64>| number.map(|number| unsigned(number, PEOPLE)).transpose();
     let person = PersonChange {
         at: UnixMillis(unsigned(at, PEOPLE)?),
@@ -76,7 +82,6 @@ fn read_outbox(columns: OutboxColumns) -> Result<CommittedRow, StoreError> {
         expires_at: optional(expires_at)?.map(UnixMillis),
         by: by.into(),
     };
-    let place = CommitPlace { commit, performance: PEOPLE.into(), first };
     Ok(CommittedRow { place, mark, entries: Ok(Vec::new()), person: Some(person) })
 }
 
@@ -178,8 +183,9 @@ macro_rules! commit_queries {
                     return rows.into_iter().map(read_committed).collect();
                 }
             }
+            // A damaged number may be below zero.
             let query = sqlx::query_as(include_str!("../sql/shared/past_outbox_rows.sql"))
-                .bind(if is_told { saturating(sequence.0) } else { 0 })
+                .bind(if is_told && sequence.0 > 0 { saturating(sequence.0) } else { i64::MIN })
                 .bind(saturating(before));
             query.fetch_all(connection).await.map_err(store_error)?.into_iter().map(read_outbox).collect()
         }

@@ -64,7 +64,8 @@ macro_rules! additions {
             "organiser_accounts",
             "venue_summaries",
             "causes",
-            "commit_copies"
+            "commit_copies",
+            "outbox_copies"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -11,15 +11,27 @@ use crate::catalog::{
 use crate::details::OrderDetails;
 use crate::error::StoreError;
 use crate::hashes::{Hash, StateHash};
-use crate::ids::{Bucket, Epoch, HoldId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
+use crate::ids::{Bucket, Epoch, Form, HoldId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
 
 pub(crate) type VenueColumns = (String, Vec<u8>, i64, String, Vec<u8>, Vec<u8>, i64);
 pub(crate) type PerformanceColumns = (String, i32, String, Vec<u8>, i64, Vec<u8>, i64);
 pub(crate) type CancellationColumns = (String, i64, String, String);
 pub(crate) type PerformanceChangesColumns = (String, Vec<u8>);
 pub(crate) type AdminCallColumns = (i64, i64, String, String, String, String, String);
-pub(crate) type SnapshotColumns =
-    (String, i32, i64, i64, i64, Vec<u8>, bool, Option<Vec<u8>>, Option<String>, Option<Vec<u8>>, i64);
+pub(crate) type SnapshotColumns = (
+    String,
+    i32,
+    i64,
+    i64,
+    i64,
+    Vec<u8>,
+    bool,
+    Option<Vec<u8>>,
+    Option<String>,
+    Option<Vec<u8>>,
+    i64,
+    Option<i64>,
+);
 pub(crate) type StateHashColumns = (i64, Vec<u8>, String);
 pub(crate) type OrderColumns = (
     String,
@@ -103,7 +115,23 @@ pub(crate) fn admin_call(
 }
 
 pub(crate) fn snapshot(columns: SnapshotColumns) -> Result<SnapshotRow, StoreError> {
-    let (performance, bucket, epoch, sequence, at, body, rests, hash, made_by, names, erasures) = columns;
+    let (performance, bucket, epoch, sequence, at, body, rests, hash, made_by, names, erasures, entry_at) =
+        columns;
+    // One with a damaged name or number is not where its hash is, and may be that of another performance.
+    if hash.is_none()
+        && body.first().is_some_and(|form| (Form::NAMES_APART.0..=Form::NEWEST.0).contains(form))
+    {
+        return Err(StoreError::Corrupt {
+            what: format!("{performance} has no hash for its snapshot {sequence}"),
+        });
+    }
+    // The time is in no hash. Releases that made none stored the time at which they made the snapshot.
+    if hash.is_some() && entry_at.is_some_and(|entry_at| entry_at != at) {
+        let what = format!(
+            "{performance} has a damaged time in its snapshot {sequence}, or in that entry of its journal"
+        );
+        return Err(StoreError::Corrupt { what });
+    }
     Ok(SnapshotRow {
         bucket: self::bucket(bucket, &performance)?,
         epoch: Epoch(unsigned(epoch, &performance)?),

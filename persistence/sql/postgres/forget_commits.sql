@@ -3,7 +3,8 @@
 WITH told AS (
     UPDATE outbox
     SET commit_number = 0
-    WHERE commit_number >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint
+    WHERE commit_number = coalesce(commit_copy, commit_number)
+        AND commit_number >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint
     RETURNING 1
 ),
 sold AS (

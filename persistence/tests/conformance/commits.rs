@@ -274,3 +274,50 @@ pub(crate) async fn nobody_waits_for_a_damaged_number(fixture: &Fixture) {
     assert_eq!(places(&all_rows(&*store, 1).await), expected(&[("b", 1)]));
     store.close().await;
 }
+
+pub(crate) async fn a_damaged_row_of_the_outbox_is_named(fixture: &Fixture) {
+    const DAMAGES: [&str; 13] = [
+        "commit_number = 9223372036854775807",
+        "at_ms = at_ms + 1",
+        "kind = 'MEMBER_CHANGEE'",
+        "member_id = 'anm'",
+        "coupon_id = 1",
+        "expires_at_ms = 1",
+        "caused_by = 'admin:kin'",
+        "commit_copy = commit_copy + 1",
+        "member_copy = 'anm'",
+        "cause_copy = 'admin:kin'",
+        "rest_copy = '1' || rest_copy",
+        "commit_number = 1",
+        "commit_number = -1",
+    ];
+    let add_member = async |store: &dyn Store, number: usize| {
+        let id = format!("ann-{number}").into();
+        let member = MemberRow { id, grade: None, birth: None, updated_at: UnixMillis(1) };
+        store.put_members(&[member], "admin:kim").await.unwrap();
+    };
+    for number in 0..DAMAGES.len() {
+        add_member(&*fixture.store, number).await;
+    }
+    fixture.store.close().await;
+    for (number, damage) in DAMAGES.iter().enumerate() {
+        fixture.run(&format!("UPDATE outbox SET {damage} WHERE member_id = 'ann-{number}'")).await;
+    }
+    let store = open(&fixture.url).await.unwrap();
+    add_member(&*store, DAMAGES.len()).await;
+    store.erase_person(&"ann-6".into(), &new_alias(), &"job".into()).await.unwrap();
+    let behind = store.behind_last_commit().await.unwrap();
+    eventually(async || store.next_commit().await.unwrap() >= behind).await;
+
+    let rows = store.past_rows((&PEOPLE.into(), Sequence::NONE), behind).await.unwrap();
+    let (damaged, sound) = rows.split_at(DAMAGES.len());
+    assert!(sound.len() == 2 && sound.iter().all(|row| row.person.is_some()), "{sound:?}");
+    for (row, damage) in damaged.iter().zip(DAMAGES) {
+        let what = format!(
+            "the outbox of members and coupons has a damaged row, with the number {}",
+            row.place.first
+        );
+        assert_eq!((&row.entries, &row.person), (&Err(what.into()), &None), "{damage}");
+    }
+    store.close().await;
+}

@@ -308,8 +308,8 @@ async fn a_restored_dump_is_followed_by_new_commits() {
     fixture.run("INSERT INTO member (member_id, updated_at_ms) VALUES ('ann', 1)").await;
     for table in ["journal", "outbox"] {
         fixture.run(&format!("UPDATE {table} SET commit_number = 1000000000000")).await;
+        fixture.run(&format!("UPDATE {table} SET commit_copy = commit_number")).await;
     }
-    fixture.run("UPDATE journal SET commit_copy = commit_number").await;
     let store = open(&fixture.url).await.unwrap();
     store.append(&writer.batch("b", 1, 1)).await.unwrap();
     eventually(async || committed(&*store).await == ["b"]).await;

@@ -97,6 +97,7 @@ pub(crate) async fn a_snapshot_of_an_older_release_gives_way_to_a_rest(fixture: 
     writer.put_to_rest(fixture, "a", 5).await;
     fixture.store.close().await;
     fixture.run("UPDATE snapshot SET rests = (1 = 0), at_ms = at_ms + 60000").await;
+    fixture.run("DELETE FROM state_hash").await;
     let store = earlybird_persistence::open(&fixture.url).await.unwrap();
     let started_from = store.latest_snapshot(&"a".into()).await.unwrap().unwrap();
     let rest = writer.rest("a", 5);

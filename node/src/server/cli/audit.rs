@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use clap::{Args, ValueEnum};
 use earlybird_engine::Millis;
-use earlybird_persistence::{OpenError, PerformanceId, Store, open};
+use earlybird_persistence::{OpenError, PEOPLE, PerformanceId, Sequence, Store, open};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::audit::seals::Seals;
@@ -130,7 +130,10 @@ async fn audit_store(
     if args.output == AuditOutput::Json {
         writeln!(output, "{}", serde_json::to_string_pretty(&reports)?).context(CANNOT_PRINT)?;
     }
-    let faults = find_seal_faults(&seals, args);
+    let mut faults = find_seal_faults(&seals, args);
+    if args.performances.is_empty() {
+        faults.extend(find_outbox_faults(&**store).await?);
+    }
     for fault in &faults {
         eprintln!("earlybird: {fault}");
     }
@@ -152,6 +155,17 @@ fn find_seal_faults(seals: &Seals, args: &AuditArgs) -> Vec<String> {
         faults.extend(gone.map(|id| format!("the journal of {id} was sealed, and the performance is gone")));
     }
     faults
+}
+
+/// The damaged rows among the changes of members and coupons.
+async fn find_outbox_faults(store: &dyn Store) -> anyhow::Result<Vec<String>> {
+    let (people, mut after, mut faults) = (PerformanceId::from(PEOPLE), Sequence::NONE, Vec::new());
+    loop {
+        let rows = store.past_rows((&people, after), u64::MAX).await.context("cannot audit the outbox")?;
+        let Some(last) = rows.last() else { return Ok(faults) };
+        after = last.place.first;
+        faults.extend(rows.into_iter().filter_map(|row| row.entries.err()).map(String::from));
+    }
 }
 
 async fn open_store(url: &str) -> anyhow::Result<Arc<dyn Store>> {
@@ -278,6 +292,16 @@ mod tests {
         assert_eq!(faults.len(), 2, "{faults:?}");
         assert!(faults[0].starts_with("seal 1 is not") && faults[1].contains("carmen was sealed"));
         store.close().await;
+    }
+
+    #[tokio::test]
+    async fn a_damaged_change_of_a_member_is_not_clean() {
+        let fixture = Fixture::new().await;
+        let add = "INSERT INTO outbox (commit_number, at_ms, kind, member_id) VALUES (1, 1, 'MEMBER_CHANGED', 'ann')";
+        for (statement, is_clean) in [(add, true), ("UPDATE outbox SET member_id = 'anm'", false)] {
+            execute_on_file(&fixture.file(), statement).await.unwrap();
+            assert_eq!(audited(&args(fixture.url(), &[])).await.unwrap().0, is_clean, "{statement}");
+        }
     }
 
     #[test]

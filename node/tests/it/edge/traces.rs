@@ -15,6 +15,7 @@ use opentelemetry_proto::tonic::collector::trace::v1::{
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::trace::v1::Span;
 use parking_lot::Mutex;
+use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status, transport};
@@ -195,4 +196,41 @@ async fn a_receiver_that_is_away_holds_nobody_up() {
     .await;
     server.sigterm();
     assert_eq!(server.ended().await.code(), Some(0), "{}", server.log());
+}
+
+#[tokio::test]
+async fn the_payment_provider_is_told_the_trace() {
+    let (receiver, provider) = (Receiver::start().await, provider(1.0).await);
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let address = format!("http://{}", listener.local_addr().expect("an address"));
+    let options = Options::default()
+        .paying_through(&provider)
+        .with("EARLYBIRD_PAYMENTS__TOSS__BASE_URL", &address)
+        .with("EARLYBIRD_TRACES__OTLP_ENDPOINT", &receiver.address);
+    let server = Server::start_with(options).await;
+    catalog(&server).import_venue(import("club", CLUB)).await.expect("a good plan");
+    catalog(&server).create_performance(performance("night")).await.expect("all is well");
+    let held = SeatingClient::new(server.channel()).hold_seats(hold("ann", 0)).await;
+    let held = held.expect("a free seat").into_inner();
+    let pay = v1::PayHoldRequest {
+        hold: held.name,
+        buyer_id: "ann".into(),
+        amount_minor: held.amount_minor,
+        payment_key: "key".into(),
+        request_id: request_id(),
+        ..Default::default()
+    };
+    let mut orders = OrdersClient::new(server.channel());
+    tokio::spawn(async move { orders.pay_hold(in_trace(Request::new(pay), TRACE, "01")).await });
+
+    let head = eventually("the payment is confirmed", async || {
+        let (connection, _) = listener.accept().await.expect("a connection");
+        let (mut lines, mut head) = (BufReader::new(connection).lines(), String::new());
+        while let Some(line) = lines.next_line().await.ok()?.filter(|line| !line.is_empty()) {
+            head += &format!("{line}\n");
+        }
+        head.contains("/confirm").then_some(head)
+    });
+    let head = head.await;
+    assert!(head.contains(&format!("traceparent: 00-{TRACE:032x}-")), "{head}");
 }
