@@ -23,6 +23,8 @@ const TIMES_OLD: f64 = 1.5;
 const P99_MS_MAX: f64 = 50.0;
 /// The same at half of the most that was reached.
 const P99_AT_HALF_MS_MAX: f64 = 30.0;
+/// From one snapshot of a performance to the next, once it remembers its million requests.
+const ENTRIES_BETWEEN_SNAPSHOTS: f64 = 2_000_000.0;
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let database = world.make_database().await?;
@@ -69,11 +71,38 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         rows.push(Row::new(at("p50"), quantile(0.5), Goal::None));
         rows.push(Row::new(at("p99"), quantile(0.99), Goal::AtMost(p99_ms_max)));
     }
-    // Last, since it needs both cores.
+    // Not before the latencies, since it needs both cores.
     let alone = write_again(&database, &world.make_database().await?, &performances, entries).await?;
     let peer = format!("the same entries without a node, {entries} a commit");
     rows.insert(1, row(Goal::None).against(peer, Figure::per_second(alone)));
+    if !world.quick {
+        world.postgres()?.execute(&database, "CHECKPOINT").await?;
+        rows.push(measure_with_snapshots(world, &node, scripts, most / 2.0).await?);
+    }
     Ok(rows)
+}
+
+/// The p99 over so long a time that each performance has its largest snapshot in it: some seconds may have none, or all of them.
+async fn measure_with_snapshots(
+    world: &World,
+    node: &Earlybird,
+    scripts: Vec<Churn>,
+    per_second: f64,
+) -> anyhow::Result<Row> {
+    let count = async || anyhow::Ok(read_metric(&node.read_metrics().await?, "earlybird_snapshots_total"));
+    let before = count().await?.unwrap_or_default();
+    let measured = Duration::from_secs_f64(ENTRIES_BETWEEN_SNAPSHOTS * f64::from(PERFORMANCES) / per_second);
+    let timing = Timing { per_second, warm_up: world.span().warm_up, measured };
+    let (latency, tally, _) = open(&node.dialer, scripts, timing).await?;
+    ensure!(tally.failed == 0, "commands failed at {per_second:.0}/s: {tally:?}");
+    let snapshots = count().await?.unwrap_or_default() - before;
+    ensure!(snapshots >= f64::from(PERFORMANCES), "only {snapshots} snapshots were made in {measured:.0?}");
+    let what = format!("churn at {per_second:.0}/s for {measured:.0?}, with {snapshots} snapshots: p99");
+    Ok(Row::new(what, Figure::milliseconds(quantile_ms(&latency, 0.99)), Goal::AtMost(P99_AT_HALF_MS_MAX)))
+}
+
+fn read_metric(metrics: &str, name: &str) -> Option<f64> {
+    metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?.parse().ok()
 }
 
 /// Performances by their whole names, and who buys.
@@ -90,10 +119,7 @@ async fn put_on_sale(node: &Earlybird) -> anyhow::Result<(Vec<String>, Vec<Churn
 
 /// How many entries a commit of a node has on average.
 fn entries_per_commit(metrics: &str) -> Option<usize> {
-    let read = |name: &str| {
-        let value = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?;
-        value.parse::<f64>().ok()
-    };
+    let read = |name| read_metric(metrics, name);
     let average = read("earlybird_commit_entries_sum")? / read("earlybird_commit_entries_count")?;
     (average >= 1.0).then_some(average.round() as usize)
 }

@@ -354,6 +354,7 @@ impl ActorState {
     fn push_to_lane(&self, state: &State, commands: Vec<DecidedCommand>) {
         if !commands.is_empty() {
             fail::fail_point!("shard-hand-on");
+            self.shard.set_live_records(state.records());
             self.lane.push(ShardBatch {
                 shard: Arc::clone(&self.shard),
                 commands,

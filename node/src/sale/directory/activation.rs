@@ -292,6 +292,7 @@ impl Directory {
             Shard::new(info, epoch, lease, state, self.parts.config.inbox_capacity, generation, clock);
         shard.set_last_entry_time(last_at);
         shard.set_erasures(erasures);
+        shard.set_live_records(shard.read_state(State::records));
         shard.set_newest_snapshot(snapshot, snapshot_records);
         shard.add_late_offers(unheard.into_iter());
         let shard = Arc::new(shard);

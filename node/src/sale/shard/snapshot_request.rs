@@ -9,6 +9,9 @@ use earlybird_persistence::Epoch;
 use super::Shard;
 use crate::catalog::PerformanceInfo;
 
+/// A snapshot of so many records keeps the database busy for some 25 ms.
+const SMALL_RECORDS_MAX: u64 = 100_000;
+
 /// Asks for a snapshot of a performance. Thousands may wait, so none keeps a state in memory.
 pub(crate) struct SnapshotRequest {
     pub(crate) performance: Arc<PerformanceInfo>,
@@ -58,18 +61,29 @@ impl Shard {
         self.snapshots.records.store(records as u64, Ordering::Relaxed);
     }
 
-    /// Whether a snapshot is due at this entry, which then counts as requested. It is due after `every_entries`, or later for a large state:
-    /// after twice as many entries as the last one had records. A snapshot writes every record again, and the sale shares its database
-    /// with that.
+    /// Records how large the state is now.
+    pub(in crate::sale) fn set_live_records(&self, records: usize) {
+        self.snapshots.live_records.store(records as u64, Ordering::Relaxed);
+    }
+
+    /// Whether a snapshot is due at this entry, which then counts as requested.
     pub(in crate::sale) fn take_due_snapshot(&self, sequence: Sequence, every_entries: u64) -> bool {
-        let SnapshotPace { requested, records, .. } = &self.snapshots;
+        let SnapshotPace { requested, records, live_records, .. } = &self.snapshots;
         let entries = sequence.0.saturating_sub(requested.load(Ordering::Relaxed));
-        let is_due = entries >= every_entries.max(records.load(Ordering::Relaxed).saturating_mul(2));
+        let [records, live_records] = [records, live_records].map(|count| count.load(Ordering::Relaxed));
+        let is_due = entries >= every_entries && is_worth_a_snapshot(entries, records, live_records);
         if is_due {
             requested.store(sequence.0, Ordering::Relaxed);
         }
         is_due
     }
+}
+
+/// Whether a snapshot of `live_records` is worth what it costs, so many entries after one of `records`. It writes every record again, and the
+/// sale shares its database with that. So it waits for twice as many entries as the last one had records; a large one also until it halves
+/// what a recovery reads, which it does not while each entry adds a remembered request.
+fn is_worth_a_snapshot(entries: u64, records: u64, live_records: u64) -> bool {
+    entries >= 2 * records && (live_records <= SMALL_RECORDS_MAX || records + entries >= 2 * live_records)
 }
 
 /// What a shard knows for its next snapshot.
@@ -79,7 +93,23 @@ pub(super) struct SnapshotPace {
     requested: AtomicU64,
     /// Number of records in the newest snapshot.
     records: AtomicU64,
+    /// The same in the state.
+    live_records: AtomicU64,
     /// By its time the store tells the last entry from another of its number, after a failover of the database.
     last_entry_ms: AtomicU64,
     erasures: AtomicU64,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_snapshot_has_to_halve_a_recovery() {
+        assert!(is_worth_a_snapshot(50_000, 0, 80_000), "it is small");
+        assert!(!is_worth_a_snapshot(150_000, 80_000, 80_000));
+        assert!(!is_worth_a_snapshot(900_000, 80_000, 980_000), "it is as long as what it replaces");
+        assert!(is_worth_a_snapshot(900_000, 80_000, 400_000));
+        assert!(is_worth_a_snapshot(2_000_000, 1_000_000, 1_000_000));
+    }
 }
