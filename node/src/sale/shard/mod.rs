@@ -226,7 +226,7 @@ impl Shard {
 
     /// Reads the state, which may be a few milliseconds ahead of the durable journal. Must be quick, since the actor waits.
     pub fn read_state<R>(&self, look: impl FnOnce(&State) -> R) -> R {
-        look(&self.state.read())
+        look(&self.lock_for_reading())
     }
 
     /// Waits until all entries up to `sequence` are durable.

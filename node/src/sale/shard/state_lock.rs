@@ -1,11 +1,11 @@
-//! The lock of the state, for others than the actor who need it alone; and the end of the state.
+//! The lock of the state, for others than the actor; and the end of the state.
 
 use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_engine::State;
-use parking_lot::RwLockWriteGuard;
+use parking_lot::{RwLockReadGuard, RwLockWriteGuard};
 
 use super::Shard;
 use crate::runtime::blocking::block_here;
@@ -13,6 +13,9 @@ use crate::runtime::low_priority::drop_in_thread;
 
 /// A state with more records takes longer to drop than a thread to start.
 const DROPPED_HERE_RECORDS_MAX: usize = 10_000;
+
+/// Whoever waits longer for the lock gives the other tasks of their thread to another one, and the timers of the runtime if it drives those.
+const WAIT_HERE_MAX: Duration = Duration::from_millis(1);
 
 /// The last one to let go of a shard is often a session, just when the performance has a new owner and commands wait.
 impl Drop for Shard {
@@ -35,8 +38,11 @@ impl Shard {
 
     /// Waits for the lock. The actor may have it for a command that takes long.
     pub(in crate::sale) fn lock_state(&self) -> RwLockWriteGuard<'_, State> {
-        self.state
-            .try_write_for(Duration::from_millis(1))
-            .unwrap_or_else(|| block_here(|| self.state.write()))
+        self.state.try_write_for(WAIT_HERE_MAX).unwrap_or_else(|| block_here(|| self.state.write()))
+    }
+
+    /// The same for whoever only looks.
+    pub(super) fn lock_for_reading(&self) -> RwLockReadGuard<'_, State> {
+        self.state.try_read_for(WAIT_HERE_MAX).unwrap_or_else(|| block_here(|| self.state.read()))
     }
 }
