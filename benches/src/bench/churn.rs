@@ -71,7 +71,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         rows.push(Row::new(at("p50"), quantile(0.5), Goal::None));
         rows.push(Row::new(at("p99"), quantile(0.99), Goal::AtMost(p99_ms_max)));
     }
-    // Not before the latencies, since it needs both cores.
+    // After the short runs, which it would disturb: it needs both cores.
     let alone = write_again(&database, &world.make_database().await?, &performances, entries).await?;
     let peer = format!("the same entries without a node, {entries} a commit");
     rows.insert(1, row(Goal::None).against(peer, Figure::per_second(alone)));

@@ -92,8 +92,15 @@ pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
         Form::V2 => encode(&SnapshotV2::from(SnapshotV3::from(SnapshotV4::from(snapshot.clone())))),
         Form::V3 => encode(&SnapshotV3::from(SnapshotV4::from(snapshot.clone()))),
         Form::V4 => encode(&SnapshotV4::from(snapshot.clone())),
-        Form::V5 => encode(snapshot),
-        _ => encode(&(snapshot, snapshot.last_paused_hold)),
+        _ => encode_since_form_5(snapshot, 0),
+    }
+}
+
+/// The same from form 5 on, wherever its requests are. `room` is how many bytes are expected.
+pub(crate) fn encode_since_form_5(snapshot: &Snapshot<impl Serialize>, room: usize) -> Vec<u8> {
+    match snapshot.form {
+        Form::V5 => encode_with_room(snapshot, room),
+        _ => encode_with_room(&(snapshot, snapshot.last_paused_hold), room),
     }
 }
 
@@ -124,7 +131,7 @@ fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     encode_with_room(value, USUAL_ENTRY_BYTES)
 }
 
-pub(crate) fn encode_with_room<T: Serialize>(value: &T, bytes: usize) -> Vec<u8> {
+fn encode_with_room<T: Serialize>(value: &T, bytes: usize) -> Vec<u8> {
     postcard::to_extend(value, Vec::with_capacity(bytes))
         .expect("postcard writes every type that this crate derives")
 }

@@ -3,7 +3,7 @@
 use serde::ser::SerializeSeq;
 use serde::{Serialize, Serializer};
 
-use crate::codec::encode_with_room;
+use crate::codec::encode_since_form_5;
 use crate::state::requests::Requests;
 use crate::{Form, Sequence, State, encode_snapshot};
 
@@ -54,11 +54,11 @@ impl SnapshotSource {
     #[must_use]
     pub fn encode(self) -> Vec<u8> {
         let Self(state) = self;
-        if state.form < Form::V6 {
+        if state.form < Form::V5 {
             return encode_snapshot(&state.snapshot());
         }
         let snapshot = state.snapshot_with(BorrowedRequests(&state.requests));
-        encode_with_room(&(&snapshot, snapshot.last_paused_hold), state.records() * USUAL_REQUEST_BYTES)
+        encode_since_form_5(&snapshot, state.records() * USUAL_REQUEST_BYTES)
     }
 }
 

@@ -3,7 +3,7 @@
 pub(crate) mod buyers;
 pub(crate) mod free_map;
 pub(crate) mod holds;
-pub(crate) mod key_index;
+mod key_index;
 pub(crate) mod orders;
 mod paged_list;
 pub(crate) mod requests;

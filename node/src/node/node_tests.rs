@@ -470,3 +470,15 @@ async fn a_node_that_drains_answers_what_it_took_and_takes_no_more() {
     assert_eq!(shard.read_state(|state| state.counts().held), acknowledged);
     node.drain().await;
 }
+
+/// Waits until the store has a snapshot of this entry, or of a later one.
+pub(crate) async fn until_snapshot(node: &Node, shard: &Shard, entry: u64) {
+    let latest =
+        async || node.store.latest_snapshot(&shard.performance().id).await.expect("the store answers");
+    let stored = async {
+        while latest().await.is_none_or(|snapshot| snapshot.sequence.0 < entry) {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(20), stored).await.expect("a snapshot is made");
+}

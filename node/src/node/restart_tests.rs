@@ -1,11 +1,9 @@
 //! What a node that runs again on its store knows of the runs before.
 
-use std::time::Duration;
-
 use earlybird_engine::{HoldId, Millis, SeatIndex, SeatStatus};
 
 use super::Node;
-use super::node_tests::{House, held, hold, until};
+use super::node_tests::{House, held, hold, until, until_snapshot};
 use crate::config::{Config, LaneConfig, ShardConfig};
 
 /// It is of the journal alone, without the numbers that the new run skips. When it is due follows from the size of the one before it.
@@ -27,13 +25,7 @@ async fn a_start_that_has_replayed_much_leaves_a_snapshot() {
         let shard = ShardConfig { snapshot_every_entries: 1, ..ShardConfig::default() };
         let (node, shard) = house.start(&Config { shard, ..Config::default() }).await;
         let id = &shard.performance().id;
-        let stored = async {
-            let latest = async || node.store.latest_snapshot(id).await.expect("the store answers");
-            while latest().await.is_none_or(|snapshot| snapshot.sequence.0 < last) {
-                tokio::time::sleep(Duration::from_millis(5)).await;
-            }
-        };
-        tokio::time::timeout(Duration::from_secs(20), stored).await.expect("nobody has to buy for it");
+        until_snapshot(&node, &shard, last).await;
         let report = node.audit_performance(id).await.expect("the journal is read");
         assert!(report.clean, "{report:?}");
         node.drain().await;

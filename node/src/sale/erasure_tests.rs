@@ -15,7 +15,7 @@ use super::{ErasureOutcome, erase_suspended, plan_erasure};
 use crate::config::{Config, NodeConfig, ShardConfig};
 use crate::jobs::{Arguments, StepError};
 use crate::node::Node;
-use crate::node::node_tests::{House, command, held, hold, provider};
+use crate::node::node_tests::{House, command, held, hold, provider, until_snapshot};
 use crate::payments::PaymentOutcome;
 use crate::sale::directory::recovery::{complete_state, recover_state};
 use crate::sale::reply::{Failure, Unavailable};
@@ -190,13 +190,7 @@ async fn no_snapshot_brings_a_name_back() {
     for number in 3..30 {
         held(shard.submit_and_wait(hold(number, &format!("buyer-{number}"), number.into()), None).await);
     }
-    let stored = async {
-        let latest = async || node.store.latest_snapshot(&id).await.expect("the store answers");
-        while latest().await.is_none_or(|snapshot| snapshot.sequence.0 <= 2) {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    timeout(Duration::from_secs(20), stored).await.expect("snapshots go on after an erasure");
+    until_snapshot(&node, &shard, 3).await;
     let report = node.audit_performance(&id).await.expect("the journal is read");
     assert!(report.clean, "{report:?}");
     node.drain().await;

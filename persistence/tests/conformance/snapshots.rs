@@ -74,29 +74,27 @@ pub(crate) async fn a_hash_of_a_state_outlives_its_snapshot(fixture: &Fixture) {
     assert_eq!(fixture.snapshots("a").await, [20, 30]);
 }
 
-/// Whoever started from it would go on with that time.
-pub(crate) async fn a_damaged_time_of_a_snapshot_is_named(fixture: &Fixture) {
-    let writer = writer_of_journal(fixture).await;
-    put(fixture, writer, 10, "state").await.unwrap();
-    fixture.store.close().await;
-    fixture.run("UPDATE snapshot SET at_ms = at_ms + 4294967296").await;
-    let store = open(&fixture.url).await.unwrap();
-    let found = store.latest_snapshot(&"a".into()).await;
-    let is_named = |what: &str| what.starts_with("a has a damaged time in its snapshot 10");
-    assert!(matches!(&found, Err(StoreError::Corrupt { what }) if is_named(what)), "{found:?}");
-    store.close().await;
-}
-
-pub(crate) async fn a_snapshot_that_has_come_to_another_performance_is_named(fixture: &Fixture) {
+/// What the store says of the snapshot of a performance, after that of "a" was damaged.
+async fn read_damaged(fixture: &Fixture, damage: &str, performance: &str) -> String {
     let writer = writer_of_journal(fixture).await;
     put(fixture, writer, 10, "\x07\x00 of form 7").await.unwrap();
     fixture.store.close().await;
-    fixture.run("UPDATE snapshot SET performance_id = 'c'").await;
+    fixture.run(&format!("UPDATE snapshot SET {damage}")).await;
     let store = open(&fixture.url).await.unwrap();
-    let found = store.latest_snapshot(&"c".into()).await;
-    let is_named = |what: &str| what == "c has no hash for its snapshot 10";
-    assert!(matches!(&found, Err(StoreError::Corrupt { what }) if is_named(what)), "{found:?}");
+    let found = store.latest_snapshot(&performance.into()).await;
     store.close().await;
+    let Err(StoreError::Corrupt { what }) = found else { panic!("{found:?}") };
+    what
+}
+
+/// Whoever started from it would go on with that time.
+pub(crate) async fn a_damaged_time_of_a_snapshot_is_named(fixture: &Fixture) {
+    let what = read_damaged(fixture, "at_ms = at_ms + 4294967296", "a").await;
+    assert!(what.starts_with("a has a damaged time in its snapshot 10"), "{what}");
+}
+
+pub(crate) async fn a_snapshot_that_has_come_to_another_performance_is_named(fixture: &Fixture) {
+    assert_eq!(read_damaged(fixture, "performance_id = 'c'", "c").await, "c has no hash for its snapshot 10");
 }
 
 pub(crate) async fn an_older_snapshot_is_not_kept(fixture: &Fixture) {

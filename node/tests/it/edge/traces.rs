@@ -95,6 +95,17 @@ fn hold(buyer: &str, seat: u32) -> v1::HoldSeatsRequest {
     }
 }
 
+fn payment_of(hold: v1::Hold) -> v1::PayHoldRequest {
+    v1::PayHoldRequest {
+        hold: hold.name,
+        buyer_id: hold.buyer_id,
+        amount_minor: hold.amount_minor,
+        payment_key: "key".into(),
+        request_id: request_id(),
+        ..Default::default()
+    }
+}
+
 #[tokio::test]
 async fn a_purchase_is_a_trace_from_its_caller_to_the_payment_provider() {
     let (receiver, provider) = (Receiver::start().await, provider(1.0).await);
@@ -117,14 +128,7 @@ async fn a_purchase_is_a_trace_from_its_caller_to_the_payment_provider() {
 
     let held = seating.hold_seats(in_trace(with(&shop, hold("cleo", 2)), TRACE, "01")).await;
     let held = held.expect("a free seat").into_inner();
-    let pay = v1::PayHoldRequest {
-        hold: held.name,
-        buyer_id: "cleo".into(),
-        amount_minor: held.amount_minor,
-        payment_key: "key".into(),
-        request_id: request_id(),
-        ..Default::default()
-    };
+    let pay = payment_of(held);
     let mut orders = OrdersClient::new(server.channel());
     orders.pay_hold(in_trace(with(&shop, pay), TRACE, "01")).await.expect("the payment goes through");
 
@@ -212,14 +216,7 @@ async fn the_payment_provider_is_told_the_trace() {
     catalog(&server).create_performance(performance("night")).await.expect("all is well");
     let held = SeatingClient::new(server.channel()).hold_seats(hold("ann", 0)).await;
     let held = held.expect("a free seat").into_inner();
-    let pay = v1::PayHoldRequest {
-        hold: held.name,
-        buyer_id: "ann".into(),
-        amount_minor: held.amount_minor,
-        payment_key: "key".into(),
-        request_id: request_id(),
-        ..Default::default()
-    };
+    let pay = payment_of(held);
     let mut orders = OrdersClient::new(server.channel());
     tokio::spawn(async move { orders.pay_hold(in_trace(Request::new(pay), TRACE, "01")).await });
 

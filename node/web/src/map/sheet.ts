@@ -1,4 +1,4 @@
-// A clear canvas over the tiles. It costs each frame in which it is drawn on all of its pixels, and nothing while it is empty.
+// A clear canvas over the tiles. To draw on it copies all of its pixels, so it is hidden while it is empty, and moved instead of drawn anew.
 
 import type { Size, View } from "./view";
 
