@@ -97,13 +97,19 @@ impl Crowd {
         Self { shared, buyers: crowd }
     }
 
-    /// Waits until so many holds are kept.
-    pub(crate) async fn until_acknowledged(&self, kept: usize) {
-        let enough = async || {
-            *self.shared.waited_for_at.lock() = Some(Instant::now());
-            (self.acknowledged() >= kept).then_some(())
-        };
-        eventually("so many holds are acknowledged", enough).await;
+    /// Waits until so many holds are kept, for as long as further ones come: hundreds of them take thousands of calls.
+    pub(crate) async fn until_acknowledged(&self, wanted: usize) {
+        loop {
+            let kept = self.acknowledged();
+            let has_more = async || {
+                *self.shared.waited_for_at.lock() = Some(Instant::now());
+                (kept >= wanted || self.acknowledged() > kept).then_some(())
+            };
+            eventually(&format!("another hold is acknowledged, after {kept} of {wanted}"), has_more).await;
+            if kept >= wanted {
+                return;
+            }
+        }
     }
 
     /// Holds kept so far.
