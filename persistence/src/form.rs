@@ -20,13 +20,15 @@ impl Form {
     /// The form of every release before there were forms.
     pub const FIRST: Self = Self(2);
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self(7);
+    pub const NEWEST: Self = Self(8);
     /// From this form on, the entries of a performance that are committed together share a row of the journal.
     pub(crate) const SHARED_ROWS: Self = Self(4);
     /// From this form on, the names of buyers stand before everything else in entries and snapshots, and are kept beside the journal.
     pub(crate) const NAMES_APART: Self = Self(5);
     /// From this form on, a row has of each entry what differs from the one before, and one seed for the salts of all its names.
     pub(crate) const PACKED_ROWS: Self = Self(7);
+    /// From this form on, PostgreSQL has a large snapshot in parts.
+    pub(crate) const SNAPSHOT_PARTS: Self = Self(8);
 
     /// The schema's version from the beginning of this form on.
     pub(crate) fn schema(self) -> i64 {
@@ -65,7 +67,8 @@ macro_rules! additions {
             "venue_summaries",
             "causes",
             "commit_copies",
-            "outbox_copies"
+            "outbox_copies",
+            "snapshot_parts"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

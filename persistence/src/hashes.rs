@@ -60,9 +60,23 @@ impl StateHash {
     /// The hash of the state with this snapshot.
     #[must_use]
     pub fn new(body: &[u8], made_by: &str) -> Self {
+        Self::with_pauses(body, made_by, &|| ())
+    }
+
+    /// The same beside a sale: it calls `pause` after each mebibyte.
+    #[must_use]
+    pub fn with_pauses(body: &[u8], made_by: &str, pause: &dyn Fn()) -> Self {
         let (names, rest) = body.split_at(names_in(body).1.end);
         let names = count_names(body).map(|_| Hash::of(&[names]));
-        Self { hash: Hash::of(&[rest]), names, made_by: made_by.into() }
+        let mut context = digest::Context::new(&digest::SHA256);
+        let whole = rest.chunks_exact(1 << 20);
+        let last = whole.remainder();
+        for piece in whole {
+            context.update(piece);
+            pause();
+        }
+        context.update(last);
+        Self { hash: Hash(context.finish().as_ref().to_vec()), names, made_by: made_by.into() }
     }
 
     /// Whether it is the hash of the state with this snapshot.

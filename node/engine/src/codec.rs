@@ -56,7 +56,7 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
         // The form of today first: a recovery reads millions of them.
-        [5..=7, ..] => decode::<ReadEntry>(bytes)?.into_entry().ok_or(CodecError::Buyers),
+        [5..=8, ..] => decode::<ReadEntry>(bytes)?.into_entry().ok_or(CodecError::Buyers),
         [4, ..] => decode::<EntryV4>(bytes).map(Into::into),
         [3, ..] => decode::<EntryV3>(bytes).map(EntryV4::from).map(Into::into),
         [2, ..] => decode::<EntryV2>(bytes).map(EntryV3::from).map(EntryV4::from).map(Into::into),
@@ -111,7 +111,7 @@ pub(crate) fn encode_since_form_5(snapshot: &Snapshot<impl Serialize>, room: usi
 pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
-        [6 | 7, ..] => decode::<(Snapshot, u64)>(bytes).map(|(mut snapshot, last_paused_hold)| {
+        [6..=8, ..] => decode::<(Snapshot, u64)>(bytes).map(|(mut snapshot, last_paused_hold)| {
             snapshot.last_paused_hold = last_paused_hold;
             snapshot
         }),

@@ -18,11 +18,12 @@ impl Form {
     pub const V5: Self = Self(5);
     pub const V6: Self = Self(6);
     pub const V7: Self = Self(7);
+    pub const V8: Self = Self(8);
 
     /// The oldest that can still be written.
     pub const OLDEST: Self = Self::V2;
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self::V7;
+    pub const NEWEST: Self = Self::V8;
 
     /// The form of this number, if it can be written.
     #[must_use]

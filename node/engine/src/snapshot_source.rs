@@ -9,6 +9,8 @@ use crate::{Form, Sequence, State, encode_snapshot};
 
 /// Room for a request that was answered with a hold.
 const USUAL_REQUEST_BYTES: usize = 64;
+/// So many take about a millisecond.
+const REQUESTS_BETWEEN_PAUSES: u32 = 8_192;
 
 /// A copy of a state that is only good for making its snapshot: it cannot find a request by its id.
 #[derive(Debug)]
@@ -50,24 +52,32 @@ impl SnapshotSource {
         self.0.records()
     }
 
-    /// The bytes that [`encode_snapshot`] gives.
+    /// The bytes that [`encode_snapshot`] gives. It calls `pause` after each few thousand requests.
     #[must_use]
-    pub fn encode(self) -> Vec<u8> {
+    pub fn encode(self, pause: &dyn Fn()) -> Vec<u8> {
         let Self(state) = self;
         if state.form < Form::V5 {
             return encode_snapshot(&state.snapshot());
         }
-        let snapshot = state.snapshot_with(BorrowedRequests(&state.requests));
+        let snapshot = state.snapshot_with(BorrowedRequests { requests: &state.requests, pause });
         encode_since_form_5(&snapshot, state.records() * USUAL_REQUEST_BYTES)
     }
 }
 
-struct BorrowedRequests<'s>(&'s Requests);
+struct BorrowedRequests<'s> {
+    requests: &'s Requests,
+    pause: &'s dyn Fn(),
+}
 
 impl Serialize for BorrowedRequests<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut list = serializer.serialize_seq(Some(self.0.count_remembered()))?;
-        self.0.iter().try_for_each(|answered| list.serialize_element(answered))?;
+        let mut list = serializer.serialize_seq(Some(self.requests.count_remembered()))?;
+        for (written, answered) in (1_u32..).zip(self.requests.iter()) {
+            list.serialize_element(answered)?;
+            if written % REQUESTS_BETWEEN_PAUSES == 0 {
+                (self.pause)();
+            }
+        }
         list.end()
     }
 }

@@ -4,6 +4,7 @@
 -- No lock on the owner: a handoff would wait for it, with nobody served, and to write many megabytes takes a while. An owner that has just
 -- changed does no harm, since written entries do not change, nor does what follows from them. But names may have been erased since the
 -- journal was read ($12): whoever erases one waits for this statement, or this one for them, and then there is nothing to keep.
+-- A large one has $14 parts, written before under the number $13. A failover may have lost some of them.
 WITH owned AS MATERIALIZED (
     SELECT bucket FROM bucket_owner WHERE bucket = $3 AND epoch = $4 AND incarnation = $7
 ),
@@ -19,6 +20,7 @@ wanted AS MATERIALIZED (
         AND (last.at_ms = $5
             OR EXISTS (SELECT FROM snapshot WHERE performance_id = $1 AND sequence = $2 AND at_ms = $5))
         AND NOT EXISTS (SELECT FROM snapshot WHERE performance_id = $1 AND sequence > $2)
+        AND (SELECT count(*) FROM snapshot_part WHERE performance_id = $1 AND attempt = $13::bigint) = $14
 ),
 pruned AS (
     DELETE FROM snapshot
@@ -27,12 +29,18 @@ pruned AS (
         AND sequence < CASE WHEN $8 THEN $2
             ELSE (SELECT max(sequence) FROM snapshot WHERE performance_id = $1 AND sequence < $2) END
 ),
+replaced AS (
+    DELETE FROM snapshot_part
+    WHERE EXISTS (SELECT FROM wanted)
+        AND performance_id = $1
+        AND attempt = (SELECT attempt FROM snapshot WHERE performance_id = $1 AND sequence = $2)
+),
 put AS (
-    INSERT INTO snapshot (performance_id, sequence, bucket, epoch, at_ms, body, rests, names_hash)
-    SELECT $1, $2, $3, $4, wanted.at_ms, $6, $8, $11::bytea FROM wanted
+    INSERT INTO snapshot (performance_id, sequence, bucket, epoch, at_ms, body, rests, names_hash, attempt)
+    SELECT $1, $2, $3, $4, wanted.at_ms, $6, $8, $11::bytea, $13::bigint FROM wanted
     ON CONFLICT (performance_id, sequence) DO UPDATE SET
         bucket = excluded.bucket, epoch = excluded.epoch, at_ms = excluded.at_ms, body = excluded.body,
-        rests = excluded.rests, names_hash = excluded.names_hash
+        rests = excluded.rests, names_hash = excluded.names_hash, attempt = excluded.attempt
 ),
 hashed AS (
     INSERT INTO state_hash (performance_id, sequence, hash, made_by, has_names)

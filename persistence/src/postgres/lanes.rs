@@ -22,8 +22,7 @@ use crate::options::StoreOptions;
 use crate::wait::{answer_within, free_within};
 
 use super::errors::KeepsConnection;
-use super::session::{Backend, Role, prepare};
-use super::writes::end_backends;
+use super::session::{Backend, Role, end_backends, prepare};
 
 /// A connection that was idle for longer is asked for a sign of life before a write is trusted to it: a write lost on a
 /// dead connection has an unknown outcome, a ping has none.

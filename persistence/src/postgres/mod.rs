@@ -26,7 +26,7 @@ mod receivers;
 mod seals;
 mod session;
 mod shows;
-mod writes;
+mod snapshots;
 
 use std::fmt;
 
@@ -87,7 +87,7 @@ macro_rules! on {
 use on;
 
 /// Runs a fenced write. Out of time or out of sight, it may still be committed.
-macro_rules! write {
+macro_rules! fenced {
     ($store:ident, |$connection:ident| $call:expr) => {{
         let unavailable = |source| AppendError::Unavailable { source };
         let mut lane = $store.writers.acquire().await.map_err(unavailable)?;
@@ -96,6 +96,8 @@ macro_rules! write {
         lane.settle(answered.map_err(|source| AppendError::Unknown { source }).flatten())
     }};
 }
+
+use fenced;
 
 impl PostgresStore {
     /// Opens the database and brings its schema up to date. Safe when several nodes do so at once.
@@ -122,7 +124,7 @@ impl PostgresStore {
                 continue;
             }
             let wait = self.options.lock_timeout;
-            let left = on!(self.readers, |connection| writes::end_backends(connection, &lost, wait))?;
+            let left = on!(self.readers, |connection| session::end_backends(connection, &lost, wait))?;
             if left > 0 {
                 return Err(StoreError::Unavailable {
                     source: Cause::TimedOut { waited_ms: whole_ms(wait) },
@@ -246,7 +248,7 @@ impl Store for PostgresStore {
         if plan.rows.is_empty() {
             return Ok(());
         }
-        write!(self, |connection| append::append(connection, &plan))
+        fenced!(self, |connection| append::append(connection, &plan))
     }
 
     async fn heads(
@@ -281,7 +283,7 @@ impl Store for PostgresStore {
 
     async fn put_snapshot(&self, snapshot: &SnapshotRow, writer: Incarnation) -> Result<(), AppendError> {
         check_snapshot(snapshot)?;
-        write!(self, |connection| writes::put_snapshot(connection, snapshot, writer))
+        self.write_snapshot(snapshot, writer).await
     }
 
     async fn state_hashes(
@@ -294,7 +296,7 @@ impl Store for PostgresStore {
     }
 
     async fn latest_snapshot(&self, performance: &PerformanceId) -> Result<Option<SnapshotRow>, StoreError> {
-        on!(self.readers, |connection| queries::latest_snapshot(connection, performance))
+        self.read_snapshot(performance).await
     }
 
     async fn order(

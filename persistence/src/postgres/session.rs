@@ -1,10 +1,12 @@
-//! What every connection is told first.
+//! What every connection is told first, and how the server process of a lost one is ended.
 
 use std::time::Duration;
 
 use sqlx::PgConnection;
 
+use crate::error::StoreError;
 use crate::options::{StoreOptions, whole_ms};
+use crate::queries::{saturating, store_error};
 
 /// What a connection is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -54,4 +56,19 @@ pub(super) async fn prepare(
             .fetch_one(connection)
             .await?;
     Ok(Backend { pid, started_us })
+}
+
+/// Ends server processes and waits for their end. Returns how many are left.
+pub(super) async fn end_backends(
+    connection: &mut PgConnection,
+    lost: &[Backend],
+    wait: Duration,
+) -> Result<i64, StoreError> {
+    sqlx::query_scalar(include_str!("../../sql/postgres/end_backends.sql"))
+        .bind(lost.iter().map(|backend| backend.pid).collect::<Vec<_>>())
+        .bind(lost.iter().map(|backend| backend.started_us).collect::<Vec<_>>())
+        .bind(saturating(whole_ms(wait)))
+        .fetch_one(connection)
+        .await
+        .map_err(store_error)
 }

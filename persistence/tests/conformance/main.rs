@@ -264,6 +264,7 @@ conformance! {
     snapshots::{
         the_newest_snapshot_is_the_latest,
         a_snapshot_may_be_repeated,
+        a_large_snapshot_comes_back_whole,
         a_hash_of_a_state_outlives_its_snapshot,
         a_damaged_time_of_a_snapshot_is_named,
         a_snapshot_that_has_come_to_another_performance_is_named,

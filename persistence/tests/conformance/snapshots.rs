@@ -1,7 +1,9 @@
 //! Snapshots: the newest two, under the fence.
 
 use bytes::Bytes;
-use earlybird_persistence::{AppendError, Sequence, SnapshotRow, StateHash, StoreError, open};
+use earlybird_persistence::{
+    AppendError, Erasure, Sequence, SnapshotRow, StateHash, StoreError, new_alias, open,
+};
 
 use crate::support::{Fixture, Writer, assert_fenced};
 
@@ -126,4 +128,49 @@ pub(crate) async fn a_stale_epoch_keeps_no_snapshot(fixture: &Fixture) {
     // So is another run under the same epoch.
     assert_fenced(put(fixture, Writer { run: old.run, ..new }, 30, "old").await, &[5]);
     assert_eq!(fixture.snapshots("a").await, [10, 20]);
+}
+
+/// PostgreSQL has it in parts of 512 KiB, behind the first of which there may be nothing.
+pub(crate) async fn a_large_snapshot_comes_back_whole(fixture: &Fixture) {
+    let (store, writer) = (&*fixture.store, writer_of_journal(fixture).await);
+    let large = |sequence: u64, name: &str, kibibytes: u32| {
+        let rest = (0..kibibytes << 10).map(|place| (place % 251) as u8 ^ sequence as u8);
+        let body: Bytes = [8, 1, name.len() as u8].into_iter().chain(name.bytes()).chain(rest).collect();
+        SnapshotRow {
+            state_hash: Some(StateHash::new(&body, "1.2.3")),
+            body,
+            ..snapshot(writer, sequence, "")
+        }
+    };
+    let is_latest = async |row: SnapshotRow| store.latest_snapshot(&"a".into()).await.unwrap() == Some(row);
+    for (sequence, kibibytes) in [(5, 511), (10, 1_024), (15, 512), (20, 600), (20, 1_300)] {
+        store.put_snapshot(&large(sequence, "ann", kibibytes), writer.run).await.unwrap();
+        let row = large(sequence, "ann", kibibytes);
+        assert!(row.state_hash.as_ref().unwrap().is_of(&row.body));
+        assert!(is_latest(row).await, "{kibibytes} KiB");
+    }
+    let (owner, alias) = ((writer.bucket, writer.epoch, writer.run), new_alias());
+    let erasure = Erasure {
+        performance: "a".into(),
+        owner,
+        buyer: "ann".into(),
+        alias: alias.clone(),
+        rows: Vec::new(),
+    };
+    assert!(store.erase_buyer(&erasure).await.unwrap());
+    // Of an entry that the journal does not have.
+    store.put_snapshot(&large(35, "ann", 600), writer.run).await.unwrap();
+    assert!(is_latest(large(20, alias.as_str(), 1_300)).await);
+
+    if fixture.url.starts_with("postgres") {
+        assert_eq!(fixture.stored("snapshot_part", "a").await, [15, 20, 20], "no others are left");
+        // As when a failover of the database loses a part.
+        let rule = "CREATE RULE lose AS ON INSERT TO snapshot_part WHERE new.part = 1 DO INSTEAD NOTHING";
+        fixture.run(rule).await;
+        store.put_snapshot(&large(25, "ben", 1_300), writer.run).await.unwrap();
+        assert!(is_latest(large(20, alias.as_str(), 1_300)).await);
+        fixture.run("DELETE FROM snapshot_part WHERE part = 2").await;
+        let read = open(&fixture.url).await.unwrap().latest_snapshot(&"a".into()).await.map(drop);
+        assert!(read.is_err_and(|error| error.to_string().contains("a has lost a part of its snapshot 20")));
+    }
 }

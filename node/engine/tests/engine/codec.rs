@@ -42,7 +42,7 @@ fn random_state(seed: u64) -> State {
 fn refuses_other_forms_and_more_or_fewer_bytes() {
     let bytes = encode_snapshot(&busy_state().snapshot());
     assert_eq!(decode_snapshot(&[]), Err(CodecError::Empty));
-    assert_eq!(decode_snapshot(&[8, 0]), Err(CodecError::UnknownForm(8)));
+    assert_eq!(decode_snapshot(&[9, 0]), Err(CodecError::UnknownForm(9)));
     assert_eq!(decode_entry(&[0]), Err(CodecError::UnknownForm(0)));
     let longer: Vec<u8> = bytes.iter().copied().chain([0]).collect();
     assert_eq!(decode_snapshot(&longer), Err(CodecError::TrailingBytes(1)));

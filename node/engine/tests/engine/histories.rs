@@ -266,7 +266,7 @@ impl World {
 
     /// Goes on from bytes: what is remembered must be all that there is, request ids included.
     fn restart(&mut self) {
-        let bytes = self.state.copy_for_snapshot().encode();
+        let bytes = self.state.copy_for_snapshot().encode(&|| ());
         assert_eq!(bytes, encode_snapshot(&self.state.snapshot()), "a copy gives the snapshot of its state");
         let snapshot = decode_snapshot(&bytes).expect("it was just encoded");
         let (layout, settings, seed) =

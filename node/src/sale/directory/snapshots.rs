@@ -12,6 +12,7 @@
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::thread;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -30,6 +31,8 @@ use crate::sale::shard::SnapshotRequest;
 pub(crate) const WAITING_MAX: usize = 65_536;
 /// How long the last entries of a copy may take to be durable.
 const DURABLE_WAIT_MAX: Duration = Duration::from_secs(5);
+/// After each millisecond of work on a large snapshot. A low priority is not enough: a thread keeps a core while the others queue at another.
+const PAUSE: Duration = Duration::from_millis(5);
 
 #[derive(Debug, thiserror::Error)]
 enum SnapshotError {
@@ -86,8 +89,10 @@ async fn make_snapshot(
     };
     let (sequence, form, rests, records) =
         (state.sequence(), state.form(), !state.has_deadlines(), state.records());
-    let body = Bytes::from(state.encode());
-    let state_hash = (form >= Form::V4).then(|| StateHash::new(&body, env!("CARGO_PKG_VERSION")));
+    let pause = || thread::sleep(PAUSE);
+    let body = Bytes::from(state.encode(&pause));
+    let state_hash =
+        (form >= Form::V4).then(|| StateHash::with_pauses(&body, env!("CARGO_PKG_VERSION"), &pause));
     let row = SnapshotRow {
         performance: info.id.clone(),
         bucket: info.bucket,

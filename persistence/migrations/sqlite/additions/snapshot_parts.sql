@@ -1,0 +1,2 @@
+-- Nothing: SQLite has each snapshot in one piece.
+SELECT 1;

@@ -1,0 +1,177 @@
+//! Snapshots on PostgreSQL. A large one is written in parts, with pauses: in one statement it would keep a core and the log of the database busy
+//! for a third of a second, and every commit would wait.
+//!
+//! ```text
+//! snapshot.body   the names of buyers, and one part's length of the rest    written last, with the fence
+//! snapshot_part   the others; the last one is shorter, if only by being empty
+//! ```
+//!
+//! So whoever erases a name finds all of them in the body.
+
+use std::time::Duration;
+
+use sqlx::PgConnection;
+use sqlx::postgres::PgArguments;
+use sqlx::query::Query;
+use tokio::time::{Instant, sleep};
+
+use super::errors::append_error;
+use super::{PostgresStore, fenced, on};
+use crate::batch::SnapshotRow;
+use crate::bodies::names_in;
+use crate::error::{AppendError, StoreError};
+use crate::hashes::Hash;
+use crate::ids::{Form, Incarnation, PerformanceId};
+use crate::queries::{postgres as queries, saturating, store_error};
+use crate::rows::corrupt;
+use crate::wait::answer_within;
+
+/// The database takes a few milliseconds for a part. Snapshots that are stored have this length in them, so it is that of form 8.
+const PART_BYTES: usize = 512 << 10;
+/// After a part is written or deleted, the database is left to the sale for so many times as long as that took.
+const PAUSE_TIMES: u32 = 4;
+/// A database that is far away takes long without being busy.
+const PAUSE_MAX: Duration = Duration::from_millis(100);
+
+/// A body as it is stored.
+struct SplitBody<'b> {
+    /// What the row of the snapshot has.
+    start: &'b [u8],
+    parts: Vec<&'b [u8]>,
+    /// Tells the parts from those that another node writes meanwhile. None if there are none.
+    attempt: Option<i64>,
+}
+
+impl<'b> SplitBody<'b> {
+    fn new(body: &'b [u8]) -> Self {
+        let Some(start) = find_start(body) else {
+            return Self { start: body, parts: Vec::new(), attempt: None };
+        };
+        let whole = body[start.len()..].chunks_exact(PART_BYTES);
+        let last = whole.remainder();
+        let attempt = uuid::Uuid::new_v4().as_u64_pair().0.cast_signed();
+        Self { start, parts: whole.chain([last]).collect(), attempt: Some(attempt) }
+    }
+}
+
+/// What the row of a snapshot has of its body, if there are parts behind it.
+fn find_start(body: &[u8]) -> Option<&[u8]> {
+    body.first().filter(|form| (Form::SNAPSHOT_PARTS..=Form::NEWEST).contains(&Form(**form)))?;
+    body.get(..names_in(body).1.end + PART_BYTES)
+}
+
+impl PostgresStore {
+    pub(super) async fn write_snapshot(
+        &self,
+        row: &SnapshotRow,
+        writer: Incarnation,
+    ) -> Result<(), AppendError> {
+        let performance = row.performance.as_str();
+        let body = SplitBody::new(&row.body);
+
+        // 1. The parts. Nobody reads them yet.
+        for (number, part) in (1_i64..).zip(&body.parts) {
+            let put = sqlx::query(include_str!("../../sql/postgres/put_snapshot_part.sql"))
+                .bind(performance)
+                .bind(body.attempt)
+                .bind(number)
+                .bind(row.sequence.0.cast_signed())
+                .bind(part);
+            self.change_part(put).await.map_err(|error| match error {
+                StoreError::Unavailable { source } => AppendError::Unavailable { source },
+                StoreError::Corrupt { what } | StoreError::Invalid { what } => AppendError::Invalid { what },
+            })?;
+        }
+
+        // 2. The snapshot. If nobody knows whether it is there, its parts stay until there is a later one.
+        let written = fenced!(self, |connection| put_row(connection, row, &body, writer));
+
+        // 3. The parts of older ones, and of this one if it was not kept. What is left after a failure goes with the next snapshot.
+        if matches!(written, Ok(()) | Err(AppendError::Fenced { .. })) {
+            let sql = include_str!("../../sql/postgres/forget_snapshot_part.sql");
+            let forget = || sqlx::query(sql).bind(performance).bind(body.attempt);
+            while let Ok(true) = self.change_part(forget()).await {}
+        }
+        written
+    }
+
+    /// Runs a statement, and pauses if it has changed something. Returns whether it has.
+    async fn change_part(&self, query: Query<'_, sqlx::Postgres, PgArguments>) -> Result<bool, StoreError> {
+        let began = Instant::now();
+        let done =
+            on!(self.workers, |connection| async { query.execute(connection).await.map_err(store_error) })?;
+        let has_changed = done.rows_affected() > 0;
+        if has_changed {
+            sleep((began.elapsed() * PAUSE_TIMES).min(PAUSE_MAX)).await;
+        }
+        Ok(has_changed)
+    }
+
+    pub(super) async fn read_snapshot(
+        &self,
+        performance: &PerformanceId,
+    ) -> Result<Option<SnapshotRow>, StoreError> {
+        let mut incomplete = None;
+        loop {
+            let found = on!(self.readers, |connection| queries::latest_snapshot(connection, performance))?;
+            let Some(row) = found else { return Ok(None) };
+            if find_start(&row.body).is_none() {
+                return Ok(Some(row));
+            }
+            if let Some(body) = self.read_parts(&row).await? {
+                return Ok(Some(SnapshotRow { body: body.into(), ..row }));
+            }
+            // A later snapshot may have taken its place meanwhile.
+            if incomplete.replace(row.sequence) == Some(row.sequence) {
+                let what = format_args!("has lost a part of its snapshot {}", row.sequence);
+                return Err(corrupt(performance.as_str(), what));
+            }
+        }
+    }
+
+    /// The whole body of a snapshot. None if a part is missing.
+    async fn read_parts(&self, row: &SnapshotRow) -> Result<Option<Vec<u8>>, StoreError> {
+        let mut body = row.body.to_vec();
+        for number in 1_i64.. {
+            let query = sqlx::query_scalar(include_str!("../../sql/postgres/snapshot_part.sql"))
+                .bind(row.performance.as_str())
+                .bind(row.sequence.0.cast_signed())
+                .bind(number);
+            let found: Option<Vec<u8>> = on!(self.readers, |connection| async {
+                query.fetch_optional(connection).await.map_err(store_error)
+            })?;
+            let Some(part) = found else { return Ok(None) };
+            body.extend_from_slice(&part);
+            if part.len() < PART_BYTES {
+                break;
+            }
+        }
+        Ok(Some(body))
+    }
+}
+
+async fn put_row(
+    connection: &mut PgConnection,
+    row: &SnapshotRow,
+    body: &SplitBody<'_>,
+    writer: Incarnation,
+) -> Result<(), AppendError> {
+    let query = sqlx::query_scalar(include_str!("../../sql/postgres/put_snapshot.sql"))
+        .bind(row.performance.as_str())
+        .bind(row.sequence.0.cast_signed())
+        .bind(i32::from(row.bucket.number()))
+        .bind(row.epoch.0.cast_signed())
+        .bind(row.at.0.cast_signed())
+        .bind(body.start)
+        .bind(writer.0.cast_signed())
+        .bind(row.rests)
+        .bind(row.state_hash.as_ref().map(|state| state.hash.as_bytes()))
+        .bind(row.state_hash.as_ref().map(|state| &*state.made_by))
+        .bind(row.state_hash.as_ref().and_then(|state| state.names.as_ref()).map(Hash::as_bytes))
+        .bind(saturating(row.erasures))
+        .bind(body.attempt)
+        .bind(saturating(body.parts.len() as u64));
+    // All rows, not one: only the end of the answer comes after the commit.
+    let owned: Vec<bool> = query.fetch_all(connection).await.map_err(append_error)?;
+    if owned == [true] { Ok(()) } else { Err(AppendError::Fenced { buckets: vec![row.bucket] }) }
+}
