@@ -25,6 +25,8 @@ const P99_MS_MAX: f64 = 50.0;
 const P99_AT_HALF_MS_MAX: f64 = 30.0;
 /// From one snapshot of a performance to the next, once it remembers its million requests.
 const ENTRIES_BETWEEN_SNAPSHOTS: f64 = 2_000_000.0;
+/// Files of 16 MiB that PostgreSQL's log takes from one such snapshot of each performance to the next.
+const LOG_FILES: usize = 48;
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let database = world.make_database().await?;
@@ -58,8 +60,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         let old = Figure::per_second(median(old_rates));
         rows.push(row(Goal::TimesPeer(TIMES_OLD)).against("the older release", old));
     }
-    // A database that has run for a while uses the files of its log again. A new one makes each of them while a commit waits.
-    world.postgres()?.execute(&database, "CHECKPOINT").await?;
+    make_log_files(world, &database).await?;
     for (per_second, p99_ms_max) in [(PER_SECOND_MIN / 2.0, P99_MS_MAX), (most / 2.0, P99_AT_HALF_MS_MAX)] {
         let span = world.span();
         let timing = Timing { per_second, warm_up: span.warm_up, measured: span.measured * 2 };
@@ -80,6 +81,13 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         rows.push(measure_with_snapshots(world, &node, scripts, most / 2.0).await?);
     }
     Ok(rows)
+}
+
+/// A database that has run for a while uses the files of its log again. A new one makes each of them while a commit waits.
+async fn make_log_files(world: &World, database: &str) -> anyhow::Result<()> {
+    let files = if world.quick { 0 } else { LOG_FILES };
+    let next_file = "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal();";
+    Ok(world.postgres()?.execute(database, &(next_file.repeat(files) + "CHECKPOINT")).await?)
 }
 
 /// The p99 over so long a time that each performance has its largest snapshot in it: some seconds may have none, or all of them.
