@@ -68,7 +68,8 @@ macro_rules! additions {
             "causes",
             "commit_copies",
             "outbox_copies",
-            "snapshot_parts"
+            "snapshot_parts",
+            "statistics"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -13,7 +13,7 @@ use std::time::Duration;
 use sqlx::PgConnection;
 use sqlx::postgres::PgArguments;
 use sqlx::query::Query;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 use super::errors::append_error;
 use super::{PostgresStore, fenced, on};
@@ -28,10 +28,9 @@ use crate::wait::answer_within;
 
 /// The database takes a few milliseconds for a part. Snapshots that are stored have this length in them, so it is that of form 8.
 const PART_BYTES: usize = 512 << 10;
-/// After a part is written or deleted, the database is left to the sale for so many times as long as that took.
-const PAUSE_TIMES: u32 = 4;
-/// A database that is far away takes long without being busy.
-const PAUSE_MAX: Duration = Duration::from_millis(100);
+/// After a part is written or deleted: ten megabytes a second. What comes faster gathers in the system's cache, and commits wait while that
+/// is written out.
+const PAUSE: Duration = Duration::from_millis(50);
 
 /// A body as it is stored.
 struct SplitBody<'b> {
@@ -97,12 +96,11 @@ impl PostgresStore {
 
     /// Runs a statement, and pauses if it has changed something. Returns whether it has.
     async fn change_part(&self, query: Query<'_, sqlx::Postgres, PgArguments>) -> Result<bool, StoreError> {
-        let began = Instant::now();
         let done =
             on!(self.workers, |connection| async { query.execute(connection).await.map_err(store_error) })?;
         let has_changed = done.rows_affected() > 0;
         if has_changed {
-            sleep((began.elapsed() * PAUSE_TIMES).min(PAUSE_MAX)).await;
+            sleep(PAUSE).await;
         }
         Ok(has_changed)
     }

@@ -1,0 +1,2 @@
+-- Nothing: SQLite gathers no statistics by itself.
+SELECT 1;
