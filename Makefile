@@ -143,6 +143,10 @@ measure-map: ## Measure how fast the seat map is: 50,000 seats of which 2,000 ch
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; export CHROMIUM=$$(scripts/ensure-chromium.sh); \
 	export PROGRAMS="$(TARGET)/quick"; cd node/web && npm ci --silent && npm run --silent generate && node measure-map.mjs
 
+.PHONY: proto
+proto: ## Write the Rust code of the protocol files again: what proto/src/generated/ has
+	$(CARGO) run --locked -p earlybird-proto-generator
+
 .PHONY: web
 web: ## Build the seat map, the console and the page of the demo again: what node/web/dist/ has
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent build

@@ -1,4 +1,6 @@
-//! Compiles the protocol files with a compiler written in Rust, so that protoc need not be installed.
+//! Writes `proto/src/generated/` from the protocol files: `make proto`. The compiler is written in Rust, so protoc need not be installed.
+//!
+//! What it writes is committed. As a build script it would add its thirty crates to everybody's first build.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -12,12 +14,18 @@ const FILES: [&str; 15] = [
     "cluster", "browsers", "changes", "webhooks", "reason",
 ];
 
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+const GENERATED: &str = "src/generated";
+
 fn main() -> Result<(), Box<dyn Error>> {
-    let root = PathBuf::from(std::env::var("CARGO_MANIFEST_DIR")?);
-    let out = PathBuf::from(std::env::var("OUT_DIR")?);
+    generate_code(&Path::new(ROOT).join(GENERATED))
+}
+
+fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
+    let root = Path::new(ROOT).canonicalize()?;
+    std::fs::create_dir_all(out)?;
     let files: Vec<PathBuf> =
         FILES.iter().map(|name| root.join(format!("earlybird/v1/{name}.proto"))).collect();
-    println!("cargo:rerun-if-changed={}", root.join("earlybird").display());
 
     let mut compiler = protox::Compiler::new([&root])?;
     compiler.include_source_info(true).include_imports(true).open_files(&files)?;
@@ -28,10 +36,11 @@ fn main() -> Result<(), Box<dyn Error>> {
     take_as_bytes(&mut descriptors, "SeatMapDelta", "free_seats_changes", Label::Optional)?;
     take_as_bytes(&mut descriptors, "ReadChangesResponse", "changes", Label::Repeated)?;
     let peers = protox::compile([root.join("earlybird/cluster/v1/peer.proto")], [&root])?;
-    tonic_prost_build::compile_fds(peers)?;
+    tonic_prost_build::configure().out_dir(out).compile_fds(peers)?;
     compile_servers(&out.join("servers"), descriptors.clone())?;
     tonic_prost_build::configure()
         .build_server(false)
+        .out_dir(out)
         .bytes(".earlybird.v1.SeatMap.states")
         .bytes(".earlybird.v1.SeatMapDelta.changes")
         .bytes(".earlybird.v1.SeatMapDelta.free_seats_changes")
@@ -106,4 +115,29 @@ fn codes_of_reasons(api: &DescriptorPool) -> Result<String, Box<dyn Error>> {
 fn in_rust(name: &str) -> String {
     let words = name.split('_').filter_map(|word| word.split_at_checked(1));
     words.map(|(first, rest)| first.to_owned() + &rest.to_lowercase()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_committed_code_is_what_the_protocol_files_give() {
+        let (fresh, committed) = (tempfile::tempdir().unwrap(), Path::new(ROOT).join(GENERATED));
+        generate_code(fresh.path()).unwrap();
+        let files = [
+            "earlybird.bin",
+            "earlybird.cluster.v1.rs",
+            "earlybird.v1.rs",
+            "reasons.rs",
+            "servers/earlybird.v1.rs",
+        ];
+        for file in files {
+            let read = |folder: &Path| std::fs::read(folder.join(file)).unwrap();
+            assert!(
+                read(fresh.path()) == read(&committed),
+                "proto/{GENERATED}/{file} is out of date: make proto"
+            );
+        }
+    }
 }
