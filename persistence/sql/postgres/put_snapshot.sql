@@ -20,7 +20,10 @@ wanted AS MATERIALIZED (
         AND (last.at_ms = $5
             OR EXISTS (SELECT FROM snapshot WHERE performance_id = $1 AND sequence = $2 AND at_ms = $5))
         AND NOT EXISTS (SELECT FROM snapshot WHERE performance_id = $1 AND sequence > $2)
-        AND (SELECT count(*) FROM snapshot_part WHERE performance_id = $1 AND attempt = $13::bigint) = $14
+        AND $14 = (
+            SELECT count(*) FROM snapshot_part
+            WHERE performance_id = $1 AND attempt = $13::bigint AND written_at > now() - interval '10 minutes'
+        )
 ),
 pruned AS (
     DELETE FROM snapshot

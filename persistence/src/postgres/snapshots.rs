@@ -32,6 +32,15 @@ const PART_BYTES: usize = 512 << 10;
 /// is written out.
 const PAUSE: Duration = Duration::from_millis(50);
 
+/// Which parts go, beside those that are older than a snapshot of the performance.
+#[derive(Clone, Copy)]
+enum UnusedParts {
+    /// Of any performance.
+    OfDeadWriters,
+    /// Those of this attempt, unless its snapshot was kept.
+    After(Option<i64>),
+}
+
 /// A body as it is stored.
 struct SplitBody<'b> {
     /// What the row of the snapshot has.
@@ -68,30 +77,49 @@ impl PostgresStore {
         let performance = row.performance.as_str();
         let body = SplitBody::new(&row.body);
 
-        // 1. The parts. Nobody reads them yet.
+        // 1. What dead writers have left. It goes first, or a node that dies again and again would fill the disk.
+        if body.attempt.is_some() {
+            self.forget_parts(performance, UnusedParts::OfDeadWriters).await;
+        }
+
+        // 2. The parts. Nobody reads them yet.
         for (number, part) in (1_i64..).zip(&body.parts) {
             let put = sqlx::query(include_str!("../../sql/postgres/put_snapshot_part.sql"))
                 .bind(performance)
                 .bind(body.attempt)
                 .bind(number)
                 .bind(row.sequence.0.cast_signed())
-                .bind(part);
-            self.change_part(put).await.map_err(|error| match error {
+                .bind(part)
+                .bind(i32::from(row.bucket.number()))
+                .bind(row.epoch.0.cast_signed());
+            let is_owner = self.change_part(put).await.map_err(|error| match error {
                 StoreError::Unavailable { source } => AppendError::Unavailable { source },
                 StoreError::Corrupt { what } | StoreError::Invalid { what } => AppendError::Invalid { what },
             })?;
+            if !is_owner {
+                break;
+            }
         }
 
-        // 2. The snapshot. If nobody knows whether it is there, its parts stay until there is a later one.
+        // 3. The snapshot. If nobody knows whether it is there, its parts stay.
         let written = fenced!(self, |connection| put_row(connection, row, &body, writer));
 
-        // 3. The parts of older ones, and of this one if it was not kept. What is left after a failure goes with the next snapshot.
+        // 4. The parts of older ones, and of this one if it was not kept.
         if matches!(written, Ok(()) | Err(AppendError::Fenced { .. })) {
-            let sql = include_str!("../../sql/postgres/forget_snapshot_part.sql");
-            let forget = || sqlx::query(sql).bind(performance).bind(body.attempt);
-            while let Ok(true) = self.change_part(forget()).await {}
+            self.forget_parts(performance, UnusedParts::After(body.attempt)).await;
         }
         written
+    }
+
+    /// Deletes parts that no snapshot has. What a failure leaves goes with a later snapshot.
+    async fn forget_parts(&self, performance: &str, unused: UnusedParts) {
+        let (attempt, of_dead_writers) = match unused {
+            UnusedParts::OfDeadWriters => (None, true),
+            UnusedParts::After(attempt) => (attempt, false),
+        };
+        let sql = include_str!("../../sql/postgres/forget_snapshot_part.sql");
+        let forget = || sqlx::query(sql).bind(performance).bind(attempt).bind(of_dead_writers);
+        while let Ok(true) = self.change_part(forget()).await {}
     }
 
     /// Runs a statement, and pauses if it has changed something. Returns whether it has.

@@ -77,9 +77,25 @@ async fn make_snapshot(
     writer: Incarnation,
     request: &SnapshotRequest,
 ) -> Result<(), SnapshotError> {
+    let count_erasures = async || store.erasures(&request.performance.id).await.map_err(RecoveryError::from);
+    let before = count_erasures().await?;
+    store_state(store, writer, request, before).await?;
+    // If a name was erased since the state was read, the store has not kept it. A large one takes seconds, and the next is far off.
+    let after = count_erasures().await?;
+    if after != before {
+        store_state(store, writer, request, after).await?;
+    }
+    metrics::counter!("earlybird_snapshots_total").increment(1);
+    Ok(())
+}
+
+async fn store_state(
+    store: &dyn Store,
+    writer: Incarnation,
+    request: &SnapshotRequest,
+    erasures: u64,
+) -> Result<(), SnapshotError> {
     let info = &request.performance;
-    // If a name was erased since the state was read, the store does not keep the snapshot.
-    let erasures = store.erasures(&info.id).await.map_err(RecoveryError::from)?;
     let (state, last_at) = match copy_durable_state(request, erasures).await {
         Some(copy) => copy,
         None => {
@@ -108,7 +124,6 @@ async fn make_snapshot(
     if let Some(shard) = request.shard.upgrade() {
         shard.set_snapshot_records(records);
     }
-    metrics::counter!("earlybird_snapshots_total").increment(1);
     Ok(())
 }
 

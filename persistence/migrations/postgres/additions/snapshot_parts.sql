@@ -6,6 +6,7 @@ CREATE TABLE snapshot_part (
     part           bigint NOT NULL,
     sequence       bigint NOT NULL,
     bytes          bytea  NOT NULL,
+    written_at     timestamptz NOT NULL DEFAULT now(),
     PRIMARY KEY (performance_id, attempt, part)
 );
 ALTER TABLE snapshot ADD COLUMN attempt bigint;

@@ -1,4 +1,6 @@
 -- Nobody searches by these. To sort them for the planner took a core for a third of a second, each minute of a busy sale.
+-- It waits for a vacuum, which gives way after a second. No append waits meanwhile.
+SET LOCAL lock_timeout = '10s';
 ALTER TABLE journal
     ALTER COLUMN body SET STATISTICS 0,
     ALTER COLUMN checksum SET STATISTICS 0,
