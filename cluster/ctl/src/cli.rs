@@ -263,7 +263,7 @@ pub(crate) enum Command {
     },
     /// Prints a script by which a shell completes this command
     Completions {
-        /// Shell
+        /// The one that you type in
         shell: Shell,
     },
 }

@@ -174,13 +174,13 @@ pub enum Rejection {
     /// Somebody has held seats of the performance that was to be deleted.
     #[error("somebody has held seats of the performance")]
     PerformanceInUse,
-    /// No such order.
+    /// The performance never had this order, or has forgotten it.
     #[error("no such order")]
     OrderNotFound,
     /// The order is not in a state that allows this.
     #[error("the order is {0}")]
     OrderState(OrderStateName),
-    /// No such refund.
+    /// The performance never had this refund, or has forgotten it with its order.
     #[error("no such refund")]
     RefundNotFound,
     /// These of the named seats are not sold to the order, or not part of the hold.

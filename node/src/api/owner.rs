@@ -93,7 +93,7 @@ impl Api {
         if let Some(shard) = self.node.directory.active_shard(id) {
             return Ok(shard);
         }
-        let shard = Box::pin(self.node.directory.shard(&PerformanceId::from(id))).await;
+        let shard = Box::pin(self.node.directory.get_shard(&PerformanceId::from(id))).await;
         shard.map_err(Problem::from_activation)
     }
 }

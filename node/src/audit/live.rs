@@ -38,7 +38,7 @@ pub async fn audit_live(
 ) -> Result<AuditReport, LiveAuditError> {
     let options = AuditOptions::default();
     let erasures = store.erasures(id).await.map_err(AuditError::Store)?;
-    match directory.shard(id).await {
+    match directory.get_shard(id).await {
         Ok(shard) => {
             if shard.is_sealed() {
                 // A name is being erased, and may be gone from the journal while the state still has it.

@@ -26,7 +26,7 @@ fn assert_clean(report: &AuditReport) {
 async fn sell(node: &Node, id: &PerformanceId, commands: u32, random: &mut StdRng) -> u64 {
     let mut accepted = 0;
     for _ in 0..commands {
-        let shard = node.directory.shard(id).await.unwrap();
+        let shard = node.directory.get_shard(id).await.unwrap();
         let action = shard.read_state(|state| wish(random, state));
         let request = RequestStamp { id: RequestId(*uuid::Uuid::new_v4().as_bytes()), fingerprint: 0 };
         match shard.submit_and_wait(Command { request: Some(request), ..action.into() }, None).await {
@@ -110,7 +110,7 @@ async fn a_damaged_row_is_reported_and_nobody_sells_from_it() {
     let fault = "carmen has a damaged row in its journal, of the entries 1 to 2";
     assert!(!report.clean && report.to_text().contains(fault), "{}", report.to_text());
     let node = Node::start(&Config::default(), None, fixture.open().await).await.unwrap();
-    let refused = node.directory.shard(&fixture.performance).await.err();
+    let refused = node.directory.get_shard(&fixture.performance).await.err();
     assert_eq!(refused, Some(ActivateError::Corrupt(fault.to_owned())));
     node.drain().await;
 }

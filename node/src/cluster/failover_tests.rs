@@ -40,7 +40,7 @@ impl Moved {
         house.hold_ack_memory = true;
         let carmen = house.create(&*database.open().await, "carmen").await;
         let old = database.start("a").await;
-        let shard = until_ok(async || old.directory.shard(&carmen).await).await;
+        let shard = until_ok(async || old.directory.get_shard(&carmen).await).await;
         held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
         until("it is written", || shard.durable_sequence() == shard.read_state(|state| state.sequence()))
             .await;
@@ -54,7 +54,7 @@ impl Moved {
         transferred.expect("it is the owner");
         until("both know", || old.directory.epoch(bucket).is_none() && new.directory.epoch(bucket).is_some())
             .await;
-        let shard = until_ok(async || new.directory.shard(&carmen).await).await;
+        let shard = until_ok(async || new.directory.get_shard(&carmen).await).await;
         held(shard.submit_and_wait(hold(2, "ben", 2), None).await);
         Some(Self { database, copy, old, new, shard })
     }
@@ -73,12 +73,12 @@ impl Moved {
         let reply = self.shard.submit_and_wait(hold(3, "cleo", 5), None).await;
         assert_eq!(reply, Err(Failure::Unavailable(Unavailable::NotOwner)));
         let [owner] = owners(nodes, bucket)[..] else { panic!("it has changed again") };
-        let shard = until_ok(async || owner.directory.shard(carmen).await).await;
+        let shard = until_ok(async || owner.directory.get_shard(carmen).await).await;
         held(shard.submit_and_wait(hold(4, "dan", 5), None).await);
         until("it is written", || shard.durable_sequence() == shard.read_state(|state| state.sequence()))
             .await;
         for other in nodes.into_iter().filter(|node| !Arc::ptr_eq(node, owner)) {
-            until_ok(async || match other.directory.shard(carmen).await {
+            until_ok(async || match other.directory.get_shard(carmen).await {
                 Err(ActivateError::Unavailable(Unavailable::NotOwner)) => Ok(()),
                 Err(without_store) => Err(without_store),
                 Ok(_) => panic!("two nodes serve it"),
@@ -143,7 +143,7 @@ async fn what_was_read_ahead_is_compared_with_the_journal() {
     let Some(database) = Database::new().await else { return };
     let carmen = House::new().create(&*database.open().await, "carmen").await;
     let (old, new) = (database.start("a").await, database.start("b").await);
-    let shard = until_ok(async || old.directory.shard(&carmen).await).await;
+    let shard = until_ok(async || old.directory.get_shard(&carmen).await).await;
     held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
     until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await;
@@ -155,7 +155,7 @@ async fn what_was_read_ahead_is_compared_with_the_journal() {
     // On a busy machine the second node may have declared the first one dead.
     let hold_again = async || {
         let owner = owners([&old, &new], bucket).into_iter().next().ok_or("nobody owns the bucket")?;
-        let shard = owner.directory.shard(&carmen).await.map_err(|_| "it cannot be loaded yet")?;
+        let shard = owner.directory.get_shard(&carmen).await.map_err(|_| "it cannot be loaded yet")?;
         shard.submit_and_wait(hold(3, "cleo", 3), None).await.map_err(|_| "the hold is refused")
     };
     until_ok(hold_again).await;
@@ -165,7 +165,7 @@ async fn what_was_read_ahead_is_compared_with_the_journal() {
         transfer.await.ok().flatten().map(drop).ok_or("it is not the owner any more")
     };
     until_ok(hand_over).await;
-    until_ok(async || new.directory.shard(&carmen).await).await;
+    until_ok(async || new.directory.get_shard(&carmen).await).await;
     let report = until_ok(async || new.audit_performance(&carmen).await).await;
     assert!(report.clean, "I12: {report:?}");
 }
@@ -176,14 +176,14 @@ async fn numbers_of_lost_holds_are_not_given_again() {
     let Some(database) = Database::new().await else { return };
     let carmen = House::new().create(&*database.open().await, "carmen").await;
     let node = database.start("a").await;
-    let shard = until_ok(async || node.directory.shard(&carmen).await).await;
+    let shard = until_ok(async || node.directory.get_shard(&carmen).await).await;
     held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
     let lost = held(Ok(until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await));
 
     database.postgres.replace_database(&database.url, &copy).await.expect("the standby takes over");
     let hold_again = async || {
-        let shard = node.directory.shard(&carmen).await.map_err(|_| "it cannot be loaded yet")?;
+        let shard = node.directory.get_shard(&carmen).await.map_err(|_| "it cannot be loaded yet")?;
         shard.submit_and_wait(hold(3, "cleo", 3), None).await.map_err(|_| "the hold is refused")
     };
     let next = held(Ok(until_ok(hold_again).await));

@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use super::bulk::Issuer;
 use crate::config::{CouponsConfig, LeapDay};
 use crate::jobs::{Arguments, DueJob, JobKind, Step, StepError, expect_arguments, required_argument};
-use crate::runtime::time::to_store;
+use crate::runtime::time::{from_calendar, to_calendar, to_store};
 
 /// How many days are caught up on, today included: no more than jobs are kept for, since a day without its job counts as missed.
 const DAYS_MADE_UP: i64 = 28;
@@ -134,14 +134,12 @@ fn was_open(campaign: &NewCampaign, at: UnixMillis) -> bool {
 fn due_at(config: &CouponsConfig, date: Date) -> Option<UnixMillis> {
     // At a change of clocks the time may not exist, or exist twice. jiff picks one moment in both cases.
     let at = date.to_datetime(config.birthday_time).to_zoned(config.birthday_zone.clone()).ok()?.timestamp();
-    u64::try_from(at.as_millisecond()).ok().map(UnixMillis)
+    from_calendar(at).map(to_store)
 }
 
 /// The latest dates that are due, each with the moment since when.
 fn dates_due(config: &CouponsConfig, now: Timestamp) -> Vec<(Date, UnixMillis)> {
-    let now_ms = i64::try_from(now.0).unwrap_or(i64::MAX);
-    let Ok(here) = jiff::Timestamp::from_millisecond(now_ms) else { return Vec::new() };
-    let today = here.to_zoned(config.birthday_zone.clone()).date();
+    let today = to_calendar(now).to_zoned(config.birthday_zone.clone()).date();
     let due = (0..DAYS_MADE_UP).filter_map(|back| {
         let date = today.checked_sub(back.days()).ok()?;
         due_at(config, date).filter(|at| at.0 <= now.0).map(|at| (date, at))

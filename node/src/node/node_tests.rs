@@ -138,7 +138,7 @@ impl House {
     pub(crate) async fn start_on(&self, store: Arc<dyn Store>, config: &Config) -> (Arc<Node>, Arc<Shard>) {
         let id = self.create(&*store, "carmen").await;
         let node = Node::start(config, None, store).await.expect("the node starts");
-        let shard = node.directory.shard(&id).await.expect("the performance activates");
+        let shard = node.directory.get_shard(&id).await.expect("the performance activates");
         (node, shard)
     }
 }
@@ -323,7 +323,7 @@ async fn an_idle_performance_rests_and_wakes_on_demand() {
         Err(Failure::Unavailable(Unavailable::ShardRestarted)),
         "a handle from before says that it is void"
     );
-    let again = node.directory.shard(&PerformanceId::from("carmen")).await.expect("it wakes");
+    let again = node.directory.get_shard(&PerformanceId::from("carmen")).await.expect("it wakes");
     let refused = again.submit_and_wait(hold(4, "ann", 1), None).await;
     assert!(
         matches!(refused, Err(Failure::Rejected(Rejection::SeatGivenBack { .. }))),
@@ -380,8 +380,11 @@ async fn a_node_that_lost_its_buckets_writes_nothing_and_says_so() {
         "I9: nothing is committed under a stale epoch"
     );
     let id = PerformanceId::from("carmen");
-    assert_eq!(old.directory.shard(&id).await.err(), Some(ActivateError::Unavailable(Unavailable::NotOwner)));
-    let taken = new.directory.shard(&id).await.expect("the new owner serves");
+    assert_eq!(
+        old.directory.get_shard(&id).await.err(),
+        Some(ActivateError::Unavailable(Unavailable::NotOwner))
+    );
+    let taken = new.directory.get_shard(&id).await.expect("the new owner serves");
     let statuses = taken.read_state(|state| [1, 2].map(|seat| state.seat_status(SeatIndex(seat))));
     assert_eq!(statuses, [Some(SeatStatus::Held), Some(SeatStatus::Free)]);
     drop(old);
@@ -433,7 +436,7 @@ async fn orders_of_a_performance_that_another_node_owns_are_left_to_it() {
         assert_eq!((summary.elsewhere, summary.left, summary.repaired), (1, 1, 0), "{summary:?}");
         assert_eq!(summary.findings, []);
     }
-    let shard = new.directory.shard(&PerformanceId::from("carmen")).await.expect("it is the new node's");
+    let shard = new.directory.get_shard(&PerformanceId::from("carmen")).await.expect("it is the new node's");
     until("its owner sets it right", || {
         shard.read_state(|state| state.seat_status(SeatIndex(1))) == Some(SeatStatus::Sold)
     })

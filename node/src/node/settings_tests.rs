@@ -48,7 +48,7 @@ async fn send(node: &Node, command: &Command) -> Reply {
 }
 
 async fn carmen(node: &Node) -> Arc<Shard> {
-    node.directory.shard(&PerformanceId::from("carmen")).await.expect("the performance activates")
+    node.directory.get_shard(&PerformanceId::from("carmen")).await.expect("the performance activates")
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -28,7 +28,7 @@ impl Doubt {
         other.behave(toss_sim::Behaviour { needs_sessions: true, ..other.behaviour() }).expect("it is sound");
         let (node, _) = doubt.house.start(&doubt.ours.1).await;
         let elsewhere = doubt.house.create(&*node.store, "blue--without-own-account").await;
-        let shard = node.directory.shard(&elsewhere).await.expect("it is loaded");
+        let shard = node.directory.get_shard(&elsewhere).await.expect("it is loaded");
         begin_payment(&shard, "key").await;
         assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
         node.drain().await;

@@ -65,7 +65,7 @@ impl Payments {
         let command = command.into();
         let mut backoff = self.journal_backoff();
         while let Some(directory) = self.directory.get().and_then(std::sync::Weak::upgrade) {
-            let failure = match directory.shard(performance).await {
+            let failure = match directory.get_shard(performance).await {
                 Err(error) => match OutOfReach::from_error(&error, &directory, performance) {
                     Some(why) => return JournalOutcome::OutOfReach(why),
                     None => format!("{error:?}"),
@@ -97,7 +97,7 @@ impl Payments {
     ) -> Result<Option<T>, OutOfReach> {
         let mut backoff = self.journal_backoff();
         while let Some(directory) = self.directory.get().and_then(std::sync::Weak::upgrade) {
-            match directory.shard(performance).await {
+            match directory.get_shard(performance).await {
                 Ok(shard) => return Ok(look(&shard)),
                 Err(ActivateError::NotFound) => return Ok(None),
                 Err(error) => {

@@ -103,7 +103,7 @@ impl MerchantAccounts {
 
     /// The account of the organiser that a payment is for, if it has one. The payment's reference begins with as much of the performance's id
     /// as the name of an organiser may take.
-    fn own(&self, payment: &PaymentName) -> Option<&Arc<dyn PaymentGateway>> {
+    fn find_own_gateway(&self, payment: &PaymentName) -> Option<&Arc<dyn PaymentGateway>> {
         self.of_organisers.get(organiser_of(&payment.order_reference)?)
     }
 }
@@ -121,7 +121,8 @@ impl PaymentGateway for MerchantAccounts {
         if organiser.is_some_and(|organiser| self.lacking.lock().contains(organiser)) {
             self.require_key(&charge.payment).await?;
         }
-        let outcome = self.own(&charge.payment).unwrap_or(&self.house).confirm_charge(charge).await;
+        let outcome =
+            self.find_own_gateway(&charge.payment).unwrap_or(&self.house).confirm_charge(charge).await;
         if matches!(outcome, Err(GatewayError::Declined(_))) {
             self.require_key(&charge.payment).await?;
         }
@@ -129,7 +130,7 @@ impl PaymentGateway for MerchantAccounts {
     }
 
     async fn find_payment(&self, payment: &PaymentName) -> Result<Option<PaymentRecord>, GatewayError> {
-        if let Some(own) = self.own(payment)
+        if let Some(own) = self.find_own_gateway(payment)
             && let Some(record) = own.find_payment(payment).await?
         {
             return Ok(Some(record));
@@ -142,7 +143,7 @@ impl PaymentGateway for MerchantAccounts {
     }
 
     async fn cancel_payment(&self, cancellation: &Cancellation) -> Result<(), GatewayError> {
-        if let Some(own) = self.own(&cancellation.payment) {
+        if let Some(own) = self.find_own_gateway(&cancellation.payment) {
             match own.cancel_payment(cancellation).await {
                 Err(GatewayError::Unknown { code, .. }) if code == NO_SUCH_PAYMENT => {}
                 outcome => return outcome,

@@ -321,6 +321,6 @@ impl Payments {
         if shard.is_open() {
             return Some(Arc::clone(shard));
         }
-        self.directory.get()?.upgrade()?.shard(&shard.performance().id).await.ok()
+        self.directory.get()?.upgrade()?.get_shard(&shard.performance().id).await.ok()
     }
 }

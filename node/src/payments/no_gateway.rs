@@ -11,22 +11,22 @@ use super::gateway::{
 #[derive(Debug)]
 pub struct OffGateway;
 
-fn refuse<T>() -> Result<T, GatewayError> {
+fn refuse_call<T>() -> Result<T, GatewayError> {
     Err(GatewayError::Misconfigured("payments are off".to_owned()))
 }
 
 #[async_trait]
 impl PaymentGateway for OffGateway {
     async fn confirm_charge(&self, _charge: &Charge) -> Result<Confirmation, GatewayError> {
-        refuse()
+        refuse_call()
     }
 
     async fn find_payment(&self, _payment: &PaymentName) -> Result<Option<PaymentRecord>, GatewayError> {
-        refuse()
+        refuse_call()
     }
 
     async fn cancel_payment(&self, _cancellation: &Cancellation) -> Result<(), GatewayError> {
-        refuse()
+        refuse_call()
     }
 
     async fn list_transactions(
@@ -36,6 +36,6 @@ impl PaymentGateway for OffGateway {
         _after: Option<&str>,
         _limit: usize,
     ) -> Result<TransactionPage, GatewayError> {
-        refuse()
+        refuse_call()
     }
 }

@@ -241,7 +241,7 @@ impl PerformanceCancellationJob {
     async fn find_shard(&self, performance: &PerformanceId) -> Result<Arc<Shard>, StepError> {
         let directory = self.directory.upgrade();
         let directory = directory.ok_or_else(|| StepError::Retry("the node is going down".to_owned()))?;
-        directory.shard(performance).await.map_err(|error| match error {
+        directory.get_shard(performance).await.map_err(|error| match error {
             ActivateError::NotFound => StepError::Fatal(format!("there is no performance {performance}")),
             ActivateError::Unavailable(Unavailable::NotOwner) => StepError::NotOwner(performance.clone()),
             ActivateError::Corrupt(what) => StepError::Fatal(format!(

@@ -52,7 +52,7 @@ async fn each_refund_is_tried_for_a_day() {
     // Another node goes on with the refund, until a day is over.
     let node = Node::start(&config, None, Arc::clone(&old.store)).await.expect("the next run starts");
     old.cluster.refresh_view().await.expect("the store answers");
-    let shard = node.directory.shard(&shard.performance().id).await.expect("it is the new node's");
+    let shard = node.directory.get_shard(&shard.performance().id).await.expect("it is the new node's");
     node.clock.advance(Duration::from_secs(25 * 3_600));
     until("the refund ends", || state(&shard) == Some(OrderStateName::Paid)).await;
     let outcome = shard.read_state(|state| state.refund(RefundId(1)).map(|refund| refund.state.clone()));

@@ -1,4 +1,4 @@
-//! Converts times between the types of the engine, of the store, and text.
+//! Converts times between the types of the engine, of the store, of calendars, and text.
 
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -14,6 +14,17 @@ pub(crate) fn to_store(at: Timestamp) -> UnixMillis {
 
 pub(crate) fn from_store(at: UnixMillis) -> Timestamp {
     Timestamp(at.0)
+}
+
+/// For calendars and time zones, which end with the year 9999.
+pub(crate) fn to_calendar(at: Timestamp) -> jiff::Timestamp {
+    let moment = i64::try_from(at.0).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+    moment.unwrap_or(jiff::Timestamp::MAX)
+}
+
+/// None before 1970.
+pub(crate) fn from_calendar(at: jiff::Timestamp) -> Option<Timestamp> {
+    u64::try_from(at.as_millisecond()).ok().map(Timestamp)
 }
 
 /// The time as text, such as `2023-11-14T22:13:20.123Z`.

@@ -46,7 +46,7 @@ impl DueBacklog {
     }
 
     /// Whether a command would begin a payment or refund of an organiser who has too many. A cancellation goes on at its own pace.
-    pub(crate) fn refuses(&self, performance: &PerformanceId, action: &Action) -> bool {
+    pub(crate) fn refuses_action(&self, performance: &PerformanceId, action: &Action) -> bool {
         let counts = match action {
             Action::BeginPayment { amount_minor: 1.., .. } => &self.payments,
             Action::BeginRefund { by: RefundBy::Buyer(_) | RefundBy::Admin { .. }, .. } => &self.refunds,
@@ -72,7 +72,7 @@ mod tests {
         let refuses = |performance: &str, by| {
             let (seats, note) = Default::default();
             let refund = Action::BeginRefund { by, order: OrderId(1), seats, note, to_account: false };
-            backlog.refuses(&performance.into(), &refund)
+            backlog.refuses_action(&performance.into(), &refund)
         };
         let fill = |performance: &str, due| -> Vec<_> {
             (0..WAITING_PER_CALL_MAX).map(|_| backlog.count_due(&performance.into(), due)).collect()

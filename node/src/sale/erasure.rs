@@ -108,7 +108,7 @@ impl JobKind for BuyerErasureJob {
         let Some(buyer) = arguments.get(BUYER).map(|buyer| BuyerId::from(buyer.as_str())) else {
             return Ok(Step::Done(job.progress.clone()));
         };
-        if self.journal_form.written() < Form::V5 {
+        if self.journal_form.form_to_write() < Form::V5 {
             let what = "nodes of an older release could not read the journals then: upgrade all of them, and start the job again";
             return Err(StepError::Fatal(what.to_owned()));
         }
@@ -173,7 +173,7 @@ impl BuyerErasureJob {
         buyer: &BuyerId,
     ) -> Result<ErasureOutcome, StepError> {
         let directory = self.directory()?;
-        let shard = directory.shard(performance).await.map_err(|error| match error {
+        let shard = directory.get_shard(performance).await.map_err(|error| match error {
             ActivateError::Unavailable(Unavailable::NotOwner) => StepError::NotOwner(performance.clone()),
             ActivateError::Unavailable(reason) => StepError::Retry(format!("{performance}: {reason:?}")),
             ActivateError::NotFound => StepError::Fatal(format!("there is no performance {performance}")),

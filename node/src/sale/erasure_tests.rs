@@ -120,7 +120,7 @@ async fn a_buyer_is_erased_in_performances_of_two_nodes() {
     let house = House::new();
     let (node, carmen) = house.start(&Config::default()).await;
     let later = house.create(&*node.store, "carmen-2026-11-22").await;
-    let later = node.directory.shard(&later).await.expect("the performance activates");
+    let later = node.directory.get_shard(&later).await.expect("the performance activates");
     for shard in [&carmen, &later] {
         let hold = held(shard.submit_and_wait(hold(1, GUEST, 1), None).await);
         release(shard, 2, hold).await;

@@ -45,6 +45,17 @@ async fn the_calls_of_the_first_page_work() {
     run_on_a_new_node(&format!("{start}\n{}", read("README.md"))).await;
 }
 
+/// These never end, and so stand in no block of `sh`.
+#[tokio::test]
+async fn the_commands_that_follow_changes_are_known() {
+    let page = read("k8s/README.md");
+    for start in ["earlybirdctl changes --follow", "earlybirdctl kafka"] {
+        let line = page.lines().find(|line| line.starts_with(start)).expect("the command");
+        let block = format!("\n```sh\necho now > cursor\ntickets() {{ :; }}\n{line}\n```");
+        assert_known(&commands(&block).await[0]).await;
+    }
+}
+
 #[test]
 fn each_method_says_what_its_answer_promises() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../proto/earlybird/v1");

@@ -39,7 +39,6 @@ const ASK_AGAIN_DELAY: Duration = Duration::from_millis(150);
 /// Longest that one read may take.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// See the module.
 pub(super) struct Desk {
     shared: Arc<Shared>,
     wire: Wire,

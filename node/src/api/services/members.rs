@@ -18,7 +18,7 @@ use crate::api::wire::time::wire_time;
 use crate::api::wire::validate;
 use crate::api::{Api, Services};
 use crate::members::{parse_birth_date, show_birth_date};
-use crate::runtime::time::{from_store, to_store};
+use crate::runtime::time::{from_store, to_calendar, to_store};
 
 const MEMBERS: Listing = Listing { name: "members", size_default: 50, size_max: 1_000 };
 /// Most invalid members that are listed in the reply to one message.
@@ -100,8 +100,7 @@ fn check_member(
 /// Today's date in the time zone that is furthest ahead. No valid birth date is later.
 fn latest_date(now: Timestamp) -> Date {
     const HOURS_AHEAD_MS: u64 = 14 * 3_600_000;
-    let ahead_ms = i64::try_from(now.0.saturating_add(HOURS_AHEAD_MS)).unwrap_or(i64::MAX);
-    let ahead = jiff::Timestamp::from_millisecond(ahead_ms).unwrap_or(jiff::Timestamp::MAX);
+    let ahead = to_calendar(Timestamp(now.0.saturating_add(HOURS_AHEAD_MS)));
     ahead.to_zoned(jiff::tz::TimeZone::UTC).date()
 }
 

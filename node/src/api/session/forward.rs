@@ -30,7 +30,7 @@ impl Session {
         if !self.origin.may_forward {
             return false;
         }
-        let Some(CommandHeader { tag, timeout_ms, kind, name }) = CommandHeader::read(message) else {
+        let Some(CommandHeader { tag, timeout_ms, kind, name }) = CommandHeader::read_from(message) else {
             return false;
         };
         let Some(id) = names::performance_in(name) else { return false };

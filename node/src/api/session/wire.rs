@@ -80,7 +80,7 @@ pub(super) struct CommandHeader<'m> {
 impl<'m> CommandHeader<'m> {
     /// Reads them from an encoded command. None when the message is damaged, or has no command or several: decoding it
     /// gives a better error.
-    pub(super) fn read(message: &'m [u8]) -> Option<Self> {
+    pub(super) fn read_from(message: &'m [u8]) -> Option<Self> {
         let (mut tag, mut timeout_ms, mut command) = (0, 0, None);
         for field in Fields(message) {
             match field.ok()? {
@@ -379,7 +379,7 @@ mod tests {
                 let request = v1::SessionRequest { tag, timeout_ms: 1_000, command: Some(command.clone()) };
                 let came = Bytes::from(request.encode_to_vec());
                 assert_eq!(
-                    CommandHeader::read(&came),
+                    CommandHeader::read_from(&came),
                     Some(CommandHeader { tag, timeout_ms: 1_000, kind, name })
                 );
                 assert_eq!(tag_of(&came), Some(tag));
@@ -403,7 +403,7 @@ mod tests {
                     v1::SessionRequest { tag: u32::MAX.into(), timeout_ms: u32::MAX, ..request.clone() };
                 assert_eq!(read, expected);
                 let again = CommandHeader { tag: u32::MAX.into(), timeout_ms: u32::MAX, kind, name };
-                assert_eq!(CommandHeader::read(&sent), Some(again));
+                assert_eq!(CommandHeader::read_from(&sent), Some(again));
             }
         }
     }
@@ -433,7 +433,7 @@ mod tests {
         let nameless = Command::ExtendHold(v1::ExtendHoldRequest::default());
         let nameless = v1::SessionRequest { tag: 7, timeout_ms: 0, command: Some(nameless) }.encode_to_vec();
         for left in [&both[..], &none, &nameless, &whole[..whole.len() - 1], b"\x08\x07\x18\x01"] {
-            assert_eq!(CommandHeader::read(left), None, "{left:?}");
+            assert_eq!(CommandHeader::read_from(left), None, "{left:?}");
         }
         assert_eq!(tag_of(&both), Some(8));
         assert_eq!(tag_of(&whole[..whole.len() - 1]), None);

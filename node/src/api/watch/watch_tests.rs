@@ -66,7 +66,7 @@ async fn next<T>(stream: &mut WatchStream<T>) -> T {
 /// Restarts the performance, as after a panic.
 async fn restart(node: &Node, shard: &Shard) -> Arc<Shard> {
     shard.invalidate_state(Unavailable::ShardRestarted);
-    node.directory.shard(&shard.performance().id).await.expect("it is loaded again")
+    node.directory.get_shard(&shard.performance().id).await.expect("it is loaded again")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -104,7 +104,7 @@ async fn a_watch_does_not_wake_a_performance_and_sees_when_others_do() {
     .await;
     let news = tokio::time::timeout(Duration::from_millis(300), stream.next()).await;
     assert!(news.is_err() && node.directory.active_shard(id.as_str()).is_none());
-    let shard = node.directory.shard(&id).await.expect("it wakes");
+    let shard = node.directory.get_shard(&id).await.expect("it wakes");
     held(shard.submit_and_wait(hold(1, "ann", 7), None).await);
     let Some(Update::Snapshot(map)) = next(&mut stream).await.update else {
         panic!("it is another generation")
@@ -130,7 +130,7 @@ async fn a_watch_that_does_not_read_misses_no_activation() {
         .await;
     };
     rest(&shard).await;
-    let shard = node.directory.shard(&shard.performance().id).await.expect("it wakes");
+    let shard = node.directory.get_shard(&shard.performance().id).await.expect("it wakes");
     let block = Action::Block { seats: [SeatIndex(7)].into_iter().collect() };
     shard.submit_and_wait(command(1, block), None).await.expect("it is free");
     rest(&shard).await;

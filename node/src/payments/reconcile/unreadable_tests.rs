@@ -89,7 +89,7 @@ async fn a_performance_that_cannot_be_read_is_counted_and_the_rest_is_compared()
     assert_eq!((summary.orders, summary.repaired), (2, 1), "{summary:?}");
     assert_eq!((summary.unreadable, summary.left), (1, 1), "{summary:?}");
     assert_eq!(node.directory.count_unreadable(), 1);
-    let error = node.directory.shard(&aida).await.err();
+    let error = node.directory.get_shard(&aida).await.err();
     assert!(matches!(error, Some(ActivateError::Corrupt(_))), "{error:?}");
     // It stays open, as often as it is looked at.
     node.payments.review_differences(node.clock.now()).await.expect("the store answers");

@@ -247,7 +247,7 @@ fn add_movements(
         balance.is_within = true;
     }
     let mut first_ms = None;
-    for Movement { at_ms, amount_minor } in sums::movements(order) {
+    for Movement { at_ms, amount_minor } in sums::list_movements(order) {
         if amount_minor != 0 && wide.contains(&at_ms) {
             let balance = balances.entry(payment_name(order)).or_default();
             balance.ours_minor += amount_minor;

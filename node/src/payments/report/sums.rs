@@ -92,7 +92,7 @@ pub(super) fn add_order(
 }
 
 /// All movements of an order's money at the provider, as the order has them. What came too late and went back is among them.
-pub(super) fn movements(order: &OrderRow) -> Vec<Movement> {
+pub(super) fn list_movements(order: &OrderRow) -> Vec<Movement> {
     let received = paid_at(order).map(|at_ms| Movement { at_ms, amount_minor: order.amount_minor.into() });
     let back = completed_refunds(order).flat_map(|refund| {
         let amount_minor = i128::from(refund.amount_minor);
@@ -232,7 +232,7 @@ mod tests {
         assert_eq!(sums(&order, 0..5), []);
         let kept: i128 = sums(&order, 0..9).iter().map(|(.., kept)| kept).sum();
         assert_eq!(kept, 100);
-        let moved: i128 = movements(&order).iter().map(|movement| movement.amount_minor).sum();
+        let moved: i128 = list_movements(&order).iter().map(|movement| movement.amount_minor).sum();
         assert_eq!(moved, 100);
     }
 
@@ -267,8 +267,8 @@ mod tests {
         late.state = "REFUNDED".into();
         late.details = OrderDetails { paid_at_ms: None, captured_late: true, ..late.details };
         assert_eq!(sums(&late, 0..9), []);
-        assert_eq!(movements(&late).iter().map(|movement| movement.amount_minor).sum::<i128>(), 0);
+        assert_eq!(list_movements(&late).iter().map(|movement| movement.amount_minor).sum::<i128>(), 0);
         let outside = order(vec![refund(&[1], 130, "PAID_OUTSIDE", 8)]);
-        assert_eq!(movements(&outside).iter().map(|movement| movement.amount_minor).sum::<i128>(), 250);
+        assert_eq!(list_movements(&outside).iter().map(|movement| movement.amount_minor).sum::<i128>(), 250);
     }
 }

@@ -69,7 +69,7 @@ pub(super) struct Record {
     /// Since 1970, by this machine's clock.
     pub(super) began_ns: u64,
     pub(super) attributes: Vec<(&'static str, String)>,
-    /// A [`Code`].
+    /// The number of the gRPC [`Code`] that the call has ended with.
     pub(super) code: AtomicI32,
 }
 

@@ -185,7 +185,7 @@ impl ActorState {
             // 1. Take the commands out of the inbox, under the lock of the state: whoever looks at the state finds a command
             //    either decided or in the inbox. One clock reading serves all of them.
             let mut state = shard.state.write();
-            state.write_in_form(self.journal_form.written());
+            state.write_in_form(self.journal_form.form_to_write());
             has_more = shard.inbox.take_commands(BATCH_COMMANDS_MAX, &mut commands);
             now = self.shard.now();
             shard.used_ms.store(now.0, Ordering::Relaxed);
@@ -283,7 +283,9 @@ impl ActorState {
                 return;
             }
             // The same while the payment provider is too slow for the organiser.
-            Ok(Decision::Commit(_)) if self.backlog.refuses(&self.shard.performance.id, &command.action) => {
+            Ok(Decision::Commit(_))
+                if self.backlog.refuses_action(&self.shard.performance.id, &command.action) =>
+            {
                 let refusal = Err(Failure::Overloaded { retry_after: BACKLOG_RETRY_DELAY });
                 outcome.replies.push((reply, command.action, refusal));
                 return;
@@ -367,7 +369,7 @@ impl ActorState {
         let is_due = self.shard.seat_map.next_publication(self.published_at) <= now;
         if is_due && self.has_news() && self.shard.has_valid_lease() {
             let state = self.shard.state.read();
-            self.shard.seat_map.publish(&state, &mut self.changed);
+            self.shard.seat_map.publish_changes(&state, &mut self.changed);
             self.is_sale_news = false;
             self.published_at = now;
         }

@@ -39,7 +39,7 @@ impl ActorState {
         if shard.is_sealed() {
             return false;
         }
-        state.write_in_form(self.journal_form.written());
+        state.write_in_form(self.journal_form.form_to_write());
         let mut decided = Vec::new();
         for (buyer, news) in shard.take_late_offers() {
             let OfferNews::Offered { hold, seat, .. } = news else { continue };

@@ -39,7 +39,7 @@ impl Directory {
     ///
     /// # Errors
     /// When there is no such performance, or it cannot be loaded now.
-    pub async fn shard(&self, id: &PerformanceId) -> Result<Arc<Shard>, ActivateError> {
+    pub async fn get_shard(&self, id: &PerformanceId) -> Result<Arc<Shard>, ActivateError> {
         if let Some(shard) = self.active_shard(id.as_str()) {
             return Ok(shard);
         }

@@ -165,7 +165,7 @@ impl Stage {
     async fn assert_moved(&self) {
         let id = &self.shard.performance().id;
         until("the new owner serves it", || self.new.directory.active_shard(id.as_str()).is_some()).await;
-        let moved = self.new.directory.shard(id).await.expect("it is active");
+        let moved = self.new.directory.get_shard(id).await.expect("it is active");
         let before = self.shard.read_state(|state| state.snapshot());
         assert!(
             before == moved.read_state(|state| state.snapshot()),

@@ -178,7 +178,7 @@ impl Directory {
 
     /// The form in which new entries are written.
     pub(crate) fn written_form(&self) -> Form {
-        self.parts.journal_form.written()
+        self.parts.journal_form.form_to_write()
     }
 
     fn lane(&self, bucket: Bucket) -> &Arc<Lane> {

@@ -59,7 +59,7 @@ async fn an_offer_that_lapsed_long_before_an_activation_begins_anew() {
     let batch = AppendBatch { writer, entries: entries.iter().map(row).collect(), ..AppendBatch::default() };
     node.store.append(&batch).await.expect("the last owner has written it");
 
-    let shard = node.directory.shard(&id).await.expect("it is active");
+    let shard = node.directory.get_shard(&id).await.expect("it is active");
     until("the one that ben has heard of is over", || {
         shard.read_state(|state| state.hold(HoldId(4)).is_none())
     })

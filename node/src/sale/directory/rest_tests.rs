@@ -68,20 +68,20 @@ async fn a_start_loads_only_what_has_something_due() {
     let (node, carmen) = house.start(&Config { shard, ..Config::default() }).await;
     let (carmen, tosca) = (carmen.performance().id.clone(), house.create(&*node.store, "tosca").await);
     for id in [&carmen, &tosca] {
-        let shard = node.directory.shard(id).await.expect("it is active");
+        let shard = node.directory.get_shard(id).await.expect("it is active");
         let hold = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
         release(&shard, 2, hold).await;
     }
     wait_until_at_rest(&*node.store).await;
     // A hold after the rest wakes the performance again.
-    let shard = node.directory.shard(&tosca).await.expect("it wakes");
+    let shard = node.directory.get_shard(&tosca).await.expect("it wakes");
     held(shard.submit_and_wait(hold(3, "ann", 2), None).await);
     assert_eq!(awake(&*node.store).await, std::slice::from_ref(&tosca));
     node.drain().await;
 
     let node = start_again(&house, &Config::default()).await;
     assert_eq!(loaded(&node).await, [tosca]);
-    let shard = node.directory.shard(&carmen).await.expect("it is there when somebody asks for it");
+    let shard = node.directory.get_shard(&carmen).await.expect("it is there when somebody asks for it");
     assert_eq!(shard.read_state(|state| state.sequence().0), 2);
     node.drain().await;
 }
@@ -104,7 +104,7 @@ async fn a_sale_that_is_over_rests_without_its_requests() {
     }
     wait_until_at_rest(&*node.store).await;
     until("it has left the memory", || node.directory.active_shards().is_empty()).await;
-    let carmen = node.directory.shard(&carmen.performance().id).await.expect("it wakes");
+    let carmen = node.directory.get_shard(&carmen.performance().id).await.expect("it wakes");
     assert_eq!(carmen.read_state(|state| (state.counts().blocked, state.records())), (1_200, 0));
     let report = node.audit_performance(&carmen.performance().id).await.expect("the journal is read");
     assert!(report.clean, "{report:?}");
@@ -149,7 +149,7 @@ async fn what_changes_on_its_way_to_rest_is_loaded() {
         tokio::time::sleep(Duration::from_micros(u64::from(round) * 300)).await;
         let last = loop {
             // The shard may have closed, and then the performance wakes.
-            shard = node.directory.shard(&carmen).await.expect("it is active");
+            shard = node.directory.get_shard(&carmen).await.expect("it is active");
             if let Ok(reply) = shard.submit_and_wait(hold(3 * round + 2, "ann", 2), None).await {
                 break held(Ok(reply));
             }
@@ -157,7 +157,7 @@ async fn what_changes_on_its_way_to_rest_is_loaded() {
         node.drain().await;
         node = start_again(&house, &config).await;
         assert_eq!(loaded(&node).await, std::slice::from_ref(&carmen), "round {round}");
-        shard = node.directory.shard(&carmen).await.expect("it is active");
+        shard = node.directory.get_shard(&carmen).await.expect("it is active");
         release(&shard, 100 + round, last).await;
     }
     node.drain().await;
@@ -172,7 +172,7 @@ async fn take_over(config: &Config, old: Arc<Node>, shard: Arc<Shard>) -> (Arc<N
     let node = Node::start(config, None, Arc::clone(&old.store)).await.expect("the next run starts");
     let carmen = shard.performance().id.clone();
     assert_eq!(loaded(&node).await, std::slice::from_ref(&carmen));
-    let shard = node.directory.shard(&carmen).await.expect("it is active");
+    let shard = node.directory.get_shard(&carmen).await.expect("it is active");
     (node, shard)
 }
 
@@ -209,7 +209,7 @@ async fn money_under_way_keeps_a_performance_awake() {
     let join = Action::JoinWaitlist { buyer: BuyerId::from("bob"), grade: None, seat };
     shard.submit_and_wait(command(3, join), None).await.expect("bob queues");
     wait_until_at_rest(&*node.store).await;
-    let shard = node.directory.shard(&carmen).await.expect("it wakes");
+    let shard = node.directory.get_shard(&carmen).await.expect("it wakes");
     outage();
     let refund = Action::BeginRefund {
         by: RefundBy::Admin { fee_minor: 0 },
@@ -234,7 +234,7 @@ async fn a_sale_opens_while_its_performance_rests() {
     let (node, _) = house.start(&config).await;
     house.opens_at = node.clock.now().plus(Millis(2_000));
     let tosca = house.create(&*node.store, "tosca").await;
-    let shard = node.directory.shard(&tosca).await.expect("it is active");
+    let shard = node.directory.get_shard(&tosca).await.expect("it is active");
     let block = Action::Block { seats: [SeatIndex(1)].into_iter().collect() };
     shard.submit_and_wait(command(1, block), None).await.expect("the seat is blocked");
     wait_until_at_rest(&*node.store).await;
@@ -243,7 +243,7 @@ async fn a_sale_opens_while_its_performance_rests() {
     let node = start_again(&house, &Config::default()).await;
     assert_eq!(loaded(&node).await, []);
     until("the sale is open", || node.clock.now() >= house.opens_at).await;
-    let shard = node.directory.shard(&tosca).await.expect("it wakes");
+    let shard = node.directory.get_shard(&tosca).await.expect("it wakes");
     held(shard.submit_and_wait(hold(2, "ann", 2), None).await);
     node.drain().await;
 }
@@ -308,7 +308,7 @@ async fn a_start_loads_nothing_of_long_ago() {
     release(&carmen, 2, first).await;
     wait_until_at_rest(&*node.store).await;
     let tosca = house.create(&*node.store, "tosca").await;
-    let tosca = node.directory.shard(&tosca).await.expect("it is active");
+    let tosca = node.directory.get_shard(&tosca).await.expect("it is active");
     held(tosca.submit_and_wait(hold(1, "ann", 1), None).await);
     node.drain().await;
 
@@ -316,7 +316,7 @@ async fn a_start_loads_nothing_of_long_ago() {
     copy_performance(&house, &carmen.performance().id, OLD_PERFORMANCES).await;
     assert_eq!(count_loaded(&house).await, "1");
     let node = start_again(&house, &Config::default()).await;
-    let old = node.directory.shard(&"old-7".into()).await.expect("it is there when somebody asks for it");
+    let old = node.directory.get_shard(&"old-7".into()).await.expect("it is there when somebody asks for it");
     assert_eq!(old.read_state(|state| state.sequence().0), 2);
     node.drain().await;
 }
@@ -341,7 +341,7 @@ async fn what_rests_before_its_first_command_is_loaded_again() {
     let (house, _) = quiet_house();
     let (node, _) = house.start(&Config::default()).await;
     let (tosca, directory) = (house.create(&*node.store, "tosca").await, &node.directory);
-    let mut asking = Box::pin(directory.shard(&tosca));
+    let mut asking = Box::pin(directory.get_shard(&tosca));
     assert!(futures::poll!(&mut asking).is_pending());
     let mut loaded = None;
     let is_loaded = || {
@@ -368,7 +368,7 @@ async fn idle_performances_share_the_memory() {
     let mut shards = vec![carmen];
     for name in ["tosca", "aida"] {
         let id = house.create(&*node.store, name).await;
-        shards.push(node.directory.shard(&id).await.expect("it is active"));
+        shards.push(node.directory.get_shard(&id).await.expect("it is active"));
     }
     for shard in &shards {
         let hold = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
@@ -398,10 +398,10 @@ async fn a_few_are_loaded_at_a_time_because_somebody_asks() {
     let (tosca, directory) = (house.create(&*node.store, "tosca").await, &node.directory);
     until("carmen needs no turn any more", || directory.turns.available_permits() == TURNS).await;
     let others = directory.turns.acquire_many(TURNS as u32).await.expect("it stays open");
-    let mut asking = Box::pin(directory.shard(&tosca));
+    let mut asking = Box::pin(directory.get_shard(&tosca));
     assert!(futures::poll!(&mut asking).is_pending());
     assert!(!directory.is_activating(&tosca), "it waits for its turn");
-    directory.shard(&carmen.performance().id).await.expect("what is loaded is there");
+    directory.get_shard(&carmen.performance().id).await.expect("what is loaded is there");
     directory.activate_with_retries(&tosca).await.expect("what may have something due does not wait");
     drop(others);
     asking.await.expect("it was loaded meanwhile");
@@ -418,12 +418,12 @@ async fn who_asks_and_is_not_polled_keeps_no_turn() {
     let directory = &node.directory;
     until("carmen needs no turn any more", || directory.turns.available_permits() == TURNS).await;
     let others = directory.turns.acquire_many(TURNS as u32).await.expect("it stays open");
-    let mut unpolled: Vec<_> = (0..TURNS).map(|_| Box::pin(directory.shard(&tosca))).collect();
+    let mut unpolled: Vec<_> = (0..TURNS).map(|_| Box::pin(directory.get_shard(&tosca))).collect();
     for asking in &mut unpolled {
         assert!(futures::poll!(asking).is_pending());
     }
     drop(others);
-    directory.shard(&aida).await.expect("it is loaded after tosca");
+    directory.get_shard(&aida).await.expect("it is loaded after tosca");
     drop(unpolled);
     node.drain().await;
 }

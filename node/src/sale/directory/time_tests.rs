@@ -42,13 +42,13 @@ async fn holds_lapse_after_the_stores_clock_was_set_back() {
 
     let node = start().await;
     let carmen = house.create(&*node.store, "carmen").await;
-    let shard = node.directory.shard(&carmen).await.expect("the performance activates");
+    let shard = node.directory.get_shard(&carmen).await.expect("the performance activates");
     held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     node.drain().await;
 
     postgres.execute(&url, "UPDATE public.shift SET ms = 0").await.expect("the clock is set right");
     let node = start().await;
-    let shard = node.directory.shard(&carmen).await.expect("the performance activates");
+    let shard = node.directory.get_shard(&carmen).await.expect("the performance activates");
     held(shard.submit_and_wait(hold(2, "bob", 2), None).await);
     let is_free = || shard.read_state(|state| state.seat_status(SeatIndex(2)) == Some(SeatStatus::Free));
     until("bob's hold has lapsed", is_free).await;
@@ -85,7 +85,7 @@ async fn a_sale_opens_in_time_where_the_performance_is_ahead() {
     let batch = AppendBatch { writer, entries: vec![row], ..AppendBatch::default() };
     node.store.append(&batch).await.expect("it is written");
 
-    let shard = node.directory.shard(&id).await.expect("it is active");
+    let shard = node.directory.get_shard(&id).await.expect("it is active");
     assert!(shard.now() > house.opens_at, "by its own time the sale is open");
     let closed = Rejection::SaleNotOpen { opens_at: Some(house.opens_at) };
     let wish = hold(1, "ann", 1);

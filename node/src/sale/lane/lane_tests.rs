@@ -87,7 +87,7 @@ async fn a_damaged_entry_undoes_only_what_follows_from_it() {
     let house = House::new();
     let (node, carmen) = house.start(&Config::default()).await;
     let tosca = house.create(&*node.store, "tosca").await;
-    let tosca = node.directory.shard(&tosca).await.expect("the performance activates");
+    let tosca = node.directory.get_shard(&tosca).await.expect("the performance activates");
     let mut damaged = batch(&carmen, 10);
     damaged.commands[6].row.as_mut().expect("an entry").at = UnixMillis(u64::MAX);
     assert_eq!(commit(&node, vec![damaged, batch(&tosca, 10)]).await, [6, 10]);
@@ -133,7 +133,7 @@ async fn a_quiet_performance_does_not_wait_for_others() {
     let house = House::new();
     let (node, carmen) = house.start(&Config::default()).await;
     let tosca = house.create(&*node.store, "tosca").await;
-    let tosca = node.directory.shard(&tosca).await.expect("the performance activates");
+    let tosca = node.directory.get_shard(&tosca).await.expect("the performance activates");
     // Nobody commits what is in this one.
     let lane = Lane::new(LaneConfig::default());
     let is_settled = || lane.wait_until_bucket_settled(carmen.performance().bucket).now_or_never().is_some();

@@ -27,7 +27,7 @@ impl JournalForm {
     }
 
     /// The form of new entries.
-    pub(crate) fn written(&self) -> Form {
+    pub(crate) fn form_to_write(&self) -> Form {
         Form::new(self.begun.load(Ordering::Relaxed)).unwrap_or(Form::OLDEST)
     }
 

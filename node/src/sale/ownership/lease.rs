@@ -31,7 +31,7 @@ impl Lease {
     }
 
     /// The run of the node that has the lease.
-    pub(crate) fn run(&self) -> Incarnation {
+    pub(crate) fn incarnation(&self) -> Incarnation {
         self.run
     }
 

@@ -309,7 +309,7 @@ impl Shard {
 
     /// The bucket, its epoch, and this run of the node: by them the store rejects the writes of former owners.
     pub(crate) fn owner(&self) -> (Bucket, Epoch, Incarnation) {
-        (self.performance.bucket, self.epoch, self.lease.run())
+        (self.performance.bucket, self.epoch, self.lease.incarnation())
     }
 
     pub(crate) fn set_actor(&self, actor: ActorRef<ShardMessage>) {

@@ -113,7 +113,7 @@ impl SeatMapFeed {
 
     /// Publishes the changed seats, and what has changed of the sale, if there is any of these. Empties `changed`, which may name a
     /// seat twice or one that has changed back.
-    pub(crate) fn publish(&self, state: &State, changed: &mut Vec<SeatIndex>) {
+    pub(crate) fn publish_changes(&self, state: &State, changed: &mut Vec<SeatIndex>) {
         changed.sort_unstable();
         changed.dedup();
         let before = self.current.load_full();

@@ -101,7 +101,7 @@ impl CatalogService {
         count_days_at_venue(&*self.node.store, &mut performance, &venue).await?;
         let mut spec = check_spec(&performance, &layout, now, &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
-        let form = self.node.cluster.journal_form().written();
+        let form = self.node.cluster.journal_form().form_to_write();
         if form < Form::V4 {
             // Releases of that time do not know of them, and could not read the performance.
             let limits = &mut spec.settings.limits;

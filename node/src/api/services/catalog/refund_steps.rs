@@ -14,12 +14,13 @@ use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::parse_time_zone;
 use crate::api::wire::validate::AMOUNT_MINOR_MAX;
 use crate::api::wire::violations::Violations;
+use crate::runtime::time::{from_calendar, to_calendar};
 
 const POLICY: &str = "performance.refund_policy";
 const STEPS_MAX: usize = 50;
 const CLOSE_DAYS_MAX: u32 = 365;
 /// From so long before the start until as long after it, changes of the clocks are known.
-const CLOCK_SPAN_MS: i64 = 3 * 366 * 24 * 3_600_000;
+const CLOCK_SPAN_MS: u64 = 3 * 366 * 24 * 3_600_000;
 const TIME_FORM: &str = "%H:%M";
 
 /// Has a refund policy count its days by the clocks of the venue, if that has a time zone: the policy need not name it, and may not
@@ -112,28 +113,22 @@ fn check_close(wire: &v1::CloseBeforeStart, wrong: &mut Violations) -> Option<Cl
 
 /// The moment at which refunds close, by the calendar of the venue.
 fn closing_time(close: CloseBeforeStart, starts_at: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
-    let start = local_time(starts_at).to_zoned(zone.clone()).date();
+    let start = to_calendar(starts_at).to_zoned(zone.clone()).date();
     let midnight = start.saturating_sub(Span::new().days(close.days)).to_datetime(Time::midnight());
     let closes_at = midnight.saturating_add(Span::new().minutes(close.minute)).to_zoned(zone.clone()).ok()?;
-    u64::try_from(closes_at.timestamp().as_millisecond()).ok().map(Timestamp)
+    from_calendar(closes_at.timestamp())
 }
 
 /// By how much the clocks of a time zone are ahead of UTC, in the years around the start of a performance.
 fn utc_offsets(zone: &TimeZone, starts_at: Timestamp) -> Vec<UtcOffset> {
-    let start_ms = local_time(starts_at).as_millisecond();
-    let from = jiff::Timestamp::from_millisecond((start_ms - CLOCK_SPAN_MS).max(0)).unwrap_or_default();
-    let until_ms = start_ms + CLOCK_SPAN_MS;
+    let from = to_calendar(Timestamp(starts_at.0.saturating_sub(CLOCK_SPAN_MS)));
+    let until = to_calendar(Timestamp(starts_at.0.saturating_add(CLOCK_SPAN_MS)));
     let first = UtcOffset { since: Timestamp(0), seconds: zone.to_offset(from).seconds() };
-    let changes = zone.following(from).take_while(|change| change.timestamp().as_millisecond() <= until_ms);
-    let changes = changes.map(|change| UtcOffset {
-        since: Timestamp(change.timestamp().as_millisecond().cast_unsigned()),
-        seconds: change.offset().seconds(),
+    let changes = zone.following(from).take_while(|change| change.timestamp() <= until);
+    let changes = changes.filter_map(|change| {
+        Some(UtcOffset { since: from_calendar(change.timestamp())?, seconds: change.offset().seconds() })
     });
     std::iter::once(first).chain(changes).collect()
-}
-
-fn local_time(at: Timestamp) -> jiff::Timestamp {
-    jiff::Timestamp::from_millisecond(at.0.cast_signed()).unwrap_or(jiff::Timestamp::MAX)
 }
 
 pub(super) fn wire_step(step: &RefundStep) -> v1::RefundStep {

@@ -136,7 +136,7 @@ fn the_korean_table_is_kept_for_each_hour_of_60_days() {
         let empty = sale(checked(&wire, Some(at(&start))).expect("a good policy"));
         let first = day.saturating_sub(Span::new().days(60)).to_zoned(zone.clone()).expect("a time");
         let hours: Vec<Zoned> = (0..60 * 24)
-            .map(|hour| local_time(at(&first).plus(Millis(hour * HOUR_MS))).to_zoned(zone.clone()))
+            .map(|hour| to_calendar(at(&first).plus(Millis(hour * HOUR_MS))).to_zoned(zone.clone()))
             .collect();
         for (hour, paid) in hours.iter().enumerate().step_by(7) {
             let mut state = empty.clone();

@@ -54,7 +54,7 @@ impl CatalogService {
         if changes::is_repeated(&*self.node.store, &change).await? {
             return Ok(v1::DeleteVenueResponse {});
         }
-        if self.node.cluster.journal_form().written() < Form::V4 {
+        if self.node.cluster.journal_form().form_to_write() < Form::V4 {
             // The release before would go on selling there.
             return Err(Problem::from_rejection(Rejection::OlderNodes, &request.name).into());
         }
