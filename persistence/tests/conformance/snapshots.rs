@@ -163,18 +163,18 @@ pub(crate) async fn a_large_snapshot_comes_back_whole(fixture: &Fixture) {
     assert!(is_latest(large(20, alias.as_str(), 1_300)).await);
 
     if fixture.url.starts_with("postgres") {
-        assert_eq!(fixture.stored("snapshot_part", "a").await, [15, 20, 20], "no others are left");
         // Parts of writers that have died, one of them long ago. Those of snapshots stay at any age.
         let insert = "INSERT INTO snapshot_part VALUES ('b', 1, 1, 40, ''), ('b', 2, 1, 50, '')";
         fixture.run(insert).await;
         fixture
-            .run("UPDATE snapshot_part SET written_at = now() - interval '1 hour' WHERE sequence < 50")
+            .run("UPDATE snapshot_part SET written_at = now() - interval '1 hour' WHERE sequence IN (15, 20, 40)")
             .await;
         // As when a failover of the database loses a part.
         let rule = "CREATE RULE lose AS ON INSERT TO snapshot_part WHERE new.part = 1 DO INSTEAD NOTHING";
         fixture.run(rule).await;
         store.put_snapshot(&large(25, "ben", 1_300), writer.run).await.unwrap();
         assert!(is_latest(large(20, alias.as_str(), 1_300)).await);
+        assert_eq!(fixture.stored("snapshot_part", "a").await, [15, 20, 20], "no others are left");
         assert_eq!(fixture.stored("snapshot_part", "b").await, [50]);
         fixture.run("DELETE FROM snapshot_part WHERE part = 2").await;
         let read = open(&fixture.url).await.unwrap().latest_snapshot(&"a".into()).await.map(drop);
