@@ -79,13 +79,13 @@ test-rust: ## All tests of the workspace, and the linter's
 	$(MAKE) --no-print-directory programs
 	$(CARGO) test --locked --workspace --no-run
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
-	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" CARGO="$(CARGO)" scripts/run-tests.sh "$(TARGET)"
+	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" CARGO="$(CARGO)" scripts/in-memory.sh scripts/run-tests.sh "$(TARGET)"
 
 .PHONY: test-web
 test-web: ## Seat map, shop, console and demo in a browser, against the programs that test-rust has built
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	PATH="$$(scripts/ensure-node.sh):$$PATH$${postgres:+:$$postgres}"; export CHROMIUM=$$(scripts/ensure-chromium.sh); \
-	export PROGRAMS="$(TARGET)/programs"; cd node/web && npm test
+	export PROGRAMS="$(TARGET)/programs"; cd node/web && ../../scripts/in-memory.sh npm test
 
 # SOAK_SEEDS are the seeds of chance, each for SOAK_ROUNDS on-sales: make soak SOAK_SEEDS="7 8" SOAK_ROUNDS=3
 SOAK_SEEDS ?= 1 2 3 4 5 6 7 8

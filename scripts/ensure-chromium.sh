@@ -4,14 +4,17 @@ set -euo pipefail
 # shellcheck source=scripts/lib/packages.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib/packages.sh"
 
+# The shell is the same browser without windows and menus, each of which takes both cores for a moment.
 find_browser() {
-  command -v chromium || command -v chromium-browser || command -v google-chrome
+  command -v chromium-headless-shell || command -v chromium || command -v chromium-browser || command -v google-chrome
 }
 
 if find_browser; then exit 0; fi
 
 say "Chromium is not installed; installing it."
-if install_package chromium chromium chromium && find_browser; then exit 0; fi
+for debian_name in chromium-headless-shell chromium; do
+  if install_package "$debian_name" chromium chromium && find_browser; then exit 0; fi
+done
 
 say "Could not install Chromium. On Debian: apt-get install chromium"
 exit 1
