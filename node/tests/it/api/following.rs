@@ -33,6 +33,8 @@ async fn check_pipe(plan: Plan) {
         let mut lines = BufReader::new(follower.stdout.take().expect("a pipe")).lines();
         for seat in first..first + 5 {
             if seat == 7 {
+                // A follower gives up on a node that it has never reached.
+                timeout(PATIENCE, lines.get_mut().fill_buf()).await.expect("it follows").expect("a pipe");
                 house = house.kill_and_restart().await;
             }
             house.hold(&format!("buyer-{seat}"), &[seat]).await.expect("a free seat");
