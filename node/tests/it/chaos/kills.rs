@@ -100,7 +100,7 @@ async fn a_file_is_readable_after_every_kill() {
         let performance = format!("night-{round}");
         client.create(&performance, Duration::from_secs(600)).await;
         let crowd = crowd::Crowd::gather(&site.endpoint(), &performance, 1_000, 8);
-        let wanted = rng.random_range(20..100);
+        let wanted = rng.random_range(50..400);
         crowd.until_acknowledged(wanted).await;
         server.kill().await;
         let done = crowd.disperse().await;
