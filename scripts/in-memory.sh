@@ -16,5 +16,9 @@ has_room || exec "$@"
 folder=$(mktemp -d /dev/shm/earlybird-XXXXXX) || exit
 # PostgreSQL runs as another user.
 chmod 1777 "$folder"
-TMPDIR=$folder "$@" || exit
+TMPDIR=$folder "$@" || {
+    status=$?
+    echo "The temporary files are kept in $folder, where they take memory until you remove them." >&2
+    exit "$status"
+}
 rm -rf "$folder"

@@ -18,8 +18,12 @@ impl Hash {
 
     /// The same without an allocation, for where there are many.
     pub(crate) fn array_of(parts: &[&[u8]]) -> [u8; 32] {
+        Self::digest_parts(parts.iter().copied())
+    }
+
+    fn digest_parts<'p>(parts: impl Iterator<Item = &'p [u8]>) -> [u8; 32] {
         let mut context = digest::Context::new(&digest::SHA256);
-        parts.iter().for_each(|part| context.update(part));
+        parts.for_each(|part| context.update(part));
         let mut hash = [0; 32];
         hash.copy_from_slice(context.finish().as_ref());
         hash
@@ -63,20 +67,15 @@ impl StateHash {
         Self::with_pauses(body, made_by, &|| ())
     }
 
-    /// The same beside a sale: it calls `pause` after each mebibyte.
+    /// The same beside a sale: it calls `pause` for each mebibyte.
     #[must_use]
     pub fn with_pauses(body: &[u8], made_by: &str, pause: &dyn Fn()) -> Self {
         let (names, rest) = body.split_at(names_in(body).1.end);
         let names = count_names(body).map(|_| Hash::of(&[names]));
-        let mut context = digest::Context::new(&digest::SHA256);
-        let whole = rest.chunks_exact(1 << 20);
-        let last = whole.remainder();
-        for piece in whole {
-            context.update(piece);
-            pause();
-        }
-        context.update(last);
-        Self { hash: Hash(context.finish().as_ref().to_vec()), names, made_by: made_by.into() }
+        let mebibytes = rest.chunks_exact(1 << 20);
+        let last = mebibytes.remainder();
+        let hash = Hash::digest_parts(mebibytes.inspect(|_| pause()).chain([last]));
+        Self { hash: Hash(hash.to_vec()), names, made_by: made_by.into() }
     }
 
     /// Whether it is the hash of the state with this snapshot.

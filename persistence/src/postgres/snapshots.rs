@@ -26,19 +26,19 @@ use crate::queries::{postgres as queries, saturating, store_error};
 use crate::rows::corrupt;
 use crate::wait::answer_within;
 
-/// The database takes a few milliseconds for a part. Snapshots that are stored have this length in them, so it is that of form 8.
+/// The database takes a few milliseconds for a part. Readers tell the last part by its being shorter, so another length needs a new form.
 const PART_BYTES: usize = 512 << 10;
 /// After a part is written or deleted: ten megabytes a second. What comes faster gathers in the system's cache, and commits wait while that
 /// is written out.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Which parts go, beside those that are older than a snapshot of the performance.
+/// Which parts are deleted. Those of a performance's replaced snapshots always are.
 #[derive(Clone, Copy)]
 enum UnusedParts {
-    /// Of any performance.
+    /// Those of any performance that were written long ago, and that no snapshot has.
     OfDeadWriters,
     /// Those of this attempt, unless its snapshot was kept.
-    After(Option<i64>),
+    OfAttempt(Option<i64>),
 }
 
 /// A body as it is stored.
@@ -101,12 +101,12 @@ impl PostgresStore {
             }
         }
 
-        // 3. The snapshot. If nobody knows whether it is there, its parts stay.
+        // 3. The snapshot. If the answer is lost it may be there, so its parts stay.
         let written = fenced!(self, |connection| put_row(connection, row, &body, writer));
 
         // 4. The parts of older ones, and of this one if it was not kept.
         if matches!(written, Ok(()) | Err(AppendError::Fenced { .. })) {
-            self.forget_parts(performance, UnusedParts::After(body.attempt)).await;
+            self.forget_parts(performance, UnusedParts::OfAttempt(body.attempt)).await;
         }
         written
     }
@@ -115,7 +115,7 @@ impl PostgresStore {
     async fn forget_parts(&self, performance: &str, unused: UnusedParts) {
         let (attempt, of_dead_writers) = match unused {
             UnusedParts::OfDeadWriters => (None, true),
-            UnusedParts::After(attempt) => (attempt, false),
+            UnusedParts::OfAttempt(attempt) => (attempt, false),
         };
         let sql = include_str!("../../sql/postgres/forget_snapshot_part.sql");
         let forget = || sqlx::query(sql).bind(performance).bind(attempt).bind(of_dead_writers);

@@ -130,7 +130,7 @@ pub(crate) async fn a_stale_epoch_keeps_no_snapshot(fixture: &Fixture) {
     assert_eq!(fixture.snapshots("a").await, [10, 20]);
 }
 
-/// PostgreSQL has it in parts of 512 KiB, behind the first of which there may be nothing.
+/// PostgreSQL has it in parts of 512 KiB. The sizes are just below that, multiples of it, and between.
 pub(crate) async fn a_large_snapshot_comes_back_whole(fixture: &Fixture) {
     let (store, writer) = (&*fixture.store, writer_of_journal(fixture).await);
     let large = |sequence: u64, name: &str, kibibytes: u32| {

@@ -1,6 +1,6 @@
 //! Writes `proto/src/generated/` from the protocol files: `make proto`. The compiler is written in Rust, so protoc need not be installed.
 //!
-//! What it writes is committed. As a build script it would add its thirty crates to everybody's first build.
+//! What it writes is committed. As a build script it would add the compiler to everybody's first build.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};

@@ -31,7 +31,8 @@ use crate::sale::shard::SnapshotRequest;
 pub(crate) const WAITING_MAX: usize = 65_536;
 /// How long the last entries of a copy may take to be durable.
 const DURABLE_WAIT_MAX: Duration = Duration::from_secs(5);
-/// After each millisecond of work on a large snapshot. A low priority is not enough: a thread keeps a core while the others queue at another.
+/// After each millisecond of work on a large snapshot. A low priority is not enough: the system may leave this thread a core to itself,
+/// while those of the sale share the other.
 const PAUSE: Duration = Duration::from_millis(5);
 
 #[derive(Debug, thiserror::Error)]

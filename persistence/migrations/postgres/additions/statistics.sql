@@ -1,7 +1,9 @@
--- Nobody searches by these. To sort them for the planner took a core for a third of a second, each minute of a busy sale.
--- It waits for a vacuum, which gives way after a second. No append waits meanwhile.
+-- Makes ANALYZE of the journal cheap. It took a core for a third of a second, each minute of a busy sale.
+
+-- The changes below wait for a running vacuum, which gives way after a second. No append waits meanwhile.
 SET LOCAL lock_timeout = '10s';
 ALTER TABLE journal
+    -- Nobody searches by these.
     ALTER COLUMN body SET STATISTICS 0,
     ALTER COLUMN checksum SET STATISTICS 0,
     ALTER COLUMN chain SET STATISTICS 0,
@@ -9,7 +11,7 @@ ALTER TABLE journal
     ALTER COLUMN epoch SET STATISTICS 0,
     ALTER COLUMN entries SET STATISTICS 0,
     ALTER COLUMN commit_copy SET STATISTICS 0,
-    -- These decide how many rows are read for it: 3,000 instead of 30,000. Every statement goes by an index.
+    -- With these, ANALYZE reads fewer rows: 3,000 instead of 30,000. Every statement goes by an index.
     ALTER COLUMN performance_id SET STATISTICS 10,
     ALTER COLUMN sequence SET STATISTICS 10,
     ALTER COLUMN kind SET STATISTICS 10,
