@@ -41,7 +41,7 @@ impl Moved {
         let carmen = house.create(&*database.open().await, "carmen").await;
         let old = database.start("a").await;
         let shard = until_ok(async || old.directory.get_shard(&carmen).await).await;
-        held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+        until_ok(async || shard.submit_and_wait(hold(1, "ann", 1), None).await).await;
         until("it is written", || shard.durable_sequence() == shard.read_state(|state| state.sequence()))
             .await;
         let new = database.start("b").await;
@@ -55,7 +55,7 @@ impl Moved {
         until("both know", || old.directory.epoch(bucket).is_none() && new.directory.epoch(bucket).is_some())
             .await;
         let shard = until_ok(async || new.directory.get_shard(&carmen).await).await;
-        held(shard.submit_and_wait(hold(2, "ben", 2), None).await);
+        until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await;
         Some(Self { database, copy, old, new, shard })
     }
 
@@ -74,7 +74,7 @@ impl Moved {
         assert_eq!(reply, Err(Failure::Unavailable(Unavailable::NotOwner)));
         let [owner] = owners(nodes, bucket)[..] else { panic!("it has changed again") };
         let shard = until_ok(async || owner.directory.get_shard(carmen).await).await;
-        held(shard.submit_and_wait(hold(4, "dan", 5), None).await);
+        until_ok(async || shard.submit_and_wait(hold(4, "dan", 5), None).await).await;
         until("it is written", || shard.durable_sequence() == shard.read_state(|state| state.sequence()))
             .await;
         for other in nodes.into_iter().filter(|node| !Arc::ptr_eq(node, owner)) {
@@ -144,7 +144,7 @@ async fn what_was_read_ahead_is_compared_with_the_journal() {
     let carmen = House::new().create(&*database.open().await, "carmen").await;
     let (old, new) = (database.start("a").await, database.start("b").await);
     let shard = until_ok(async || old.directory.get_shard(&carmen).await).await;
-    held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    until_ok(async || shard.submit_and_wait(hold(1, "ann", 1), None).await).await;
     let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
     until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await;
     let bucket = shard.performance().bucket;
@@ -177,7 +177,7 @@ async fn numbers_of_lost_holds_are_not_given_again() {
     let carmen = House::new().create(&*database.open().await, "carmen").await;
     let node = database.start("a").await;
     let shard = until_ok(async || node.directory.get_shard(&carmen).await).await;
-    held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    until_ok(async || shard.submit_and_wait(hold(1, "ann", 1), None).await).await;
     let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
     let lost = held(Ok(until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await));
 

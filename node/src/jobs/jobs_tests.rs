@@ -214,8 +214,7 @@ async fn a_job_goes_on_elsewhere_after_a_crash() {
 async fn two_runners_share_no_job() {
     let permits = Arc::new(Semaphore::new(0));
     let house = House::new(Count { permits: Some(Arc::clone(&permits)), ..Count::default() }).await;
-    let (first, second) =
-        (house.jobs("a", Duration::from_millis(900)), house.jobs("b", Duration::from_millis(900)));
+    let (first, second) = (house.jobs("a", Duration::from_secs(3)), house.jobs("b", Duration::from_secs(3)));
     let _running = [run(&first), run(&second)];
     first.start("count", &to(STEPS), request()).await.expect("it is started");
     let held = house.until("one has it", |row| row.state == JobState::Running).await;

@@ -17,7 +17,7 @@ use toss_sim::{Behaviour, SECRET_KEY, Simulator};
 
 use super::Node;
 use crate::catalog::{PerformanceSpec, import_venue};
-use crate::config::{Config, Gateway, PaymentsConfig, ShardConfig, TossConfig};
+use crate::config::{ClusterConfig, Config, Gateway, PaymentsConfig, ShardConfig, TossConfig};
 use crate::payments::{PaymentOutcome, Window};
 use crate::sale::directory::ActivateError;
 use crate::sale::reply::{Failure, Reply, Unavailable};
@@ -255,8 +255,8 @@ async fn a_payment_under_way_is_taken_up_after_a_restart() {
 #[tokio::test(flavor = "multi_thread")]
 async fn holds_lapse_and_watchers_hear_of_it() {
     let mut house = House::new();
-    house.limits.hold_ttl_ms = Millis(300);
-    house.limits.offer_ttl_ms = Millis(200);
+    house.limits.hold_ttl_ms = Millis(60_000);
+    house.limits.offer_ttl_ms = Millis(60_000);
     let (node, shard) = house.start(&Config::default()).await;
     let mut watch = shard.watch_seat_map(None);
     assert!(matches!(watch.next().await, Some(SeatMapUpdate::Snapshot(_))));
@@ -265,11 +265,13 @@ async fn holds_lapse_and_watchers_hear_of_it() {
     shard.submit_and_wait(command(2, join), None).await.expect("bob queues");
     let mut offers = shard.watch_offers(&BuyerId::from("bob"), std::iter::empty());
 
+    node.clock.advance(Duration::from_secs(61));
     let offered = offers.next().await;
     let Some(OfferNews::Offered { hold: offer, seat: SeatIndex(5), .. }) = offered else {
         panic!("expected an offer, got {offered:?}")
     };
     assert!(offer > id);
+    node.clock.advance(Duration::from_secs(61));
     assert_eq!(offers.next().await, Some(OfferNews::Lapsed { hold: offer, seat: SeatIndex(5) }));
     let mut last = None;
     while last != Some(SeatStatus::Free as u8) {
@@ -370,7 +372,9 @@ async fn a_full_inbox_and_a_past_deadline_change_nothing() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_lost_its_buckets_writes_nothing_and_says_so() {
     let house = House::new();
-    let (old, shard) = house.start(&Config::default()).await;
+    // It must not learn from a renewal that its run is over.
+    let cluster = ClusterConfig { lease: Duration::from_secs(600), ..ClusterConfig::default() };
+    let (old, shard) = house.start(&Config { cluster, ..Config::default() }).await;
     held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let new =
         Node::start(&Config::default(), None, Arc::clone(&old.store)).await.expect("the next run starts");

@@ -73,7 +73,12 @@ async fn a_sale_goes_well_at_both_ends_of_each_setting() {
         let join = Action::JoinWaitlist { buyer: BuyerId::from("ben"), grade: None, seat: SeatIndex(5) };
         drop(send(&node, &command(200, join)).await);
         let shard = carmen(&node).await;
-        until("all but ben's offer has lapsed", || shard.read_state(|state| state.counts().held <= 1)).await;
+        let have_lapsed = || {
+            shard.read_state(|state| {
+                state.counts().held <= 1 && state.seat_status(SeatIndex(7)) == Some(SeatStatus::Free)
+            })
+        };
+        until("all but ben's offer has lapsed", have_lapsed).await;
         until("all is durable", || shard.durable_sequence() == shard.read_state(|state| state.sequence()))
             .await;
         node.drain().await;

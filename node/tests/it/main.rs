@@ -11,5 +11,6 @@ mod floors;
 mod money;
 mod pages;
 mod payments;
+mod ports;
 mod support;
 mod tls;

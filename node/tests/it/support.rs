@@ -18,7 +18,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde::Deserialize;
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::process::{Child, Command};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -268,6 +268,7 @@ pub(crate) struct Server {
     http: String,
     browsers: Option<String>,
     console: Option<String>,
+    _ports: [TcpSocket; 2],
 }
 
 /// What a server writes to its ready file.
@@ -289,9 +290,10 @@ impl Server {
     /// A server on free ports.
     pub(crate) async fn start_with(options: Options) -> Self {
         let folder = TempDir::new().expect("a folder");
-        let (child, ready) = launch(&folder, &options, "127.0.0.1:0", "127.0.0.1:0").await;
+        let [(first, grpc), (second, http)] = [(); 2].map(|()| crate::ports::reserve_port());
+        let (child, ready) = launch(&folder, &options, &grpc, &http).await;
         let Ready { grpc, http, browsers, console, .. } = ready;
-        Self { child, folder, options, grpc, http, browsers, console }
+        Self { child, folder, options, grpc, http, browsers, console, _ports: [first, second] }
     }
 
     /// A file of the server's folder.

@@ -10,7 +10,7 @@ use toss_sim::{Behaviour, Shares};
 use crate::support::{Shop, answer, assert_refused, eventually, start};
 
 /// How long a shop of these tests waits for an answer that does not come.
-const GIVE_UP: Duration = Duration::from_millis(200);
+const GIVE_UP: Duration = Duration::from_secs(1);
 
 #[tokio::test]
 async fn every_code_comes_on_demand() {
@@ -82,7 +82,7 @@ async fn each_fault_comes_once_and_leaves_what_it_says() {
 #[tokio::test]
 async fn a_capture_may_come_after_the_shop_gave_up() {
     let (_simulator, shop) = start(Behaviour::default()).await;
-    assert_eq!(confirm(&shop, "sim.silent-late-300.1", "order-1").await, "silence");
+    assert_eq!(confirm(&shop, "sim.silent-late-3000.1", "order-1").await, "silence");
     assert_eq!(shop.status("order-1").await, "IN_PROGRESS");
     let done = async || (shop.status("order-1").await == "DONE").then_some(());
     eventually("it is captured", done).await;

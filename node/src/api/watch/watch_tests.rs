@@ -228,8 +228,8 @@ async fn next_lapsed(stream: &mut WatchStream<v1::WatchOffersResponse>) -> u32 {
 #[tokio::test(flavor = "multi_thread")]
 async fn who_comes_back_is_told_what_one_who_stayed_was_told() {
     let mut house = House::new();
-    house.limits.offer_ttl_ms = Millis(1_000);
-    let (api, _node, shard) = start(&house).await;
+    house.limits.offer_ttl_ms = Millis(60_000);
+    let (api, node, shard) = start(&house).await;
     let mut stayed = watch_offers(&api, &shard, KnownOffers::default()).await;
     // Offers of the seats 1 to 5: released, paid, paid and refunded, left alone, declined when no time is left.
     let mut known = offered(&shard, &[1, 2, 3, 4, 5], &mut stayed).await;
@@ -246,6 +246,7 @@ async fn who_comes_back_is_told_what_one_who_stayed_was_told() {
         }
     }
     let declined = begin_payment(&shard, &known[4]).await;
+    node.clock.advance(Duration::from_secs(61));
     assert_eq!([next_lapsed(&mut stayed).await, next_lapsed(&mut stayed).await], [1, 4]);
     act(&shard, Action::DeclinePayment { order: declined, reason: "REJECT_CARD_PAYMENT".into() }).await;
     assert_eq!(next_lapsed(&mut stayed).await, 5);

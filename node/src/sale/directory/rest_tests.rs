@@ -341,8 +341,11 @@ async fn what_rests_before_its_first_command_is_loaded_again() {
     let (house, _) = quiet_house();
     let (node, _) = house.start(&Config::default()).await;
     let (tosca, directory) = (house.create(&*node.store, "tosca").await, &node.directory);
+    // With a turn free, it might be loaded before the first poll is over.
+    let others = directory.turns.acquire_many(TURNS as u32).await.expect("it stays open");
     let mut asking = Box::pin(directory.get_shard(&tosca));
     assert!(futures::poll!(&mut asking).is_pending());
+    drop(others);
     let mut loaded = None;
     let is_loaded = || {
         loaded = directory.active_shards().into_iter().find(|shard| shard.performance().id == tosca);

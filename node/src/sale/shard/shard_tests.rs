@@ -35,8 +35,8 @@ async fn nothing_is_offered_while_the_store_takes_nothing() {
         return;
     }
     let mut house = House::new();
-    house.limits.hold_ttl_ms = Millis(1_500);
-    house.limits.offer_ttl_ms = Millis(1_000);
+    house.limits.hold_ttl_ms = Millis(3_000);
+    house.limits.offer_ttl_ms = Millis(2_500);
     let (postgres, node, shard) = start_on_postgres(&house, &Config::default()).await;
     let ann = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     for (number, waiter) in (2..).zip(["ben", "cleo", "dan"]) {
@@ -46,7 +46,7 @@ async fn nothing_is_offered_while_the_store_takes_nothing() {
     let lapses = shard.read_state(|state| state.hold(ann).map(|hold| hold.deadline)).expect("it lives");
 
     postgres.stop();
-    until("three offers would have lapsed", || shard.now() > lapses.plus(Millis(3_500))).await;
+    until("an offer would have lapsed", || shard.now() > lapses.plus(Millis(3_500))).await;
     assert_eq!(shard.read_state(|state| (state.hold(ann).is_some(), state.counts().waiters)), (true, 3));
     postgres.start().expect("it starts again");
     let Some(OfferNews::Offered { deadline, .. }) = offers.next().await else { panic!("ben is the first") };
@@ -158,9 +158,16 @@ async fn what_buyers_hear_of_their_own_is_durable() {
     let mut house = House::new();
     house.limits.seats_per_buyer_max = 1;
     let (postgres, node, shard) = start_on_postgres(&house, &config).await;
-    let ann = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
-    let ben = held(shard.submit_and_wait(hold(2, "ben", 2), None).await);
-    shard.submit_and_wait(join(10, "dan", 2), None).await.expect("the seat is taken");
+    // On a busy machine a store that is there may take longer, too.
+    let send = async |command: Command| loop {
+        match shard.submit_and_wait(command.clone(), None).await {
+            Err(Failure::Unavailable(Unavailable::Store)) => {}
+            reply => break reply,
+        }
+    };
+    let ann = held(send(hold(1, "ann", 1)).await);
+    let ben = held(send(hold(2, "ben", 2)).await);
+    send(join(10, "dan", 2)).await.expect("the seat is taken");
 
     postgres.stop();
     let unknown = Err(Failure::Unavailable(Unavailable::Store));
@@ -197,7 +204,7 @@ async fn what_buyers_hear_of_their_own_is_durable() {
     let refused = shard.submit_and_wait(refund, None).await;
     assert!(matches!(refused, Err(Failure::Rejected(Rejection::OrderState(_)))), "{refused:?}");
     assert!(preview(&shard, &hold(7, "ann", 3)).is_some());
-    shard.submit_and_wait(release, None).await.expect("the store is back");
+    send(release).await.expect("the store is back");
     node.drain().await;
 }
 

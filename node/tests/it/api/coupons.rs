@@ -71,7 +71,7 @@ async fn a_coupon_is_good_for_its_currency_and_until_its_date() {
         currency_code: "USD".into(),
         ..percent(1)
     };
-    let soon = v1::Campaign { valid_days: 0, valid_until: Some(from_now(2)), ..percent(1_000) };
+    let soon = v1::Campaign { valid_days: 0, valid_until: Some(from_now(4)), ..percent(1_000) };
     let hold = house.hold("alice", &[0]).await.expect("a free seat");
     for (campaign_id, campaign, expected) in
         [("dollars", dollars, Reason::CouponNotApplicable), ("soon", soon, Reason::CouponExpired)]

@@ -75,13 +75,13 @@ async fn a_declined_payment_leaves_the_hold() {
 
 #[tokio::test]
 async fn a_slow_payment_is_unknown_until_it_is_known() {
-    let house = House::build(Plan::default().with_slow_payments(400.0)).await;
+    let house = House::build(Plan::default().with_slow_payments(3_000.0)).await;
     let (mut orders, mut seating) = (house.orders.clone(), house.seating.clone());
     let hold = house.hold("alice", &[0]).await.expect("a free seat");
     let pay = pay_request(&hold, "key");
     let mut session = super::session::HouseSession::open(&house).await;
     let command = v1::session_request::Command::PayHold(pay.clone());
-    let impatient = v1::SessionRequest { tag: 1, timeout_ms: 100, command: Some(command) };
+    let impatient = v1::SessionRequest { tag: 1, timeout_ms: 1_000, command: Some(command) };
     let replies = session.send_all(vec![impatient]).await;
     let Some(v1::session_response::Result::Error(error)) = &replies[&1].result else { panic!("{replies:?}") };
     assert_eq!(

@@ -1,7 +1,6 @@
 //! Services of the business are told what happens by webhooks, whatever they answer and whatever crashes.
 
 use std::future::pending;
-use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -106,10 +105,8 @@ impl Service {
 
 /// A port on which nobody listens yet, and the URL of a service there.
 fn reserve_port() -> (TcpSocket, String) {
-    let socket = TcpSocket::new_v4().expect("a socket");
-    socket.bind(SocketAddr::from((Ipv4Addr::LOCALHOST, 0))).expect("a free port");
-    let url = format!("http://{}/hooks", socket.local_addr().expect("an address"));
-    (socket, url)
+    let (socket, address) = crate::ports::reserve_port();
+    (socket, format!("http://{address}/hooks"))
 }
 
 async fn take_request(State(service): State<Service>, headers: HeaderMap, body: Bytes) -> Response {

@@ -12,8 +12,6 @@ use super::sale::{self, Marks};
 use super::server::{ChaosServer, Site};
 use super::{chance, eventually};
 
-/// How long a reply waits for its entry, as configured here.
-const ACK_TIMEOUT: Duration = Duration::from_secs(1);
 /// By when a mutation must be answered at the latest: overdue replies are looked for five times a second, and the machine
 /// may be busy.
 const MUTATION_BOUND: Duration = Duration::from_millis(3_000);
@@ -54,7 +52,8 @@ impl Probe {
         let client = Client::of(&site.endpoint());
         client.import(20).await;
         client.create("probe", Duration::from_secs(600)).await;
-        let hold = client.hold("probe", "ann", &[0], ACK_TIMEOUT).await.expect("the store is there");
+        let hold =
+            client.hold("probe", "ann", &[0], crate::support::PATIENCE).await.expect("the store is there");
         Self { client, held: hold.name, next_seat: 1 }
     }
 

@@ -68,8 +68,12 @@ async fn a_connection_without_a_call_is_closed() {
     let server = Server::start_with(options).await;
     assert_eq!(read_to_end(&mut connect(server.grpc(), b"").await).await, b"");
     assert_eq!(read_to_end(&mut connect(server.grpc(), b"POST / HT").await).await, b"");
-    let said = read_to_end(&mut connect(server.grpc(), HTTP2_START).await).await;
-    assert!(frame_types(&said).contains(&GOAWAY), "{said:?}");
+    // On a busy machine the time may be up before the first bytes are sent.
+    eventually("a client of HTTP/2 is asked to go", async || {
+        let said = read_to_end(&mut connect(server.grpc(), HTTP2_START).await).await;
+        frame_types(&said).contains(&GOAWAY).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test]

@@ -159,7 +159,7 @@ async fn paying(latency_ms: f64) -> (Server, Simulator, Payment) {
 
 #[tokio::test]
 async fn a_drain_answers_calls_under_way() {
-    let (mut server, _provider, paid) = paying(1_000.0).await;
+    let (mut server, _provider, paid) = paying(2_000.0).await;
     server.sigterm();
     let order = paid.await.expect("it does not panic").expect("the payment goes through");
     assert_eq!(order.state(), v1::order::State::Paid);

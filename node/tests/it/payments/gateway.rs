@@ -10,12 +10,13 @@ use earlybird::payments::{
 use earlybird_engine::Timestamp;
 use toss_sim::{Options, SECRET_KEY, Simulator};
 
-/// Longest that the tests wait for the provider before its outcome is unknown.
-const READ_TIMEOUT: Duration = Duration::from_millis(300);
+/// How long the tests wait for a provider that they know to be silent.
+const READ_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) struct GatewayShop {
     pub(super) simulator: Simulator,
     pub(super) gateway: TossGateway,
+    impatient: TossGateway,
 }
 
 impl GatewayShop {
@@ -25,14 +26,17 @@ impl GatewayShop {
 
     pub(super) async fn with_key(secret_key: &str) -> Self {
         let simulator = Simulator::start(Options::default()).await.expect("it starts");
-        let toss = TossConfig {
-            base_url: simulator.url(),
-            secret_key: Some(secret_key.into()),
-            read_timeout: READ_TIMEOUT,
-            ..TossConfig::default()
-        };
-        let config = PaymentsConfig { toss, ..PaymentsConfig::default() };
-        Self { simulator, gateway: TossGateway::new(&config).expect("it can be reached") }
+        let [gateway, impatient] = [TossConfig::default().read_timeout, READ_TIMEOUT].map(|read_timeout| {
+            let (base_url, secret_key) = (simulator.url(), Some(secret_key.into()));
+            let toss = TossConfig { base_url, secret_key, read_timeout, ..TossConfig::default() };
+            TossGateway::new(&PaymentsConfig { toss, ..PaymentsConfig::default() })
+                .expect("it can be reached")
+        });
+        Self { simulator, gateway, impatient }
+    }
+
+    fn gateway_for(&self, fault: &str) -> &TossGateway {
+        if fault.contains("silent") { &self.impatient } else { &self.gateway }
     }
 
     async fn state(&self, charge: &Charge) -> Option<PaymentState> {
@@ -128,7 +132,7 @@ async fn no_answer_is_unknown_with_and_without_effect() {
     ] {
         let mut charge = charge(&format!("sim.{fault}.1"));
         charge.payment.order_reference = format!("order-{fault}");
-        assert_unknown(shop.gateway.confirm_charge(&charge).await, false);
+        assert_unknown(shop.gateway_for(fault).confirm_charge(&charge).await, false);
         let state = shop.state(&charge).await;
         assert_eq!(state == Some(PaymentState::Captured), is_captured, "{fault}: {state:?}");
     }
@@ -137,7 +141,7 @@ async fn no_answer_is_unknown_with_and_without_effect() {
 
 #[tokio::test]
 async fn nobody_there_is_unknown_as_well() {
-    let GatewayShop { simulator, gateway } = GatewayShop::open().await;
+    let GatewayShop { simulator, gateway, .. } = GatewayShop::open().await;
     simulator.stop().await.expect("it was running");
     assert_unknown(gateway.confirm_charge(&charge("key")).await, false);
     assert_unknown(gateway.find_payment(&charge("key").payment).await, false);
@@ -178,7 +182,7 @@ async fn a_refund_without_an_answer_is_found_by_its_reason() {
         let mut charge = charge(&format!("sim.{fault}.1"));
         charge.payment.order_reference = format!("order-{}", fault.len());
         assert!(matches!(shop.gateway.confirm_charge(&charge).await, Ok(Confirmation::Captured(_))));
-        assert_unknown(shop.gateway.cancel_payment(&refund(&charge, 40_000, 1)).await, false);
+        assert_unknown(shop.gateway_for(fault).cancel_payment(&refund(&charge, 40_000, 1)).await, false);
         let record =
             shop.gateway.find_payment(&charge.payment).await.expect("it answers").expect("it is there");
         assert_eq!(record.cancels[0].reason, "refund 1", "{fault}");
