@@ -27,6 +27,8 @@ impl Form {
     pub(crate) const NAMES_APART: Self = Self(5);
     /// From this form on, a row has of each entry what differs from the one before, and one seed for the salts of all its names.
     pub(crate) const PACKED_ROWS: Self = Self(7);
+    /// From this form on, a row has the length of an entry only where it differs from that of the one before.
+    pub(crate) const LENGTHS_ONCE: Self = Self(8);
     /// From this form on, PostgreSQL has a large snapshot in parts.
     pub(crate) const SNAPSHOT_PARTS: Self = Self(8);
 

@@ -3,7 +3,8 @@
 //! ```text
 //! sequence  the number of the first entry            entries   how many there are
 //! at_ms     when the last one was decided            checksum  SHA-256 of the row
-//! body      of each entry: milliseconds since the one before it, length, bytes; from form 7 on these are packed, see `packing.rs`
+//! body      of each entry: milliseconds since the one before it, length, bytes; from form 7 on these are packed, see `packing.rs`;
+//!           from form 8 on the milliseconds are doubled, and only an odd number has a length behind it: the others keep the one before
 //! chain     SHA-256 of the chain of the row before, and of the checksum
 //! ```
 //!
@@ -35,6 +36,9 @@ use crate::rows::{corrupt, unsigned};
 
 /// The most bytes of a shared row, so that whoever reads a journal has room for what is read at once.
 const ROW_BYTES_MAX: usize = 64 << 20;
+
+/// The forms that have brought a layout of rows with a mark, the newest first.
+const MARKS: [Form; 3] = [Form::LENGTHS_ONCE, Form::PACKED_ROWS, Form::NAMES_APART];
 
 /// In the order of `journal.sql`. The last ones are the checksum of what was written over it, whether the number of its commit is damaged,
 /// the chain of the row before, and the names.
@@ -123,9 +127,8 @@ impl<'a> RowPlan<'a> {
         nameless.clear();
         nameless.extend_from_slice(&entry.body[..place.start]);
         nameless.extend_from_slice(&entry.body[place.end..]);
-        let before = if self.form >= Form::PACKED_ROWS { &before[..] } else { &[] };
-        self.body =
-            Cow::Owned(write_entry(mem::take(&mut self.body).into_owned(), passed_ms, before, nameless));
+        let body = mem::take(&mut self.body).into_owned();
+        self.body = Cow::Owned(write_entry(body, self.form, passed_ms, before, nameless));
         self.at = entry.at;
         self.entries += 1;
         Ok(())
@@ -136,7 +139,7 @@ impl<'a> RowPlan<'a> {
         let numbers = [self.first.0, self.epoch.0, self.at.0, self.entries];
         let hash = hash_row(self.performance, numbers, self.kind, &self.body);
         let (kept, names) = keep_names(&self.names, self.form).unzip();
-        let mark = [Form::PACKED_ROWS, Form::NAMES_APART].into_iter().find(|mark| self.form >= *mark);
+        let mark = MARKS.into_iter().find(|mark| self.form >= *mark);
         self.checksum = Some(add_mark(add_names(hash, names), mark));
         self.kept_names = kept;
     }
@@ -215,7 +218,7 @@ pub(crate) fn read_row(
     let mark = checksum.as_bytes().get(found.as_bytes().len()).copied().map(Form);
     let is_sound = match (mark, rewritten) {
         (None, rewritten) => found == *rewritten.as_ref().unwrap_or(&checksum),
-        (Some(Form::NAMES_APART | Form::PACKED_ROWS), None) => add_mark(found, mark) == checksum,
+        (Some(known), None) if MARKS.contains(&known) => add_mark(found, mark) == checksum,
         (Some(_), _) => false,
     };
     if !is_sound {
@@ -225,7 +228,7 @@ pub(crate) fn read_row(
         let what = "in its journal that do not follow the row before: one is missing, or was changed";
         return Err(corrupt(of, format_args!("has entries {first} to {last} {what}")));
     }
-    let read = read_entries(&body, entries, &names, mark == Some(Form::PACKED_ROWS)).ok_or_else(damaged)?;
+    let read = read_entries(&body, entries, &names, mark.unwrap_or(Form::SHARED_ROWS)).ok_or_else(damaged)?;
     let read = (first..).map(Sequence).zip(read).filter(|(sequence, _)| *sequence > after);
     let epoch = Epoch(epoch);
     records.extend(read.map(|(sequence, (at, body))| JournalRecord {
@@ -243,7 +246,7 @@ fn read_entries(
     mut body: &[u8],
     count: u64,
     mut names: &[&str],
-    is_packed: bool,
+    layout: Form,
 ) -> Option<impl Iterator<Item = (UnixMillis, Bytes)> + use<>> {
     // Without any beside the row, each entry has its own.
     let has_names_apart = !names.is_empty();
@@ -251,8 +254,8 @@ fn read_entries(
     let (mut whole, mut places) = (Vec::with_capacity(3 * body.len()), Vec::new());
     let (mut at, mut entry) = (0_u64, Vec::new());
     for _ in 0..count {
-        let ((passed_ms, length), behind) = postcard::take_from_bytes::<(u64, usize)>(body).ok()?;
-        if !is_packed {
+        let ((passed_ms, length), behind) = read_head(body, layout, entry.len())?;
+        if layout < Form::PACKED_ROWS {
             entry.clear();
         }
         (at, body) = (at.wrapping_add(passed_ms), unpack_entry(behind, &mut entry, length)?);
@@ -301,7 +304,7 @@ pub(crate) fn rewrite_row(
     let (mut written, mut rest) = (Vec::with_capacity(body.len()), &body[..]);
     for entry in entries {
         let (passed_ms, _, behind) = split_entry(rest).ok_or_else(damaged)?;
-        (written, rest) = (write_entry(written, passed_ms, &[], entry), behind);
+        (written, rest) = (write_entry(written, Form::SHARED_ROWS, passed_ms, &[], entry), behind);
     }
     if !rest.is_empty() {
         return Err(damaged());
@@ -310,11 +313,30 @@ pub(crate) fn rewrite_row(
     Ok((written, hash))
 }
 
-/// Adds an entry to the body of a shared row. With nothing `before` it, it is written as it is.
-fn write_entry(body: Vec<u8>, passed_ms: u64, before: &[u8], entry: &[u8]) -> Vec<u8> {
-    let mut body = postcard::to_extend(&(passed_ms, entry.len()), body).expect("a vector takes two numbers");
-    pack_entry(&mut body, before, entry);
+/// Adds an entry to the body of a shared row of this form.
+fn write_entry(body: Vec<u8>, form: Form, passed_ms: u64, before: &[u8], entry: &[u8]) -> Vec<u8> {
+    let doubled = u128::from(passed_ms) << 1;
+    let body = if form < Form::LENGTHS_ONCE {
+        postcard::to_extend(&(passed_ms, entry.len()), body)
+    } else if entry.len() == before.len() {
+        postcard::to_extend(&doubled, body)
+    } else {
+        postcard::to_extend(&(doubled | 1, entry.len()), body)
+    };
+    let mut body = body.expect("a vector takes numbers");
+    pack_entry(&mut body, if form < Form::PACKED_ROWS { &[] } else { before }, entry);
     body
+}
+
+/// The milliseconds before the first entry in `body` and its length, with what comes behind those.
+fn read_head(body: &[u8], layout: Form, length_before: usize) -> Option<((u64, usize), &[u8])> {
+    if layout < Form::LENGTHS_ONCE {
+        return postcard::take_from_bytes(body).ok();
+    }
+    let (doubled, rest) = postcard::take_from_bytes::<u128>(body).ok()?;
+    let (length, rest) =
+        if doubled & 1 == 0 { (length_before, rest) } else { postcard::take_from_bytes(rest).ok()? };
+    Some(((u64::try_from(doubled >> 1).ok()?, length), rest))
 }
 
 /// The first entry in the body of a shared row that is not packed, with the milliseconds before it and what comes behind it.
@@ -343,5 +365,26 @@ fn add_names(hash: Hash, names: Option<Hash>) -> Hash {
     match names {
         Some(names) => Hash::of(&[hash.as_bytes(), names.as_bytes()]),
         None => hash,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Journals have these bytes.
+    #[test]
+    fn a_length_is_written_where_it_differs() {
+        let entries: [(u64, &[u8]); 3] = [(3, b"ab"), (0, b"ac"), (u64::MAX, b"acd")];
+        let gone_back = [[0xff; 9].as_slice(), &[0x03]].concat();
+        let expected = [&b"\x07\x02ab\x00\x02c"[..], &gone_back, b"\x03\x00d"].concat();
+        let (mut body, mut before) = (Vec::new(), &b""[..]);
+        for (passed_ms, entry) in entries {
+            (body, before) = (write_entry(body, Form::LENGTHS_ONCE, passed_ms, before, entry), entry);
+        }
+        assert_eq!(body, expected);
+        let read = read_entries(&body, 3, &[], Form::LENGTHS_ONCE).unwrap();
+        let read: Vec<(u64, Bytes)> = read.map(|(at, entry)| (at.0, entry)).collect();
+        assert_eq!(read, [(3, "ab".into()), (3, "ac".into()), (2, "acd".into())]);
     }
 }

@@ -221,10 +221,10 @@ pub(crate) async fn a_damaged_row_is_named(fixture: &Fixture) {
 /// Entries of one commit are much alike. A row that begins in an older form is read by older releases, and stays as they know it.
 pub(crate) async fn a_row_has_what_differs_of_each_entry(fixture: &Fixture) {
     let writer = fixture.writer(5).await;
-    for (performance, first_form) in [("a", 7), ("b", 6)] {
+    for (performance, first_form) in [("a", 7), ("b", 6), ("c", 8)] {
         let mut batch = writer.batch(performance, 1, 100);
         for (number, entry) in (0_u8..).zip(&mut batch.entries) {
-            entry.form = Form(if number == 0 { first_form } else { 7 });
+            entry.form = Form(if number == 0 { first_form } else { first_form.max(7) });
             let rest = vec![b'-'; 60 + usize::from(number % 3)];
             entry.body =
                 [&[entry.form.0, 1, 3, b'a', b'n', b'0' + number % 10, number][..], &rest].concat().into();
@@ -237,7 +237,9 @@ pub(crate) async fn a_row_has_what_differs_of_each_entry(fixture: &Fixture) {
     fixture.run("DELETE FROM journal WHERE length(body) > 1500").await;
     fixture.run("DELETE FROM journal_names WHERE length(names) > 500").await;
     for table in ["journal", "journal_names"] {
-        assert_eq!([fixture.stored(table, "a").await, fixture.stored(table, "b").await], [vec![1], vec![]]);
+        for (performance, left) in [("a", &[1][..]), ("b", &[]), ("c", &[1])] {
+            assert_eq!(fixture.stored(table, performance).await, left, "{table} of {performance}");
+        }
     }
 }
 
