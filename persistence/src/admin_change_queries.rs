@@ -187,14 +187,11 @@ macro_rules! admin_change_queries {
                 Ok(transaction) => transaction,
                 Err(outcome) => return Ok(outcome),
             };
-            let changed = sqlx::query(include_str!("../sql/shared/revoke_coupon.sql"))
+            let revoke = sqlx::query(include_str!("../sql/shared/revoke_coupon.sql"))
                 .bind(saturating(coupon.0))
-                .bind(saturating(request.at.0))
-                .execute(&mut *transaction)
-                .await
-                .map_err(store_error)?;
-            name_cause(&mut transaction, changed.rows_affected(), by).await?;
-            end_change(transaction, changed.rows_affected()).await
+                .bind(saturating(request.at.0));
+            let changed = execute_with_cause(&mut transaction, revoke, by).await?;
+            end_change(transaction, changed).await
         }
     };
 }
@@ -221,7 +218,7 @@ pub(crate) mod postgres {
 
     use crate::admin_changes::{ChangeOutcome, ChangeRequest, VenueChangesRow};
     use crate::catalog::{CreateOutcome, NewPerformance, PerformanceRow};
-    use crate::commit_queries::postgres::name_cause;
+    use crate::commit_queries::postgres::execute_with_cause;
     use crate::coupons::CampaignRow;
     use crate::error::StoreError;
     use crate::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
@@ -238,7 +235,7 @@ pub(crate) mod sqlite {
 
     use crate::admin_changes::{ChangeOutcome, ChangeRequest, VenueChangesRow};
     use crate::catalog::{CreateOutcome, NewPerformance, PerformanceRow};
-    use crate::commit_queries::sqlite::name_cause;
+    use crate::commit_queries::sqlite::execute_with_cause;
     use crate::coupons::CampaignRow;
     use crate::error::StoreError;
     use crate::ids::{CouponId, PerformanceId, UnixMillis, VenueId};

@@ -113,21 +113,9 @@ macro_rules! commit_queries {
             by: &str,
         ) -> Result<u64, StoreError> {
             let mut transaction = sqlx::Connection::begin(connection).await.map_err(store_error)?;
-            let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
-            name_cause(&mut transaction, changed, by).await?;
+            let changed = execute_with_cause(&mut transaction, query, by).await?;
             transaction.commit().await.map_err(store_error)?;
             Ok(changed)
-        }
-
-        /// Says who has caused a change of so many members or coupons, which this transaction has just made.
-        pub(crate) async fn name_cause(
-            transaction: &mut $connection,
-            changed: u64,
-            by: &str,
-        ) -> Result<(), StoreError> {
-            let sql = include_str!(concat!("../sql/", $dialect, "/name_cause.sql"));
-            let query = sqlx::query(sql).bind(by).bind(saturating(changed));
-            query.execute(transaction).await.map(drop).map_err(store_error)
         }
 
         pub(crate) async fn committed_rows(
@@ -223,6 +211,17 @@ pub(crate) mod postgres {
     use crate::queries::{saturating, store_error};
 
     commit_queries!(sqlx::PgConnection, sqlx::Postgres, "postgres");
+
+    /// As [`execute_caused_by`], in a transaction that has begun.
+    pub(crate) async fn execute_with_cause<'q>(
+        transaction: &mut sqlx::PgConnection,
+        query: sqlx::query::Query<'q, sqlx::Postgres, impl sqlx::IntoArguments<'q, sqlx::Postgres> + 'q>,
+        by: &str,
+    ) -> Result<u64, StoreError> {
+        let cause = sqlx::query(include_str!("../sql/postgres/name_cause.sql")).bind(by);
+        cause.execute(&mut *transaction).await.map_err(store_error)?;
+        Ok(query.execute(transaction).await.map_err(store_error)?.rows_affected())
+    }
 }
 
 /// Over a connection of SQLite.
@@ -234,4 +233,17 @@ pub(crate) mod sqlite {
     use crate::queries::{saturating, store_error};
 
     commit_queries!(sqlx::SqliteConnection, sqlx::Sqlite, "sqlite");
+
+    /// As [`execute_caused_by`], in a transaction that has begun.
+    pub(crate) async fn execute_with_cause<'q>(
+        transaction: &mut sqlx::SqliteConnection,
+        query: sqlx::query::Query<'q, sqlx::Sqlite, impl sqlx::IntoArguments<'q, sqlx::Sqlite> + 'q>,
+        by: &str,
+    ) -> Result<u64, StoreError> {
+        let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
+        let cause =
+            sqlx::query(include_str!("../sql/sqlite/name_cause.sql")).bind(by).bind(saturating(changed));
+        cause.execute(transaction).await.map_err(store_error)?;
+        Ok(changed)
+    }
 }

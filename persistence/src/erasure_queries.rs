@@ -175,8 +175,7 @@ macro_rules! erasure_queries {
             let (person, alias) = (person.as_str(), alias.as_str());
             let mut transaction = connection.begin().await.map_err(store_error)?;
             let member = sqlx::query(include_str!("../sql/shared/delete_member.sql")).bind(person);
-            let deleted = member.execute(&mut *transaction).await.map_err(store_error)?;
-            name_cause(&mut transaction, deleted.rows_affected(), &job.as_cause()).await?;
+            execute_with_cause(&mut transaction, member, &job.as_cause()).await?;
             let coupons = include_str!("../sql/shared/rename_member_of_coupons.sql");
             let coupons = sqlx::query(coupons).bind(person).bind(alias);
             coupons.execute(&mut *transaction).await.map_err(store_error)?;
@@ -219,7 +218,7 @@ pub(crate) mod postgres {
     use super::{naming_rows, written_name};
     use crate::admin_calls::rename_in_request;
     use crate::bodies::erase_in_snapshot;
-    use crate::commit_queries::postgres::name_cause;
+    use crate::commit_queries::postgres::execute_with_cause;
     use crate::erasures::{Erasure, NamingRows};
     use crate::error::StoreError;
     use crate::hashes::{Hash, StateHash};
@@ -241,7 +240,7 @@ pub(crate) mod sqlite {
     use super::{naming_rows, written_name};
     use crate::admin_calls::rename_in_request;
     use crate::bodies::erase_in_snapshot;
-    use crate::commit_queries::sqlite::name_cause;
+    use crate::commit_queries::sqlite::execute_with_cause;
     use crate::erasures::{Erasure, NamingRows};
     use crate::error::StoreError;
     use crate::hashes::{Hash, StateHash};

@@ -71,7 +71,8 @@ macro_rules! additions {
             "commit_copies",
             "outbox_copies",
             "snapshot_parts",
-            "statistics"
+            "statistics",
+            "outbox_at_once"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

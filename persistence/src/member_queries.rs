@@ -2,8 +2,6 @@
 
 use std::collections::HashMap;
 
-use serde_json::json;
-
 use crate::error::StoreError;
 use crate::ids::{BuyerId, UnixMillis};
 use crate::members::{BirthDate, MEMBERS_MAX, MemberRow, MonthDay};
@@ -39,15 +37,10 @@ fn sent(members: &[MemberRow]) -> Result<String, StoreError> {
     }
     let rows = members.iter().enumerate().filter(|(place, member)| last[&member.id] == *place);
     let rows = rows.map(|(_, member)| {
-        json!([
-            member.id.as_str(),
-            member.grade,
-            member.birth.map(|birth| birth.year),
-            member.birth.map(|birth| birth.day.column()),
-            member.updated_at.0,
-        ])
+        let (year, day) = member.birth.map(|birth| (birth.year, birth.day.column())).unzip();
+        (member.id.as_str(), member.grade.as_deref(), year, day, member.updated_at.0)
     });
-    Ok(serde_json::Value::from_iter(rows).to_string())
+    Ok(serde_json::to_string(&rows.collect::<Vec<_>>()).expect("JSON has texts and numbers"))
 }
 
 fn check_count(count: usize) -> Result<(), StoreError> {

@@ -4,7 +4,7 @@ INSERT INTO coupon (campaign_id, returns_on_refund, issued_at_ms, state, member_
     expires_at_ms, issued_by)
 SELECT $1, $2, $3, 'ISSUED', value ->> 0, value ->> 1, decode(value ->> 2, 'hex'), (value ->> 3)::bigint,
     (value ->> 4)::bigint, value ->> 5
-FROM json_array_elements($4::json) WITH ORDINALITY AS sent (value, place)
+FROM jsonb_array_elements($4::jsonb) WITH ORDINALITY AS sent (value, place)
 ORDER BY place
 ON CONFLICT DO NOTHING
 RETURNING coupon_id, member_id, issue_key

@@ -1,0 +1,2 @@
+-- Nothing: SQLite has no triggers for a whole statement, and no settings of a transaction.
+SELECT 1;
