@@ -2,18 +2,25 @@
 # Runs the tests of the workspace, which are built already: run-tests.sh FOLDER_FOR_LOGS
 #
 # Most tests wait for a lease or a deadline, so more of them run at a time than there are cores. Those of clusters have three nodes each, and
-# bounds on time that a crowded machine would miss: they run beside the others, as many as there are cores.
+# bounds on time that a crowded machine would miss: they run beside the others, as many as there are cores. They are done first, and
+# the suites on PostgreSQL take their place.
 set -uo pipefail
 
 cores=$(getconf _NPROCESSORS_ONLN)
 logs=("$1/tests-of-clusters.log" "$1/tests.log")
 run() { "${CARGO:-cargo}" test --locked --workspace --no-fail-fast "$@" 2>&1; }
 
-run --test it -- chaos::cluster:: --test-threads "$cores" >"${logs[0]}" &
+run_clusters_then_postgres() {
+    run --test it -- chaos::cluster:: --test-threads "$cores"
+    local status=$?
+    run -- postgres:: --skip chaos::cluster:: --test-threads "$cores" && return "$status"
+}
+
+run_clusters_then_postgres >"${logs[0]}" &
 clusters=$!
-run -- --skip chaos::cluster:: --test-threads $((cores + 1)) | tee "${logs[1]}"
+run -- --skip chaos::cluster:: --skip postgres:: --test-threads $((cores + 1)) | tee "${logs[1]}"
 status=$?
-echo "Waiting for the tests of clusters"
+echo "Waiting for the tests of clusters and of PostgreSQL"
 wait "$clusters" || status=$?
 cat "${logs[0]}"
 
