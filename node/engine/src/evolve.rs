@@ -62,7 +62,12 @@ impl Application<'_> {
         match event {
             Event::Held { hold, buyer, seats, deadline, together } => {
                 self.create_hold(*hold, buyer, seats, *deadline, false);
-                Answer::Held { hold: *hold, seats: seats.clone(), deadline: *deadline, together: *together }
+                Answer::Held {
+                    hold: *hold,
+                    seats: Seats::from_slice(seats),
+                    deadline: *deadline,
+                    together: *together,
+                }
             }
             Event::Offered { hold, buyer, seat, deadline, draw } => {
                 let slot = self.state.buyers.slot_of(buyer).expect("a waiter has a record");
@@ -173,7 +178,7 @@ impl Application<'_> {
             id,
             buyer,
             extensions,
-            seats: seats.clone(),
+            seats: Seats::from_slice(seats),
             deadline,
             created_at,
             paying,

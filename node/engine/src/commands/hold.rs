@@ -21,7 +21,7 @@ pub(super) fn decide(
     let past = Past::of(state, now, buyer);
     past.require_moderation()?;
     past.require_none_barred(seats)?;
-    Ok(smallvec![held(state, now, buyer, seats.clone(), None)])
+    Ok(smallvec![held(state, now, buyer, Seats::from_slice(seats), None)])
 }
 
 /// The event of a new hold of free seats. `together` tells whether best available found seats side by side; it is none if the
@@ -52,8 +52,13 @@ fn require_free(state: &State, seats: &[SeatIndex]) -> Result<(), Rejection> {
     if seats.iter().all(|&seat| state.seats.is_free(seat)) {
         return Ok(());
     }
-    let claimed = |is_wanted: fn(Claim) -> bool| -> SeatList {
-        seats.iter().copied().filter(|&seat| is_wanted(state.seats.claim(seat))).collect()
+    // Most requests of an on-sale end here, and `collect` would take longer than all the rest.
+    let claimed = |is_wanted: fn(Claim) -> bool| {
+        let mut claimed = SeatList::new();
+        for &seat in seats.iter().filter(|&&seat| is_wanted(state.seats.claim(seat))) {
+            claimed.push(seat);
+        }
+        claimed
     };
     let taken = claimed(|claim| !matches!(claim, Claim::Free | Claim::Blocked));
     if !taken.is_empty() {

@@ -71,6 +71,9 @@ fn check_count(state: &State, count: u64) -> Result<(), Rejection> {
 
 /// Names the lowest seat that is there twice.
 pub(crate) fn check_distinct(seats: &[SeatIndex]) -> Result<(), Rejection> {
+    if seats.len() < 2 {
+        return Ok(());
+    }
     let mut sorted: SmallVec<[SeatIndex; 16]> = SmallVec::from_slice(seats);
     sorted.sort_unstable();
     match sorted.windows(2).find(|pair| pair[0] == pair[1]) {

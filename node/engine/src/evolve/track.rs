@@ -38,10 +38,14 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) {
         }
         _ => (None, false),
     };
-    if let Some(buyer) = sender.filter(|buyer| gives_back || track_records.find(buyer).is_some()) {
+    if let Some(buyer) = sender {
         let request = entry.request.map(|stamp| stamp.id);
         let count = |record: &mut TrackRecord| record.count_command(entry.at, request, &limits);
-        if let Some(oldest) = track_records.change(buyer, entry.at, count) {
+        let oldest = match gives_back {
+            true => track_records.change(buyer, entry.at, count),
+            false => track_records.change_known(buyer, count).flatten(),
+        };
+        if let Some(oldest) = oldest {
             requests.forget(oldest);
         }
     }

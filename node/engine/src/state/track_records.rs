@@ -80,9 +80,11 @@ impl TrackRecord {
         let pause = limits.hold_again_after_ms;
         self.given_back.retain(|(seat, since)| at.since(*since) < pause && !seats.contains(seat));
         if pause > Millis(0) {
-            self.given_back.extend(seats.iter().map(|&seat| (seat, at)));
+            seats.iter().for_each(|&seat| self.given_back.push((seat, at)));
         }
-        self.given_back.drain(..self.given_back.len().saturating_sub(SEATS_PER_RECORD_MAX));
+        if self.given_back.len() > SEATS_PER_RECORD_MAX {
+            self.given_back.drain(..self.given_back.len() - SEATS_PER_RECORD_MAX);
+        }
     }
 
     /// Counts a command. Returns the oldest of the buyer's requests if the new one would be more than their share.
@@ -142,14 +144,14 @@ impl TrackRecords {
     }
 
     fn slot_of(&self, buyer: &BuyerId) -> Option<u32> {
-        self.index.find(buyer, |slot| self.records.get(slot).buyer == *buyer)
-    }
-
-    pub(crate) fn find(&self, buyer: &BuyerId) -> Option<&TrackRecord> {
         // Most sales are over before anybody gives anything back.
         if self.queue.is_empty() {
             return None;
         }
+        self.index.find(buyer, |slot| self.records.get(slot).buyer == *buyer)
+    }
+
+    pub(crate) fn find(&self, buyer: &BuyerId) -> Option<&TrackRecord> {
         self.slot_of(buyer).map(|slot| self.records.get(slot))
     }
 
@@ -175,6 +177,19 @@ impl TrackRecords {
             }
             self.push(TrackRecord::new(buyer.clone(), now))
         });
+        self.change_slot(slot, change)
+    }
+
+    /// Changes the record of a buyer, if there is one.
+    pub(crate) fn change_known<T>(
+        &mut self,
+        buyer: &BuyerId,
+        change: impl FnOnce(&mut TrackRecord) -> T,
+    ) -> Option<T> {
+        self.slot_of(buyer).map(|slot| self.change_slot(slot, change))
+    }
+
+    fn change_slot<T>(&mut self, slot: u32, change: impl FnOnce(&mut TrackRecord) -> T) -> T {
         let record = self.records.get_mut(slot);
         let items = record.items();
         let outcome = change(record);
