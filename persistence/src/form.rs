@@ -72,7 +72,8 @@ macro_rules! additions {
             "outbox_copies",
             "snapshot_parts",
             "statistics",
-            "outbox_at_once"
+            "outbox_at_once",
+            "outbox_order"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

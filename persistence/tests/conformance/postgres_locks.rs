@@ -3,7 +3,8 @@
 use std::time::{Duration, Instant};
 
 use earlybird_persistence::{
-    AppendError, CommitPlace, Epoch, PEOPLE, Sequence, Store, StoreError, open, open_with,
+    AppendError, CommitPlace, Epoch, MemberRow, PEOPLE, Sequence, Store, StoreError, UnixMillis, open,
+    open_with,
 };
 use sqlx::{Connection, PgConnection};
 
@@ -296,6 +297,33 @@ async fn a_row_that_is_committed_late_is_not_missed() {
     assert_eq!(committed(&*fixture.store).await, ["late", "a"]);
     beside.run("COMMIT").await;
     eventually(async || committed(&*fixture.store).await == ["late", "a", PEOPLE, "b"]).await;
+}
+
+/// The import has the earlier transaction, and the last word.
+#[tokio::test]
+async fn an_import_that_was_overtaken_is_told_last() {
+    let Some(fixture) = Fixture::postgres().await else { return };
+    let store = &*fixture.store;
+    let member = |id: &str| MemberRow { id: id.into(), grade: None, birth: None, updated_at: UnixMillis(1) };
+    store.put_members(&[member("zoe")], "").await.unwrap();
+    let mut beside =
+        Beside::begin(&fixture, "INSERT INTO member (member_id, updated_at_ms) VALUES ('ben', 1)").await;
+    let overtake = async {
+        beside.sees_waiting(1).await;
+        store.delete_member(&"zoe".into(), "").await.unwrap();
+        beside.run("ROLLBACK").await;
+    };
+    let members = ["ann", "ben", "zoe"].map(member);
+    tokio::join!(store.put_members(&members, ""), overtake).0.unwrap();
+
+    let of_zoe = async || {
+        let before = store.next_commit().await.unwrap();
+        let rows = store.committed_rows(&CommitPlace::before(0), before).await.unwrap();
+        let told = rows.into_iter().filter_map(|row| row.person).filter(|told| told.member.as_str() == "zoe");
+        told.map(|told| told.kind.to_string()).collect::<Vec<_>>()
+    };
+    eventually(async || of_zoe().await.len() == 3).await;
+    assert_eq!(of_zoe().await, ["MEMBER_CHANGED", "MEMBER_DELETED", "MEMBER_CHANGED"]);
 }
 
 /// Its rows have the numbers of another server, which may be far ahead of this one.
