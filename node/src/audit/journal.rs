@@ -98,10 +98,17 @@ async fn read_journal(
     options: &AuditOptions,
     mut replay: Replay,
 ) -> Result<Replay, AuditError> {
+    let mut page_entries = PAGE_ROWS;
     loop {
-        let page = match store.journal(&info.id, Sequence(replay.entries), PAGE_ROWS).await {
+        let page = match store.journal(&info.id, Sequence(replay.entries), page_entries).await {
             Ok(page) => page,
+            // Smaller pages get nearer to the damage. Only the row right before it stays unchecked, since it is read with the next.
+            Err(StoreError::Corrupt { .. }) if page_entries > 1 => {
+                page_entries /= 2;
+                continue;
+            }
             Err(StoreError::Corrupt { what }) => {
+                replay.findings.after_the_last_entry();
                 replay
                     .findings
                     .add_violation(Rule::Journal, || format!("{what}; the rest of the journal is not read"));
@@ -110,7 +117,7 @@ async fn read_journal(
             }
             Err(error) => return Err(error.into()),
         };
-        let full = page.len() >= PAGE_ROWS;
+        let full = page.len() >= page_entries;
         if let Some(last) = page.last() {
             let hashes = store.state_hashes(&info.id, Sequence(replay.entries), last.sequence).await?;
             replay.expect_states(hashes);

@@ -247,10 +247,10 @@ impl Replay {
     }
 
     /// Does the last checks after the end of the journal. A snapshot whose entry was not reached is newer than the
-    /// journal, which is a violation.
+    /// journal, which is a violation unless the journal could not be read to its end.
     pub(super) fn end_journal(&mut self) {
         self.findings.after_the_last_entry();
-        if let Some(snapshot) = self.snapshot.take() {
+        if let Some(snapshot) = self.snapshot.take().filter(|_| !self.broken) {
             self.findings.add_violation(Rule::Snapshot, || {
                 format!(
                     "the newest snapshot is of entry {}, the journal ends at {}",

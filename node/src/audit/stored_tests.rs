@@ -115,6 +115,26 @@ async fn a_damaged_row_is_reported_and_nobody_sells_from_it() {
     node.drain().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_audit_goes_up_to_a_damaged_row_and_blames_no_snapshot() {
+    let fixture = Fixture::new().await;
+    let shard = ShardConfig { snapshot_every_entries: 100, ..ShardConfig::default() };
+    let (store, mut random) = (fixture.open().await, StdRng::seed_from_u64(4));
+    let node = Node::start(&Config { shard, ..Config::default() }, None, store.clone()).await.unwrap();
+    while store.latest_snapshot(&fixture.performance).await.unwrap().is_none() {
+        sell(&node, &fixture.performance, 50, &mut random).await;
+    }
+    node.drain().await;
+    drop((node, store));
+    let damage = "UPDATE journal SET epoch = epoch + 1 WHERE 50 BETWEEN sequence AND sequence + entries - 1";
+    execute_on_file(&fixture.file(), damage).await.unwrap();
+
+    let report = fixture.audit().await;
+    let (text, violations) = (report.to_text(), report.checks.iter().map(|check| check.violations));
+    assert!(text.contains("carmen has a damaged row") && violations.sum::<u64>() == 1, "{text}");
+    assert!((40..50).contains(&report.entries), "{text}");
+}
+
 #[tokio::test]
 async fn an_order_that_is_not_in_the_table_is_reported() {
     let fixture = Fixture::new().await;
