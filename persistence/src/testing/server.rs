@@ -186,14 +186,27 @@ impl TempPostgres {
         for statement in [set.as_str(), "SELECT pg_reload_conf()"] {
             sqlx::query(statement).execute(&mut connection).await.map_err(HarnessError::of(tried))?;
         }
-        loop {
-            let shown = sqlx::query_scalar::<_, String>("SHOW synchronous_standby_names");
-            if shown.fetch_one(&mut connection).await.map_err(HarnessError::of(tried))? == name {
-                // Commits ask the checkpointer's copy of the setting, which it renews before it does anything else.
-                sqlx::query("CHECKPOINT").execute(&mut connection).await.map_err(HarnessError::of(tried))?;
-                return connection.close().await.map_err(HarnessError::of(tried));
+        // The server's processes hear of a setting one after another.
+        while self.do_commits_wait(&mut connection).await.map_err(HarnessError::of(tried))? == name.is_empty()
+        {
+        }
+        connection.close().await.map_err(HarnessError::of(tried))
+    }
+
+    /// Tries whether a commit waits for a standby.
+    async fn do_commits_wait(&self, watcher: &mut PgConnection) -> sqlx::Result<bool> {
+        let mut probe = PgConnection::connect(&self.url()).await?;
+        let process: i32 = sqlx::query_scalar("SELECT pg_backend_pid()").fetch_one(&mut probe).await?;
+        let commit = tokio::spawn(async move {
+            sqlx::query("SELECT pg_logical_emit_message(true, '', '')").execute(&mut probe).await
+        });
+        let end_if_waiting = "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE pid = $1 AND wait_event = 'SyncRep'";
+        while !commit.is_finished() {
+            if sqlx::query(end_if_waiting).bind(process).fetch_optional(&mut *watcher).await?.is_some() {
+                return Ok(true);
             }
         }
+        Ok(false)
     }
 
     /// Has the server show this certificate, and refuse new connections in plain text.
