@@ -106,8 +106,8 @@ fn mark_of(checksum: Option<&[u8]>, seen: &[u8]) -> u64 {
 
 macro_rules! commit_queries {
     ($connection:ty, $database:ty, $dialect:literal) => {
-        /// Runs a statement that changes members or coupons, and says who has caused that. Returns how many it has changed.
-        pub(crate) async fn execute_caused_by<'q>(
+        /// Commits a statement that changes members or coupons, and says who has caused that. Returns how many it has changed.
+        pub(crate) async fn commit_with_cause<'q>(
             connection: &mut $connection,
             query: sqlx::query::Query<'q, $database, impl sqlx::IntoArguments<'q, $database> + 'q>,
             by: &str,
@@ -212,7 +212,7 @@ pub(crate) mod postgres {
 
     commit_queries!(sqlx::PgConnection, sqlx::Postgres, "postgres");
 
-    /// As [`execute_caused_by`], in a transaction that has begun.
+    /// As [`commit_with_cause`], in a transaction that has begun.
     pub(crate) async fn execute_with_cause<'q>(
         transaction: &mut sqlx::PgConnection,
         query: sqlx::query::Query<'q, sqlx::Postgres, impl sqlx::IntoArguments<'q, sqlx::Postgres> + 'q>,
@@ -234,7 +234,7 @@ pub(crate) mod sqlite {
 
     commit_queries!(sqlx::SqliteConnection, sqlx::Sqlite, "sqlite");
 
-    /// As [`execute_caused_by`], in a transaction that has begun.
+    /// As [`commit_with_cause`], in a transaction that has begun.
     pub(crate) async fn execute_with_cause<'q>(
         transaction: &mut sqlx::SqliteConnection,
         query: sqlx::query::Query<'q, sqlx::Sqlite, impl sqlx::IntoArguments<'q, sqlx::Sqlite> + 'q>,

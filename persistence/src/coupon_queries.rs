@@ -247,7 +247,7 @@ macro_rules! coupon_queries {
             let query = sqlx::query(include_str!("../sql/shared/expire_coupons.sql"))
                 .bind(saturating(now.0))
                 .bind(page_limit(limit));
-            execute_caused_by(connection, query, by).await
+            commit_with_cause(connection, query, by).await
         }
 
         pub(crate) async fn give_back_stale_coupons(
@@ -322,13 +322,13 @@ fn outcomes(
 }
 
 pub(crate) mod postgres {
-    use crate::commit_queries::postgres::execute_caused_by;
+    use crate::commit_queries::postgres::commit_with_cause;
 
     all_queries!(sqlx::PgConnection, "postgres");
 }
 
 pub(crate) mod sqlite {
-    use crate::commit_queries::sqlite::execute_caused_by;
+    use crate::commit_queries::sqlite::commit_with_cause;
 
     all_queries!(sqlx::SqliteConnection, "sqlite");
 }

@@ -65,7 +65,7 @@ macro_rules! member_queries {
         ) -> Result<u64, StoreError> {
             let sql = include_str!(concat!("../sql/", $dialect, "/put_members.sql"));
             let query = sqlx::query(sql).bind(super::sent(members)?);
-            execute_caused_by(connection, query, by).await
+            commit_with_cause(connection, query, by).await
         }
 
         pub(crate) async fn member(
@@ -134,19 +134,19 @@ macro_rules! member_queries {
             by: &str,
         ) -> Result<bool, StoreError> {
             let query = sqlx::query(include_str!("../sql/shared/delete_member.sql")).bind(id.as_str());
-            Ok(execute_caused_by(connection, query, by).await? > 0)
+            Ok(commit_with_cause(connection, query, by).await? > 0)
         }
     };
 }
 
 pub(crate) mod postgres {
-    use crate::commit_queries::postgres::execute_caused_by;
+    use crate::commit_queries::postgres::commit_with_cause;
 
     member_queries!(sqlx::PgConnection, "postgres");
 }
 
 pub(crate) mod sqlite {
-    use crate::commit_queries::sqlite::execute_caused_by;
+    use crate::commit_queries::sqlite::commit_with_cause;
 
     member_queries!(sqlx::SqliteConnection, "sqlite");
 }

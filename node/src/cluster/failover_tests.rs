@@ -4,6 +4,7 @@ use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
+use earlybird_engine::{Command, HoldId};
 use earlybird_persistence::Bucket;
 use earlybird_proto::cluster::PrepareRequest;
 use earlybird_proto::cluster::peer_server::Peer as _;
@@ -41,7 +42,7 @@ impl Moved {
         let carmen = house.create(&*database.open().await, "carmen").await;
         let old = database.start("a").await;
         let shard = until_ok(async || old.directory.get_shard(&carmen).await).await;
-        until_ok(async || shard.submit_and_wait(hold(1, "ann", 1), None).await).await;
+        until_held(&shard, hold(1, "ann", 1)).await;
         until("it is written", || shard.durable_sequence() == shard.read_state(|state| state.sequence()))
             .await;
         let new = database.start("b").await;
@@ -55,7 +56,7 @@ impl Moved {
         until("both know", || old.directory.epoch(bucket).is_none() && new.directory.epoch(bucket).is_some())
             .await;
         let shard = until_ok(async || new.directory.get_shard(&carmen).await).await;
-        until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await;
+        until_held(&shard, hold(2, "ben", 2)).await;
         Some(Self { database, copy, old, new, shard })
     }
 
@@ -74,7 +75,7 @@ impl Moved {
         assert_eq!(reply, Err(Failure::Unavailable(Unavailable::NotOwner)));
         let [owner] = owners(nodes, bucket)[..] else { panic!("it has changed again") };
         let shard = until_ok(async || owner.directory.get_shard(carmen).await).await;
-        until_ok(async || shard.submit_and_wait(hold(4, "dan", 5), None).await).await;
+        until_held(&shard, hold(4, "dan", 5)).await;
         until("it is written", || shard.durable_sequence() == shard.read_state(|state| state.sequence()))
             .await;
         for other in nodes.into_iter().filter(|node| !Arc::ptr_eq(node, owner)) {
@@ -102,6 +103,15 @@ async fn until_ok<T, E: Debug>(mut call: impl AsyncFnMut() -> Result<T, E>) -> T
         }
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
+}
+
+/// Asks again only while the store is away: a refusal fails the test.
+async fn until_held(shard: &Shard, command: Command) -> HoldId {
+    let ask = async || match shard.submit_and_wait(command.clone(), None).await {
+        Err(error) if !matches!(error, Failure::Rejected(_)) => Err(error),
+        answer => Ok(answer),
+    };
+    held(until_ok(ask).await)
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -144,9 +154,9 @@ async fn what_was_read_ahead_is_compared_with_the_journal() {
     let carmen = House::new().create(&*database.open().await, "carmen").await;
     let (old, new) = (database.start("a").await, database.start("b").await);
     let shard = until_ok(async || old.directory.get_shard(&carmen).await).await;
-    until_ok(async || shard.submit_and_wait(hold(1, "ann", 1), None).await).await;
+    until_held(&shard, hold(1, "ann", 1)).await;
     let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
-    until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await;
+    until_held(&shard, hold(2, "ben", 2)).await;
     let bucket = shard.performance().bucket;
     until_ok(async || new.store.view().await).await;
     new.directory.read_bucket_ahead(bucket, std::slice::from_ref(&carmen)).await;
@@ -177,9 +187,9 @@ async fn numbers_of_lost_holds_are_not_given_again() {
     let carmen = House::new().create(&*database.open().await, "carmen").await;
     let node = database.start("a").await;
     let shard = until_ok(async || node.directory.get_shard(&carmen).await).await;
-    until_ok(async || shard.submit_and_wait(hold(1, "ann", 1), None).await).await;
+    until_held(&shard, hold(1, "ann", 1)).await;
     let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
-    let lost = held(Ok(until_ok(async || shard.submit_and_wait(hold(2, "ben", 2), None).await).await));
+    let lost = until_held(&shard, hold(2, "ben", 2)).await;
 
     database.postgres.replace_database(&database.url, &copy).await.expect("the standby takes over");
     let hold_again = async || {

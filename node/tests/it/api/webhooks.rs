@@ -56,7 +56,7 @@ struct Service {
 impl Service {
     /// One that replies so to messages. Returns its URL as well.
     async fn start(reply: impl Fn(&Value) -> Reply + Send + Sync + 'static) -> (Self, String) {
-        let (socket, url) = reserve_port();
+        let (socket, url) = reserve_service_port();
         (Self::listen(socket.listen(64).expect("its port is reserved"), reply), url)
     }
 
@@ -104,7 +104,7 @@ impl Service {
 }
 
 /// A port on which nobody listens yet, and the URL of a service there.
-fn reserve_port() -> (TcpSocket, String) {
+fn reserve_service_port() -> (TcpSocket, String) {
     let (socket, address) = crate::ports::reserve_port();
     (socket, format!("http://{address}/hooks"))
 }
@@ -349,7 +349,7 @@ async fn a_change_that_is_never_answered_slows_no_other_performance() {
 #[tokio::test]
 async fn a_receiver_that_was_away_hears_all_in_its_order() {
     let house = House::build(plan()).await;
-    let (socket, url) = reserve_port();
+    let (socket, url) = reserve_service_port();
     client(&house).put_receiver(receiver(MAILS, &url)).await.expect("a receiver");
     for (seat, buyer) in (0..).zip(["ann", "ben", "cid"]) {
         house.hold(buyer, &[seat]).await.expect("a free seat");
@@ -366,7 +366,7 @@ async fn a_receiver_that_was_away_hears_all_in_its_order() {
 #[tokio::test]
 async fn a_receiver_that_dies_or_answers_twice_misses_nothing() {
     let house = House::build(plan()).await;
-    let (socket, url) = reserve_port();
+    let (socket, url) = reserve_service_port();
     let listener = socket.listen(64).expect("its port is reserved");
     client(&house).put_receiver(receiver(MAILS, &url)).await.expect("a receiver");
     for (seat, buyer) in (0..).zip(["ann", "ben", "cid"]) {
