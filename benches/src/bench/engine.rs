@@ -17,6 +17,8 @@ const NOW: Timestamp = Timestamp(1_000_000);
 const BATCH: u32 = SEATS;
 /// Turns of a buyer, one in each batch, before another buyer comes: a few dozen pairs are what anybody may have in a day.
 const TURNS: u32 = 32;
+/// More buyers than a performance keeps track records of: whoever comes again is new to it. Their names are made before the clock runs.
+const BUYERS: u32 = 100_000;
 /// Until as many requests are remembered as a performance remembers: from there on each new one replaces an old one.
 const WARM_UP_BATCHES: u32 = 60;
 
@@ -49,14 +51,13 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Told>> {
 fn measure_pairs(span: Duration, with_ids: bool) -> anyhow::Result<f64> {
     let mut state = state();
     let mut changed = Vec::new();
-    let commands_from = |first_buyer: u32| {
-        let pair = move |number: u32| {
-            let release = Action::ReleaseHold { buyer: buyer(first_buyer + number), hold: HoldId(0) };
-            (hold(number.wrapping_mul(7_919) % SEATS, first_buyer + number), Command::from(release))
-        };
-        (0..SEATS).map(pair).collect::<Vec<_>>()
+    let pair = |number: u32| {
+        let release = Action::ReleaseHold { buyer: buyer(number), hold: HoldId(0) };
+        (hold(number.wrapping_mul(7_919) % SEATS, number), Command::from(release))
     };
-    let mut commands = commands_from(0);
+    let mut commands: Vec<_> = (0..SEATS).map(pair).collect();
+    let buyers: Vec<_> = (0..BUYERS).map(buyer).collect();
+    let mut newcomers = buyers.iter().cycle().skip(SEATS as usize);
     let (mut round, mut batch, mut now) = (0, 0, NOW);
     // A buyer may hold a seat again that long after giving it back.
     let pause = state.settings().limits.over_time.hold_again_after_ms;
@@ -64,7 +65,13 @@ fn measure_pairs(span: Duration, with_ids: bool) -> anyhow::Result<f64> {
         batch += 1;
         now = now.plus(pause);
         if batch % TURNS == 0 {
-            commands = commands_from(batch / TURNS * SEATS);
+            for ((take, give), newcomer) in commands.iter_mut().zip(&mut newcomers) {
+                if let (Action::Hold { buyer: taker, .. }, Action::ReleaseHold { buyer: giver, .. }) =
+                    (&mut take.action, &mut give.action)
+                {
+                    (*taker, *giver) = (newcomer.clone(), newcomer.clone());
+                }
+            }
         }
         for (take, give) in &mut commands {
             round += 1;

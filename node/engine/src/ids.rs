@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use compact_str::CompactString;
 use serde::{Deserialize, Serialize};
 
 macro_rules! number_id {
@@ -63,14 +64,16 @@ impl SeatIndex {
 pub const BUYER_BYTES_MAX: usize = 64;
 
 /// Who buys: an opaque identifier that the frontend chose; 1..=[`BUYER_BYTES_MAX`] bytes, checked at the edge.
+///
+/// Up to 24 bytes need no allocation: a hold copies the name twice, and each look-up would have to follow a pointer to it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct BuyerId(pub Box<str>);
+pub struct BuyerId(pub CompactString);
 
 impl BuyerId {
     /// Who has the seats that rest: a name that no buyer can have.
     #[must_use]
     pub fn nobody() -> Self {
-        Self(Box::default())
+        Self(CompactString::default())
     }
 
     #[must_use]

@@ -35,7 +35,7 @@ pub use forget_orders::OldOrders;
 
 use crate::event::Events;
 use crate::{
-    Answer, BuyerId, CategoryIndex, Chance, CouponUse, Entry, Grade, HoldId, Millis, OrderId, Receipt,
+    Answer, BuyerId, CategoryIndex, Chance, CouponUse, Entry, Form, Grade, HoldId, Millis, OrderId, Receipt,
     RefundId,
 };
 use crate::{
@@ -70,7 +70,7 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         Action::RenewOffer { hold } => state.hold(*hold).map(|offer| offer.created_at),
         _ => None,
     };
-    let entry = Entry {
+    let entry = || Entry {
         form: state.next_form(),
         sequence: Sequence(state.sequence.0 + 1),
         at: now,
@@ -79,7 +79,11 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         store_away_since,
         events,
     };
-    Ok(Decision::Commit(entry.into_written()))
+    // Only old forms leave something out. Asking first spares the others a copy of the entry, which takes a twentieth of a hold's time.
+    if state.next_form() < Form::V4 {
+        return Ok(Decision::Commit(entry().into_written()));
+    }
+    Ok(Decision::Commit(entry()))
 }
 
 fn decide_events(state: &State, now: Timestamp, command: &Command) -> Result<Events, Rejection> {

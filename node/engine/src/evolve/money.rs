@@ -168,7 +168,8 @@ impl Application<'_> {
         if gives_back {
             let (at, limits) = (self.at, self.state.settings().limits_over_time());
             let buyer = &self.state.buyers.get(buyer).name;
-            self.state.track_records.change(buyer, at, |record| record.bar_seats(at, &seats, &limits));
+            let slot = self.state.track_records.find_or_begin(buyer, at);
+            self.state.track_records.change(slot, |record| record.bar_seats(at, &seats, &limits));
         }
         Answer::Done
     }

@@ -17,37 +17,34 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) {
         }
         _ => None,
     };
-    if let Some(hold) = ended {
+    let holders_record = ended.map(|hold| {
         let kept = time_to_pay(orders, hold, entry, hold_time);
         // A pause is the house's doing, and buyers who see one wait for its end.
         let has_met_pause = entry.form >= Form::V6 && (pause.is_some() || hold.id <= *last_paused_hold);
-        track_records.change(&buyers.get(hold.buyer).name, entry.at, |record| {
+        let slot = track_records.find_or_begin(&buyers.get(hold.buyer).name, entry.at);
+        track_records.change(slot, |record| {
             if !has_met_pause {
                 record.count_unpaid_hold(hold.seats.len(), kept);
             }
             record.bar_seats(entry.at, &hold.seats, &limits);
         });
-    }
-    let (sender, gives_back) = match asked_for {
-        Some(Event::Held { buyer, .. } | Event::WaitlistJoined { buyer, .. }) => (Some(buyer), false),
-        Some(Event::WaitlistLeft { buyer, .. }) => (Some(buyer), true),
+        slot
+    });
+    let senders_record = match asked_for {
+        Some(Event::Held { buyer, .. } | Event::WaitlistJoined { buyer, .. }) => track_records.slot_of(buyer),
+        Some(Event::WaitlistLeft { buyer, .. }) => Some(track_records.find_or_begin(buyer, entry.at)),
+        Some(Event::Released { .. }) => holders_record,
         // The node itself gives an offer its time again, after an outage of the store.
-        Some(Event::Extended { .. }) if entry.store_away_since.is_some() => (None, false),
-        Some(Event::Extended { hold, .. } | Event::Released { hold }) => {
-            (holds.find(*hold).map(|hold| &buyers.get(hold.buyer).name), false)
+        Some(Event::Extended { .. }) if entry.store_away_since.is_some() => None,
+        Some(Event::Extended { hold, .. }) => {
+            holds.find(*hold).and_then(|hold| track_records.slot_of(&buyers.get(hold.buyer).name))
         }
-        _ => (None, false),
+        _ => None,
     };
-    if let Some(buyer) = sender {
-        let request = entry.request.map(|stamp| stamp.id);
-        let count = |record: &mut TrackRecord| record.count_command(entry.at, request, &limits);
-        let oldest = match gives_back {
-            true => track_records.change(buyer, entry.at, count),
-            false => track_records.change_known(buyer, count).flatten(),
-        };
-        if let Some(oldest) = oldest {
-            requests.forget(oldest);
-        }
+    let request = entry.request.map(|stamp| stamp.id);
+    let count = |record: &mut TrackRecord| record.count_command(entry.at, request, &limits);
+    if let Some(oldest) = senders_record.and_then(|slot| track_records.change(slot, count)).flatten() {
+        requests.forget(oldest);
     }
     track_records.forget_outdated(entry.at);
 }

@@ -143,7 +143,8 @@ impl TrackRecords {
         Self { records: Slab::new(), index: KeyIndex::new(seed), queue: VecDeque::new(), items: 0 }
     }
 
-    fn slot_of(&self, buyer: &BuyerId) -> Option<u32> {
+    /// The slot of a buyer's record. It may be another's once a record has begun.
+    pub(crate) fn slot_of(&self, buyer: &BuyerId) -> Option<u32> {
         // Most sales are over before anybody gives anything back.
         if self.queue.is_empty() {
             return None;
@@ -164,32 +165,19 @@ impl TrackRecords {
         }
     }
 
-    /// Changes the record of a buyer, which begins now if there is none.
-    pub(crate) fn change<T>(
-        &mut self,
-        buyer: &BuyerId,
-        now: Timestamp,
-        change: impl FnOnce(&mut TrackRecord) -> T,
-    ) -> T {
-        let slot = self.slot_of(buyer).unwrap_or_else(|| {
+    /// The slot of a buyer's record, which begins now if there is none.
+    pub(crate) fn find_or_begin(&mut self, buyer: &BuyerId, now: Timestamp) -> u32 {
+        self.slot_of(buyer).unwrap_or_else(|| {
             if self.queue.len() >= RECORDS_MAX {
                 self.forget_oldest();
             }
             self.push(TrackRecord::new(buyer.clone(), now))
-        });
-        self.change_slot(slot, change)
+        })
     }
 
-    /// Changes the record of a buyer, if there is one.
-    pub(crate) fn change_known<T>(
-        &mut self,
-        buyer: &BuyerId,
-        change: impl FnOnce(&mut TrackRecord) -> T,
-    ) -> Option<T> {
-        self.slot_of(buyer).map(|slot| self.change_slot(slot, change))
-    }
-
-    fn change_slot<T>(&mut self, slot: u32, change: impl FnOnce(&mut TrackRecord) -> T) -> T {
+    /// Changes the record of a slot, unless a change before has made it give way.
+    pub(crate) fn change<T>(&mut self, slot: u32, change: impl FnOnce(&mut TrackRecord) -> T) -> Option<T> {
+        self.records.find(slot)?;
         let record = self.records.get_mut(slot);
         let items = record.items();
         let outcome = change(record);
@@ -197,7 +185,7 @@ impl TrackRecords {
         while self.items > ITEMS_MAX {
             self.forget_oldest();
         }
-        outcome
+        Some(outcome)
     }
 
     /// Adds the newest record, of a buyer who has none. Returns its slot.

@@ -34,13 +34,14 @@ const UUID_BYTES: usize = 36;
 pub const SEATS_NAMED_MAX: usize = 1_000;
 pub const SEATS_BLOCKED_MAX: usize = 10_000;
 
-/// Checks a `buyer_id`. The text is moved, not copied.
+/// Checks a `buyer_id`.
 ///
 /// # Errors
 /// `INVALID_FIELD` when it is empty, too long, or has control characters.
 pub fn buyer(text: String) -> Result<BuyerId, Problem> {
     buyer_form(&text).map_err(|what| Problem::invalid_field("buyer_id", what))?;
-    Ok(BuyerId(text.into_boxed_str()))
+    // A field that was sent twice has kept the room of the longer one.
+    Ok(BuyerId(text.into_boxed_str().into()))
 }
 
 /// Checks a `member_id`, which has the form of a `buyer_id`.
@@ -377,6 +378,8 @@ mod tests {
         for good in ["a", "buyer-1", "구매자", "a b", &"x".repeat(64)] {
             assert_eq!(buyer(good.to_owned()).map(|buyer| buyer.0).ok().as_deref(), Some(good));
         }
+        let roomy = String::with_capacity(100_000) + &"x".repeat(36);
+        assert_eq!(buyer(roomy).map(|buyer| buyer.0.capacity()).ok(), Some(36));
         for bad in ["", "a\n", "\0", "\u{85}", "a\u{7f}", &"x".repeat(65), &"é".repeat(33)] {
             assert!(buyer(bad.to_owned()).is_err(), "{bad:?}");
         }
