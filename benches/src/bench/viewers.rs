@@ -36,8 +36,8 @@ async fn measure(world: &World, per_connection: usize) -> anyhow::Result<Vec<Row
     let performance = house::perform(&node.dialer, &venue, "gala", Duration::from_secs(3_600)).await?;
     house::fill(&node.dialer, &performance, TAKEN).await?;
     let mut watchers = Watchers::open(&node.dialer, &performance, count, per_connection).await?;
-    let marker = Marker::start(&node.dialer, &performance, watchers.sight());
     let span = world.span();
+    let marker = Marker::start(&node.dialer, &performance, watchers.sight(), span.warm_up);
     let timing = |per_second| Timing { per_second, warm_up: span.warm_up, measured: span.measured * 2 };
     let mixes = vec![Mix::new(&performance, TAKEN, 0..0), Mix::new(&performance, TAKEN, 0..0)];
     let churns = vec![Churn::new(&performance, TAKEN.end..SEATS)];

@@ -61,12 +61,12 @@ pub struct Marker {
 }
 
 impl Marker {
-    /// Begins. The seat is free, and nobody else's.
+    /// Begins after `warm_up`. The seat is free, and nobody else's.
     #[must_use]
-    pub fn start(dialer: &Dialer, performance: &str, sight: Arc<Sight>) -> Self {
+    pub fn start(dialer: &Dialer, performance: &str, sight: Arc<Sight>, warm_up: Duration) -> Self {
         let (stop, stopped) = oneshot::channel();
         let (wire, commands) = (dialer.channel(0), Commands::new(performance));
-        let task = tokio::spawn(mark(wire, commands, Arc::clone(&sight), stopped));
+        let task = tokio::spawn(mark(wire, commands, Arc::clone(&sight), Instant::now() + warm_up, stopped));
         Self { sight, stop, task }
     }
 
@@ -86,10 +86,11 @@ async fn mark(
     wire: Wire,
     mut commands: Commands,
     sight: Arc<Sight>,
+    first: Instant,
     mut stopped: oneshot::Receiver<()>,
 ) -> anyhow::Result<()> {
     let mut client = seating(&wire);
-    let mut ticks = tokio::time::interval(PERIOD);
+    let mut ticks = tokio::time::interval_at(first, PERIOD);
     let mut held = None;
     loop {
         tokio::select! {

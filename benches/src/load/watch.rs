@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::thread;
 
 use anyhow::Context;
 use bytes::Buf;
@@ -9,7 +10,9 @@ use earlybird_proto::v1::{SeatState, WatchSeatMapRequest};
 use http::uri::PathAndQuery;
 use prost::encoding::decode_varint;
 use rush::connect::{Dialer, Wire};
+use tokio::runtime::{Builder, Handle};
 use tokio::task::JoinSet;
+use tokio_util::sync::{CancellationToken, DropGuard};
 use tonic::codec::{Codec, DecodeBuf, Decoder};
 use tonic::{Request, Status, Streaming};
 use tonic_prost::ProstCodec;
@@ -28,6 +31,7 @@ pub struct Watchers {
     deltas: Arc<Vec<AtomicU64>>,
     sight: Arc<Sight>,
     streams: JoinSet<()>,
+    _thread: DropGuard,
 }
 
 impl Watchers {
@@ -44,15 +48,20 @@ impl Watchers {
         let deltas = Arc::new((0..count).map(|_| AtomicU64::new(0)).collect::<Vec<_>>());
         let sight = Arc::new(Sight::new()?);
         let mut streams = JoinSet::new();
-        let mut wire = dialer.channel(0);
+        let (runtime, thread) = start_thread()?;
+        let connect = || {
+            let _entered = runtime.enter();
+            dialer.channel(0)
+        };
+        let mut wire = connect();
         for number in 0..count {
             if number.is_multiple_of(per_connection) {
-                wire = dialer.channel(0);
+                wire = connect();
             }
             let mut stream = watch(wire.clone(), performance).await.context("cannot watch")?;
             stream.message().await?.context("no snapshot")?;
             let (deltas, sight) = (Arc::clone(&deltas), Arc::clone(&sight));
-            streams.spawn(async move {
+            let follow = async move {
                 // A stream that ends shows as one that gets no deltas.
                 while let Ok(Some(Update { is_delta, marked })) = stream.message().await {
                     deltas[number].fetch_add(u64::from(is_delta), Ordering::Relaxed);
@@ -60,9 +69,10 @@ impl Watchers {
                         sight.see(state);
                     }
                 }
-            });
+            };
+            streams.spawn_on(follow, &runtime);
         }
-        Ok(Self { deltas, sight, streams })
+        Ok(Self { deltas, sight, streams, _thread: thread })
     }
 
     /// Deltas received since the last time: by all together, and by the stream that got the fewest.
@@ -83,6 +93,16 @@ impl Watchers {
         while self.streams.try_join_next().is_some() {}
         self.streams.len()
     }
+}
+
+/// A runtime for watchers alone, until the guard is dropped. In the one that sends commands, a reply would wait behind thousands of them,
+/// and that would count as the node's time.
+fn start_thread() -> anyhow::Result<(Handle, DropGuard)> {
+    let runtime = Builder::new_current_thread().enable_all().build()?;
+    let (handle, stop) = (runtime.handle().clone(), CancellationToken::new());
+    let stopped = stop.clone().cancelled_owned();
+    thread::Builder::new().name("watchers".into()).spawn(move || runtime.block_on(stopped))?;
+    Ok((handle, stop.drop_guard()))
 }
 
 async fn watch(wire: Wire, performance: &str) -> Result<Streaming<Update>, Status> {

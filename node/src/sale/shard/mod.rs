@@ -6,7 +6,7 @@
 //!                                                                      ├─ rejected ──────► reply at once, unless it tells of
 //!                                                                      │                   entries that are not durable
 //!                                                                      ├─ accepted ──────► lane, which replies when it is durable
-//!                                                                      └─ changed seats ─► seat map, at most every 100 ms
+//!                                                                      └─ changed seats ─► seat map, every 50 ms or more
 //!  preview_holds ───► state, under a read lock: a hold that would be rejected needs no place in the inbox
 //!  read_state ──────► state, under a read lock
 //! ```

@@ -1,27 +1,32 @@
-//! The seat map for watchers: a snapshot, then deltas that gather the changes of 100 ms or more. Each is encoded once for all
-//! watchers.
+//! The seat map for watchers: a snapshot, then at most ten deltas a second. Each is encoded once for all
+//! watchers who need it.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use bytes::Bytes;
 use earlybird_engine::{Counts, Millis, SalePause, SalePhase, SeatIndex, State, Timestamp};
-use earlybird_proto::encode_seat_changes;
+use earlybird_proto::{FreeSeatsChanges, SeatChanges, encode_free_seats_changes, encode_seat_changes};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use super::free_seats::{FreeSeats, count_free_seats, encode_changed_counts, recount_free_seats};
-use super::watcher_groups::WatcherGroups;
+use super::watcher_groups::{WatcherGroups, time_of_round};
 
 /// Shortest and longest time between two deltas.
 const PUBLISH_EVERY_MS_MIN: u64 = 100;
 const PUBLISH_EVERY_MS_MAX: u64 = 1_000;
+/// The shortest for so many watchers that each has its turn less often anyway: what it is told then is fresher.
+const PUBLISH_EVERY_MS_MIN_IN_A_CROWD: u64 = 50;
+/// Deltas of so many bytes together are sent as one, at most. They are joined while the actor cannot publish.
+const JOINED_BYTES_MAX: usize = 1_000;
 /// Limit for the deltas to all watchers of one performance together, in bytes per millisecond. Without it, thousands of
 /// watchers of a busy seat map would take processor time from those who buy.
 const FEED_BYTES_PER_MS: u64 = 32_000;
-/// Deltas kept for watchers that are slow or reconnect: six seconds of a busy sale. A watcher that missed more gets a snapshot.
+/// Deltas kept for watchers that are slow or reconnect: three to six seconds of a busy sale. A watcher that missed more gets a snapshot.
 const DELTAS_KEPT: usize = 64;
 
 /// The state of all seats at one version.
@@ -61,10 +66,70 @@ pub struct SeatMapDelta {
     pub pause: Option<SalePause>,
     /// How often the terms were changed until then.
     pub terms_revision: u64,
-    /// When seats are sold, if the terms have changed since the version before.
+    /// When seats are sold, if the terms have changed since `from_version`.
     pub new_phases: Option<Arc<[SalePhase]>>,
     /// Whether the performance was cancelled by then.
     pub is_cancelled: bool,
+}
+
+impl SeatMapDelta {
+    fn count_bytes(&self) -> usize {
+        self.changes.len() + self.free_seats_changes.len()
+    }
+
+    /// One delta that does what these do, which follow each other. None if there are none.
+    fn join(deltas: &[&Self]) -> Option<Self> {
+        let (first, last) = (deltas.first()?, deltas.last()?);
+        let (mut seats, mut free_seats) = (BTreeMap::new(), BTreeMap::new());
+        for delta in deltas {
+            seats.extend(SeatChanges::new(delta.changes.clone()));
+            free_seats.extend(FreeSeatsChanges(delta.free_seats_changes.clone()));
+        }
+        Some(Self {
+            from_version: first.from_version,
+            changes: encode_seat_changes(seats.into_iter()),
+            free_seats_changes: encode_free_seats_changes(free_seats.into_iter()),
+            pause: last.pause.clone(),
+            new_phases: deltas.iter().rev().find_map(|delta| delta.new_phases.clone()),
+            ..**last
+        })
+    }
+}
+
+/// The deltas that watchers may still need.
+#[derive(Default)]
+struct RecentDeltas {
+    /// As they were published, the oldest first.
+    published: VecDeque<Arc<SeatMapDelta>>,
+    /// From earlier versions to the newest, as far as somebody has asked for them.
+    joined: Vec<Arc<SeatMapDelta>>,
+}
+
+impl RecentDeltas {
+    fn add(&mut self, delta: Arc<SeatMapDelta>) {
+        if self.published.len() == DELTAS_KEPT {
+            self.published.pop_front();
+        }
+        self.published.push_back(delta);
+        self.joined.clear();
+    }
+
+    /// The delta from a version to the newest if that is small, else to the next. None if the version is not kept.
+    fn find_from(&mut self, version: u64) -> Option<Arc<SeatMapDelta>> {
+        if let Some(joined) = self.joined.iter().find(|joined| joined.from_version == version) {
+            return Some(Arc::clone(joined));
+        }
+        let next = self.published.iter().rposition(|delta| delta.from_version == version)?;
+        let missed = self.published.range(next..).map(|delta| &**delta);
+        if missed.len() == 1
+            || missed.clone().map(SeatMapDelta::count_bytes).sum::<usize>() > JOINED_BYTES_MAX
+        {
+            return Some(Arc::clone(&self.published[next]));
+        }
+        let joined = Arc::new(SeatMapDelta::join(&missed.collect::<Vec<_>>())?);
+        self.joined.push(Arc::clone(&joined));
+        Some(joined)
+    }
 }
 
 /// One message to a watcher.
@@ -79,7 +144,7 @@ pub enum SeatMapUpdate {
 /// Publishes the seat map of a performance.
 pub(crate) struct SeatMapFeed {
     current: ArcSwap<SeatMapSnapshot>,
-    recent: Mutex<VecDeque<Arc<SeatMapDelta>>>,
+    recent: Mutex<RecentDeltas>,
     /// Time until the next delta.
     pause_ms: AtomicU64,
     watchers: WatcherGroups,
@@ -101,7 +166,7 @@ impl SeatMapFeed {
         };
         Self {
             current: ArcSwap::from_pointee(first),
-            recent: Mutex::new(VecDeque::with_capacity(DELTAS_KEPT)),
+            recent: Mutex::default(),
             pause_ms: AtomicU64::new(PUBLISH_EVERY_MS_MIN),
             watchers: WatcherGroups::default(),
         }
@@ -158,24 +223,22 @@ impl SeatMapFeed {
             phases: delta.new_phases.as_ref().map_or_else(|| Arc::clone(&before.phases), Arc::clone),
             is_cancelled,
         }));
-        if recent.len() == DELTAS_KEPT {
-            recent.pop_front();
-        }
-        let delta_bytes = delta.changes.len() + delta.free_seats_changes.len();
-        recent.push_back(delta);
+        let delta_bytes = delta.count_bytes();
+        recent.add(delta);
         drop(recent);
-        self.pause_ms.store(pause_ms(delta_bytes, self.watchers.count_watchers()), Ordering::Relaxed);
+        let watchers = self.watchers.count_watchers();
+        self.pause_ms.store(pause_ms(delta_bytes, watchers, time_of_round(watchers)), Ordering::Relaxed);
         self.watchers.wake_all();
     }
 
-    /// What a watcher with this version needs next: the delta after it if that is kept, else a snapshot. None if it has the newest.
+    /// What a watcher with this version needs next: a delta from it if it is kept, else a snapshot. None if it has the newest.
     fn find_update(&self, version: Option<u64>) -> Option<SeatMapUpdate> {
         if version == Some(self.current.load().version) {
             return None;
         }
-        let recent = self.recent.lock();
-        Some(match recent.iter().rfind(|delta| Some(delta.from_version) == version) {
-            Some(delta) => SeatMapUpdate::Delta(Arc::clone(delta)),
+        let mut recent = self.recent.lock();
+        Some(match version.and_then(|version| recent.find_from(version)) {
+            Some(delta) => SeatMapUpdate::Delta(delta),
             None => SeatMapUpdate::Snapshot(self.current()),
         })
     }
@@ -240,10 +303,11 @@ impl SeatMapWatch {
     }
 }
 
-/// Time until the next delta, after one of this size went to this many watchers.
-fn pause_ms(delta_bytes: usize, watchers: usize) -> u64 {
-    (delta_bytes as u64 * watchers as u64 / FEED_BYTES_PER_MS)
-        .clamp(PUBLISH_EVERY_MS_MIN, PUBLISH_EVERY_MS_MAX)
+/// Time until the next delta, after one of this size went to this many watchers, who are woken within `round`.
+fn pause_ms(delta_bytes: usize, watchers: usize, round: Duration) -> u64 {
+    let is_crowd = round > Duration::from_millis(PUBLISH_EVERY_MS_MIN);
+    let least = if is_crowd { PUBLISH_EVERY_MS_MIN_IN_A_CROWD } else { PUBLISH_EVERY_MS_MIN };
+    (delta_bytes as u64 * watchers as u64 / FEED_BYTES_PER_MS).clamp(least, PUBLISH_EVERY_MS_MAX)
 }
 
 #[cfg(test)]
@@ -252,7 +316,49 @@ mod tests {
     use crate::config::GrpcConfig;
 
     #[test]
+    fn a_crowd_has_fresher_deltas_to_choose_from() {
+        assert_eq!(pause_ms(50, 10_000, Duration::from_millis(227)), 50);
+        assert_eq!(pause_ms(50, 10_000, Duration::from_millis(100)), 100);
+    }
+
+    fn delta(from_version: u64, seats: &[(u32, u8)], free: &[(u32, u32)]) -> SeatMapDelta {
+        SeatMapDelta {
+            from_version,
+            version: from_version + 1,
+            changes: encode_seat_changes(seats.iter().copied()),
+            free_seats_changes: encode_free_seats_changes(free.iter().copied()),
+            pause: None,
+            terms_revision: from_version,
+            new_phases: None,
+            is_cancelled: false,
+        }
+    }
+
+    #[test]
+    fn small_deltas_that_were_missed_come_as_one() {
+        let mut recent = RecentDeltas::default();
+        let phases: Arc<[SalePhase]> = Arc::default();
+        let first = delta(1, &[(3, 1), (9, 1)], &[(0, 8), (2, 5)]);
+        recent.add(Arc::new(SeatMapDelta { new_phases: Some(phases.clone()), ..first }));
+        recent.add(Arc::new(delta(2, &[(1, 3), (9, 0)], &[(2, 6)])));
+        let joined = recent.find_from(1).expect("it is kept");
+        assert_eq!((joined.from_version, joined.version, joined.terms_revision), (1, 3, 2));
+        assert_eq!(SeatChanges::new(joined.changes.clone()).collect::<Vec<_>>(), [(1, 3), (3, 1), (9, 0)]);
+        assert_eq!(FreeSeatsChanges(joined.free_seats_changes.clone()).collect::<Vec<_>>(), [(0, 8), (2, 6)]);
+        assert_eq!(joined.new_phases, Some(phases));
+        assert!(recent.find_from(1).is_some_and(|again| Arc::ptr_eq(&again, &joined)), "it is made once");
+
+        recent.add(Arc::new(delta(3, &[(4, 1)], &[])));
+        assert_eq!(recent.find_from(1).map(|joined| joined.version), Some(4));
+        let many: Vec<_> = (0..JOINED_BYTES_MAX as u32).map(|seat| (seat, 4)).collect();
+        recent.add(Arc::new(delta(4, &many, &[])));
+        assert_eq!(recent.find_from(1).map(|next| next.version), Some(2));
+        assert!(recent.find_from(0).is_none());
+    }
+
+    #[test]
     fn many_watchers_of_much_news_are_told_less_often() {
+        let pause_ms = |delta_bytes, watchers| pause_ms(delta_bytes, watchers, Duration::ZERO);
         assert_eq!(pause_ms(200, 2_000), 100);
         assert_eq!(pause_ms(10_000, 2_000), 625);
         assert_eq!(pause_ms(100_000, 100_000), 1_000);

@@ -1,17 +1,22 @@
 //! Wakes the watchers of a seat map, a small group each millisecond.
 //!
 //! Ten thousand tasks that are woken at once stand in the runtime's queue before every hold that comes then, at each of its steps. In
-//! groups, a hold waits for one group at most. A watcher whose turn comes after two deltas sends them together.
+//! groups, a hold waits for one group at most. A watcher whose turn comes after several deltas sends them as one.
 
-use std::sync::Arc;
+use std::num::NonZero;
+use std::sync::{Arc, LazyLock};
+use std::thread::available_parallelism;
 use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
+/// To send to a watcher with a connection of its own takes some 25 µs, so these leave nearly half of each core to the sale.
+const GROUP_WATCHERS_PER_CORE: usize = 22;
 /// Watchers that are woken together.
-const GROUP_WATCHERS_MAX: usize = 64;
+static GROUP_WATCHERS_MAX: LazyLock<usize> =
+    LazyLock::new(|| GROUP_WATCHERS_PER_CORE * available_parallelism().map_or(1, NonZero::get));
 /// Time from one group to the next.
 const GROUP_EVERY: Duration = Duration::from_millis(1);
 
@@ -37,7 +42,7 @@ impl WatcherGroups {
         if round.is_closed {
             return None;
         }
-        if let Some(group) = round.groups.iter().find(|group| group.receiver_count() < GROUP_WATCHERS_MAX) {
+        if let Some(group) = round.groups.iter().find(|group| group.receiver_count() < *GROUP_WATCHERS_MAX) {
             return Some(group.subscribe());
         }
         let (group, watcher) = watch::channel(());
@@ -65,6 +70,11 @@ impl WatcherGroups {
     pub(super) fn close(&self) {
         *self.0.lock() = Round { is_closed: true, ..Round::default() };
     }
+}
+
+/// How long it takes to wake so many watchers.
+pub(super) fn time_of_round(watchers: usize) -> Duration {
+    GROUP_EVERY * u32::try_from(watchers / *GROUP_WATCHERS_MAX).unwrap_or(u32::MAX)
 }
 
 impl Round {
@@ -98,7 +108,7 @@ mod tests {
     use super::*;
 
     fn add_groups(all: &WatcherGroups, count: usize) -> Vec<watch::Receiver<()>> {
-        (0..count * GROUP_WATCHERS_MAX).map(|_| all.add_watcher().expect("it is open")).collect()
+        (0..count * *GROUP_WATCHERS_MAX).map(|_| all.add_watcher().expect("it is open")).collect()
     }
 
     async fn until_woken(watchers: &mut [watch::Receiver<()>]) {
@@ -114,7 +124,7 @@ mod tests {
         let mut watchers = add_groups(&all, 5);
         all.wake_all();
         let woken = watchers.iter().filter(|watcher| watcher.has_changed().is_ok_and(|is_woken| is_woken));
-        assert_eq!(woken.count(), GROUP_WATCHERS_MAX);
+        assert_eq!(woken.count(), *GROUP_WATCHERS_MAX);
         until_woken(&mut watchers).await;
     }
 
@@ -123,7 +133,7 @@ mod tests {
         let all = WatcherGroups::default();
         let mut watchers = add_groups(&all, 5);
         all.wake_all();
-        until_woken(&mut watchers[..GROUP_WATCHERS_MAX]).await;
+        until_woken(&mut watchers[..*GROUP_WATCHERS_MAX]).await;
         all.wake_all();
         let _newcomers = add_groups(&all, 2);
         until_woken(&mut watchers).await;
