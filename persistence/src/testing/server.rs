@@ -187,10 +187,12 @@ impl TempPostgres {
             sqlx::query(statement).execute(&mut connection).await.map_err(HarnessError::of(tried))?;
         }
         // The server's processes hear of a setting one after another.
-        while self.do_commits_wait(&mut connection).await.map_err(HarnessError::of(tried))? == name.is_empty()
-        {
+        loop {
+            let is_awaited = self.do_commits_wait(&mut connection).await.map_err(HarnessError::of(tried))?;
+            if is_awaited != name.is_empty() {
+                return connection.close().await.map_err(HarnessError::of(tried));
+            }
         }
-        connection.close().await.map_err(HarnessError::of(tried))
     }
 
     /// Tries whether a commit waits for a standby.
@@ -200,13 +202,14 @@ impl TempPostgres {
         let commit = tokio::spawn(async move {
             sqlx::query("SELECT pg_logical_emit_message(true, '', '')").execute(&mut probe).await
         });
-        let end_if_waiting = "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE pid = $1 AND wait_event = 'SyncRep'";
+        let end_if_waiting = "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity
+            WHERE pid = $1 AND wait_event = 'SyncRep'";
         while !commit.is_finished() {
             if sqlx::query(end_if_waiting).bind(process).fetch_optional(&mut *watcher).await?.is_some() {
                 return Ok(true);
             }
         }
-        Ok(false)
+        commit.await.map_err(std::io::Error::other)?.map(|_| false)
     }
 
     /// Has the server show this certificate, and refuse new connections in plain text.
