@@ -198,6 +198,8 @@ impl TempPostgres {
     /// Tries whether a commit waits for a standby.
     async fn do_commits_wait(&self, watcher: &mut PgConnection) -> sqlx::Result<bool> {
         let mut probe = PgConnection::connect(&self.url()).await?;
+        // A test may have told its role not to wait.
+        sqlx::query("SET synchronous_commit = on").execute(&mut probe).await?;
         let process: i32 = sqlx::query_scalar("SELECT pg_backend_pid()").fetch_one(&mut probe).await?;
         let commit = tokio::spawn(async move {
             sqlx::query("SELECT pg_logical_emit_message(true, '', '')").execute(&mut probe).await
