@@ -143,7 +143,7 @@ impl TrackRecords {
         Self { records: Slab::new(), index: KeyIndex::new(seed), queue: VecDeque::new(), items: 0 }
     }
 
-    /// The slot of a buyer's record. It may be another's once a record has begun.
+    /// The slot of a buyer's record. Use it before the next record begins, which may take that slot.
     pub(crate) fn slot_of(&self, buyer: &BuyerId) -> Option<u32> {
         // Most sales are over before anybody gives anything back.
         if self.queue.is_empty() {
@@ -175,7 +175,7 @@ impl TrackRecords {
         })
     }
 
-    /// Changes the record of a slot, unless a change before has made it give way.
+    /// Changes the record of a slot. None if an earlier change has exceeded the limit of items, and the record was forgotten for that.
     pub(crate) fn change<T>(&mut self, slot: u32, change: impl FnOnce(&mut TrackRecord) -> T) -> Option<T> {
         self.records.find(slot)?;
         let record = self.records.get_mut(slot);

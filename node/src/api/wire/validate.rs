@@ -40,7 +40,7 @@ pub const SEATS_BLOCKED_MAX: usize = 10_000;
 /// `INVALID_FIELD` when it is empty, too long, or has control characters.
 pub fn buyer(text: String) -> Result<BuyerId, Problem> {
     buyer_form(&text).map_err(|what| Problem::invalid_field("buyer_id", what))?;
-    // A field that was sent twice has kept the room of the longer one.
+    // Shrunk first: if the field was sent twice, the string still has the capacity of the longer value.
     Ok(BuyerId(text.into_boxed_str().into()))
 }
 

@@ -19,9 +19,9 @@ use super::watcher_groups::{WatcherGroups, time_of_round};
 /// Shortest and longest time between two deltas.
 const PUBLISH_EVERY_MS_MIN: u64 = 100;
 const PUBLISH_EVERY_MS_MAX: u64 = 1_000;
-/// The shortest for so many watchers that each has its turn less often anyway: what it is told then is fresher.
+/// The shortest time while waking all watchers takes over 100 ms. No watcher gets more messages by it, only fresher ones.
 const PUBLISH_EVERY_MS_MIN_IN_A_CROWD: u64 = 50;
-/// Deltas of so many bytes together are sent as one, at most. They are joined while the actor cannot publish.
+/// Missed deltas are sent as one if they have at most so many bytes together. Few, since the actor cannot publish while they are joined.
 const JOINED_BYTES_MAX: usize = 1_000;
 /// Limit for the deltas to all watchers of one performance together, in bytes per millisecond. Without it, thousands of
 /// watchers of a busy seat map would take processor time from those who buy.
