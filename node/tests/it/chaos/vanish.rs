@@ -104,8 +104,10 @@ async fn check_round(site: &Site, server: &ChaosServer, round: u32) {
         guests.push((number, Guest::arrive(&site.endpoint(), number).await));
         guests.push((number + 1, Guest::arrive(&proxy.endpoint(), number + 1).await));
     }
+    // The connection that has created the performance counts until the node has seen its end.
     for gauge in GAUGES {
-        assert_eq!(server.metric(gauge).await, f64::from(2 * CLIENTS), "{gauge}: all are there");
+        let all = async || (server.metric(gauge).await == f64::from(2 * CLIENTS)).then_some(());
+        eventually(&format!("{gauge}: all are there"), all).await;
     }
     for (number, guest) in &mut guests {
         guest.act(*number);

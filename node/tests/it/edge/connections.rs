@@ -58,6 +58,12 @@ async fn open_connections(server: &Server) -> f64 {
     value.and_then(|value| value.parse().ok()).expect("a number")
 }
 
+/// A connection that has to make room counts until its task has ended, which may be after the new one was served.
+async fn until_open_at_most(server: &Server, max: f64) {
+    let are_closed = async || (open_connections(server).await <= max).then_some(());
+    eventually("those that made room are closed", are_closed).await;
+}
+
 async fn calls_get_through(server: &Server) -> bool {
     catalog(server).list_venues(v1::ListVenuesRequest::default()).await.is_ok()
 }
@@ -112,7 +118,7 @@ async fn silent_connections_keep_nobody_out() {
         silent.push(connect(server.grpc(), HTTP2_START).await);
     }
     assert!(calls_get_through(&server).await);
-    assert!(open_connections(&server).await <= 20.0);
+    until_open_at_most(&server, 20.0).await;
 }
 
 /// One caller makes a call on each of many connections, and keeps them.
@@ -126,7 +132,7 @@ async fn idle_clients_keep_nobody_out() {
         client.list_venues(v1::ListVenuesRequest::default()).await.expect("there is room for one more");
         idle.push(client);
     }
-    assert!(open_connections(&server).await <= 20.0);
+    until_open_at_most(&server, 20.0).await;
 }
 
 #[tokio::test]

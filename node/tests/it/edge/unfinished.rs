@@ -55,14 +55,39 @@ async fn begin_calls(
     count: usize,
 ) -> JoinSet<Status> {
     let before = in_flight(server).await;
+    let calls = spawn_calls(channel, token, count);
+    until_in_flight(server, before + count).await;
+    calls
+}
+
+/// Takes a whole share of so many calls. A call is in flight before it has its place in a share, so one more is begun: its refusal
+/// shows that the others have theirs.
+async fn fill_share(
+    server: &Server,
+    channel: &Channel,
+    token: Option<&str>,
+    share: usize,
+) -> JoinSet<Status> {
+    let before = in_flight(server).await;
+    let mut calls = spawn_calls(channel, token, share + 1);
+    let refused = calls.join_next().await.expect("a call").expect("it does not panic");
+    assert_eq!(reason(&refused), (Code::ResourceExhausted, Reason::Overloaded));
+    until_in_flight(server, before + share).await;
+    calls
+}
+
+fn spawn_calls(channel: &Channel, token: Option<&str>, count: usize) -> JoinSet<Status> {
     let mut calls = JoinSet::new();
     for _ in 0..count {
         let (channel, token) = (channel.clone(), token.map(str::to_owned));
         calls.spawn(async move { begin_call(channel, LIST_VENUES, token.as_deref(), b"").await });
     }
-    let have_arrived = async || (in_flight(server).await == before + count).then_some(());
-    eventually("the calls have arrived", have_arrived).await;
     calls
+}
+
+async fn until_in_flight(server: &Server, count: usize) {
+    let have_arrived = async || (in_flight(server).await == count).then_some(());
+    eventually("the calls have arrived", have_arrived).await;
 }
 
 async fn in_flight(server: &Server) -> usize {
@@ -123,7 +148,7 @@ async fn a_buyer_has_a_share_of_the_calls_and_a_frontend_has_all() {
         let listed = catalog(&server).list_venues(with(token, v1::ListVenuesRequest::default())).await;
         listed.map(drop).map_err(|status| reason(&status))
     };
-    let of_alice = begin_calls(&server, &server.channel(), Some(&alice), 32).await;
+    let of_alice = fill_share(&server, &server.channel(), Some(&alice), 32).await;
     assert_eq!(list(&alice).await, Err((Code::ResourceExhausted, Reason::Overloaded)));
     // Another token of hers does not help.
     assert_eq!(list(&token("alice", "buyer")).await, Err((Code::ResourceExhausted, Reason::Overloaded)));
@@ -142,7 +167,7 @@ async fn an_organiser_has_a_share_of_the_calls() {
         let request = with(&organiser_token(organiser, "bff"), v1::ListVenuesRequest::default());
         catalog(&server).list_venues(request).await.map(drop).map_err(|status| reason(&status))
     };
-    let of_blue = begin_calls(&server, &server.channel(), Some(&organiser_token("blue", "admin")), 10).await;
+    let of_blue = fill_share(&server, &server.channel(), Some(&organiser_token("blue", "admin")), 10).await;
     assert_eq!(list("blue").await, Err((Code::ResourceExhausted, Reason::Overloaded)));
     assert_eq!(list("red").await, Ok(()));
     drop(of_blue);
@@ -154,7 +179,7 @@ async fn a_connection_has_a_share_of_the_calls() {
     let options = Options::default().with("EARLYBIRD_GRPC__REQUESTS_PER_CONNECTION_MAX", "4");
     let server = Server::start_with(options).await;
     let channel = server.channel();
-    let _calls = begin_calls(&server, &channel, None, 4).await;
+    let _calls = fill_share(&server, &channel, None, 4).await;
     let refused = begin_call(channel, LIST_VENUES, None, b"").await;
     assert_eq!(reason(&refused), (Code::ResourceExhausted, Reason::Overloaded));
     catalog(&server).list_venues(v1::ListVenuesRequest::default()).await.expect("others have theirs");

@@ -36,5 +36,7 @@ async fn who_says_nothing_holds_up_nobody_and_is_cut_off() {
         let end = timeout(PATIENCE, stream.read(&mut [0; 1])).await.expect("it is cut off");
         assert!(matches!(end, Ok(0) | Err(_)));
     }
-    assert!(metric(&server, "earlybird_tls_handshakes_failed_total").await >= (MAX - 1) as f64);
+    // A connection is closed first, and counted then.
+    let failures = async || metric(&server, "earlybird_tls_handshakes_failed_total").await;
+    eventually("they are counted", async || (failures().await >= (MAX - 1) as f64).then_some(())).await;
 }

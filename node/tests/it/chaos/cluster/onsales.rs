@@ -51,8 +51,9 @@ async fn an_on_sale_outlives_its_nodes() {
     check_shared(&mut victim, "frozen", FROZEN, async |sale| sale.replace(Fault::Freeze, FROZEN).await).await;
     check_shared(&mut victim, "restarted", RESTARTS, async |sale| {
         sale.begin(Fault::RollingRestart).await;
-        let after = sale.cluster().routing(0, sale.sold).await;
-        assert!(after.epoch > sale.before.epoch, "it was handed over");
+        // A node tells the routing by its own view, which may be late.
+        let epoch = async || sale.cluster().routing(0, sale.sold).await.epoch;
+        eventually("it was handed over", async || (epoch().await > sale.before.epoch).then_some(())).await;
     })
     .await;
     victim.stop().await;
