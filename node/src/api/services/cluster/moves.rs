@@ -151,8 +151,8 @@ impl Api {
 }
 
 /// Carries out moves in a task of its own, and returns its messages. The task finishes the moves in progress and ends
-/// early when the caller goes away, or with an error when `stop` is cancelled. It keeps `held`, such as a lock, until
-/// its end.
+/// early when the caller goes away, or with an error when `stop` is cancelled. It drops `held`, such as a lock, just
+/// before its last message: a caller who has read that message may ask for the lock again at once.
 fn stream_moves(
     api: &Arc<Api>,
     moves: Vec<Move>,
@@ -165,7 +165,6 @@ fn stream_moves(
     let (sender, receiver) = mpsc::unbounded_channel();
     let api = Arc::clone(api);
     tokio::spawn(traces::follow(async move {
-        let _held = held;
         let (began, total) = (Instant::now(), u32::try_from(moves.len()).unwrap_or(u32::MAX));
         let mut made = Vec::new();
         let (mut done, mut failed) = (0, 0);
@@ -198,6 +197,7 @@ fn stream_moves(
                 return;
             }
             if stop.is_cancelled() && done < total {
+                drop(held);
                 drop(sender.send(Err(coordinator_changed(done, total))));
                 return;
             }
@@ -211,6 +211,7 @@ fn stream_moves(
             elapsed: prost_types::Duration::try_from(began.elapsed()).ok(),
             nodes: node_loads(&api.node.cluster.view(), &buckets, &made),
         };
+        drop(held);
         drop(sender.send(Ok(TransferEvent::Summary(summary))));
     }));
     UnboundedReceiverStream::new(receiver).boxed()
