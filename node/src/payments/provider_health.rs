@@ -44,7 +44,8 @@ impl ProviderHealth {
             return;
         }
         let mut since = self.since.lock();
-        if since.is_none() {
+        // An answer may have ended the row meanwhile. Later answers would see no failure, and never end this outage.
+        if since.is_none() && self.failed_in_row.load(Ordering::Relaxed) >= CALLS_MIN {
             *since = Some(Instant::now());
             metrics::gauge!("earlybird_payments_outage").set(1.0);
             tracing::warn!(%error, "the payment provider gives no definite answers; asking on until it does");
@@ -72,6 +73,21 @@ mod tests {
         health.record_call(&silence);
         assert!(health.since.lock().is_some());
         health.record_call(&Ok(()));
+        assert!(health.since.lock().is_none());
+    }
+
+    #[test]
+    fn a_failure_that_an_answer_overtakes_begins_no_outage() {
+        let health = ProviderHealth { failed_in_row: AtomicU64::new(CALLS_MIN - 1), ..Default::default() };
+        std::thread::scope(|scope| {
+            let _since = health.since.lock();
+            scope.spawn(|| health.count_failure(&GatewayError::silence("time-out")));
+            while health.failed_in_row.load(Ordering::Relaxed) < CALLS_MIN {
+                std::thread::yield_now();
+            }
+            // What an answer does that gets the lock first.
+            health.failed_in_row.store(0, Ordering::Relaxed);
+        });
         assert!(health.since.lock().is_none());
     }
 }
