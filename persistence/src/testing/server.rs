@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use sqlx::{Connection, Executor, PgConnection};
@@ -19,6 +20,8 @@ use super::process::{Running, Stop, free_port};
 const PASSWORD: &str = "a-secret-of-the-tests";
 /// How often another port is tried.
 const PORTS_MAX: usize = 5;
+/// How long the server may take to follow a changed setting.
+const RELOAD_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A server in a temporary directory, on a port of its own, which ends with the value or with the process.
 #[derive(Debug)]
@@ -187,12 +190,14 @@ impl TempPostgres {
             sqlx::query(statement).execute(&mut connection).await.map_err(HarnessError::of(tried))?;
         }
         // The server's processes hear of a setting one after another.
-        loop {
+        let began = Instant::now();
+        while began.elapsed() < RELOAD_TIMEOUT {
             let is_awaited = self.do_commits_wait(&mut connection).await.map_err(HarnessError::of(tried))?;
             if is_awaited != name.is_empty() {
                 return connection.close().await.map_err(HarnessError::of(tried));
             }
         }
+        Err(HarnessError::new(format!("{tried}: commits do not follow the setting '{name}'")))
     }
 
     /// Tries whether a commit waits for a standby.
