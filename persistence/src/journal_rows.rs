@@ -197,8 +197,13 @@ pub(crate) fn read_row(
     let last = first.saturating_add(entries).saturating_sub(1);
     let damaged =
         || corrupt(of, format_args!("has a damaged row in its journal, of the entries {first} to {last}"));
-    if is_moved == Some(true) {
-        return Err(damaged());
+    match (is_moved, entries) {
+        // How `journal.sql` tells of names whose row is gone.
+        (Some(true), 0) => {
+            return Err(corrupt(of, format_args!("has lost the end of its journal, from entry {first} on")));
+        }
+        (Some(true), _) => return Err(damaged()),
+        _ => {}
     }
     let Some(checksum) = checksum.map(Hash::from_column) else {
         if entries != 1 || chain.is_some() {

@@ -18,9 +18,9 @@ WHERE performance_id = $1
     AND (sequence >= $2 OR entries > $2 - sequence)
     AND sequence <= coalesce(
         (SELECT min(sequence) FROM journal WHERE performance_id = $1 AND sequence >= $3), 9223372036854775807)
--- Names behind the end of the journal tell that its last row is missing: it is returned as a damaged one.
+-- Names behind the end of the journal tell that its last row is missing: it is returned as a damaged one of no entries.
 UNION ALL
-SELECT sequence, 0, 0, '', names, 1, NULL, NULL, NULL, TRUE, NULL, NULL
+SELECT sequence, 0, 0, '', names, 0, NULL, NULL, NULL, TRUE, NULL, NULL
 FROM journal_names
 WHERE performance_id = $1 AND sequence <= $3
     AND sequence > coalesce((SELECT max(sequence) FROM journal WHERE performance_id = $1), 0)

@@ -254,10 +254,7 @@ pub(crate) async fn a_last_row_with_names_is_missed(fixture: &Fixture) {
     fixture.run("UPDATE journal SET performance_id = 'b' WHERE sequence = 3").await;
     let store = open(&fixture.url).await.unwrap();
     for after in [0, 2] {
-        assert_eq!(
-            fault(&*store, "a", after).await,
-            "a has a damaged row in its journal, of the entries 3 to 3"
-        );
+        assert_eq!(fault(&*store, "a", after).await, "a has lost the end of its journal, from entry 3 on");
     }
     store.close().await;
 }
