@@ -21,7 +21,7 @@ impl Default for LaneConfig {
     fn default() -> Self {
         Self {
             count: 1,
-            flush_entries_max: 2_048,
+            flush_entries_max: 1_024,
             outbox_entries_max: 131_072,
             ack_timeout: Duration::from_secs(5),
         }
@@ -32,7 +32,12 @@ impl LaneConfig {
     pub(super) fn check(&self, checks: &mut Checks) {
         checks.require_number("lane.count", self.count, 1, 64);
         checks.require_number("lane.flush_entries_max", self.flush_entries_max, 1, 10_000);
-        checks.require_number("lane.outbox_entries_max", self.outbox_entries_max, 1, 10_000_000);
+        checks.require_number(
+            "lane.outbox_entries_max",
+            self.outbox_entries_max,
+            self.flush_entries_max,
+            10_000_000,
+        );
         checks.require_duration_ms("lane.ack_timeout", self.ack_timeout, 10, 600_000);
     }
 }

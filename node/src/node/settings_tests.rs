@@ -26,7 +26,11 @@ const ENDS: [(&str, [&str; 2]); 9] = [
 ];
 
 fn config(key: &'static str, value: &str) -> Config {
-    let overrides = vec![(key, value.to_owned())];
+    let mut overrides = vec![(key, value.to_owned())];
+    if key == "lane.outbox_entries_max" {
+        // An append is never larger than what may wait.
+        overrides.push(("lane.flush_entries_max", "1".to_owned()));
+    }
     load(&Sources { overrides, ..Sources::default() }).expect("it is accepted")
 }
 
