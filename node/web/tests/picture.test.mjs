@@ -1,4 +1,4 @@
-// What is on the screen. The map keeps its tiles and patches them, and the browser puts them together.
+// What is on the screen. The map keeps its tiles and paints those again in which something changes, and the browser puts them together.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -27,7 +27,7 @@ async function readColor(seat) {
   }, [...picture]);
 }
 
-test("a hall that was patched looks as one that is painted anew", async () => {
+test("a hall that has changed looks as one that is painted anew", async () => {
   await open({ plan: "arena" });
   await rest();
   const before = await readPicture();
@@ -35,11 +35,11 @@ test("a hall that was patched looks as one that is painted anew", async () => {
   await block(Array.from({ length: 100 }, (_, index) => index * 97));
   await element().getByText("9,900 of 10,000").waitFor();
   await rest();
-  const patched = await readPicture();
-  assert.ok(!patched.equals(before));
+  const changed = await readPicture();
+  assert.ok(!changed.equals(before));
   await page.evaluate(() => document.querySelector("earlybird-seat-map").restyle());
   await rest();
-  assert.ok(patched.equals(await readPicture()));
+  assert.ok(changed.equals(await readPicture()));
 });
 
 for (const deviceScaleFactor of [1, 1.5]) {

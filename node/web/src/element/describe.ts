@@ -25,6 +25,8 @@ export interface PanelState {
   openRow: number;
   /** Whether nothing is heard of the seats. */
   isOffline: boolean;
+  /** Whether the first picture is on the screen. The date waits for it: a browser's first one takes nearly as long as the whole hall. */
+  hasPicture: boolean;
 }
 
 export const colorOf = ({ sale, colors }: PanelState, category: number): string => colors[sale.prices[category].color];

@@ -157,7 +157,7 @@ export class EarlybirdSeatMap extends HTMLElement {
       if (signal.aborted) return;
       const id = this.getAttribute("buyer");
       const buyer = id ? new Buyer(api, sale, id, () => this.changed()) : null;
-      this.state = { sale, buyer, words, language: this.language, timeZone: this.getAttribute("time-zone") ?? "", colors: [], party: 2, category: -1, asked: -1, openRow: -1, isOffline: false };
+      this.state = { sale, buyer, words, language: this.language, timeZone: this.getAttribute("time-zone") ?? "", colors: [], party: 2, category: -1, asked: -1, openRow: -1, isOffline: false, hasPicture: false };
       this.open(this.state);
       const clocks = setInterval(() => this.tick(), PANEL_MS);
       signal.addEventListener("abort", () => clearInterval(clocks));
@@ -226,6 +226,10 @@ export class EarlybirdSeatMap extends HTMLElement {
     surface.addEventListener("focus", () => surface.matches(":focus-visible") && this.reach({ seat: -1, block: Math.max(0, this.reached.block) }));
     surface.addEventListener("blur", () => this.reach(NOWHERE));
     this.render();
+    requestAnimationFrame(() => setTimeout(() => {
+      state.hasPicture = true;
+      this.render();
+    }));
   }
 
   private createSkin(state: PanelState) {
@@ -268,7 +272,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (this.isStale && !isMoving) this.render();
     // The cross on a lost seat goes after a while.
     if (state.buyer?.notice?.kind === "lost") this.map?.redraw();
-    this.overview?.refresh(isMoving ? Infinity : OVERVIEW_MS);
+    if (!isMoving) this.overview?.refresh(OVERVIEW_MS);
     if (state.buyer) tickClocks(this.panel, state.buyer, seconds => this.speech.say(state.words.timeLeft(formatSpan(seconds, state.language))));
   }
 

@@ -7,6 +7,7 @@ import type { Inset } from "../map/view";
 import { h } from "./dom";
 
 const WIDTH_PX = 148;
+const STRETCH_MAX = 1.3;
 
 export class Overview {
   private readonly canvas = document.createElement("canvas");
@@ -15,6 +16,7 @@ export class Overview {
   private readonly part: Part;
   /** Pixels for each unit of the plan. */
   private readonly scale: number;
+  private frameSize = { width: 0, height: 0 };
   private paintedAt = -Infinity;
 
   constructor(private readonly map: SeatMap, private readonly hall: Hall, private readonly looks: Uint8Array) {
@@ -43,9 +45,13 @@ export class Overview {
     if (this.element.hidden) return;
     const { view, size } = map;
     const { style } = this.frame;
-    style.transform = `translate(${(view.x - left) * scale}px, ${(view.y - top) * scale}px)`;
-    style.width = `${(size.width / view.scale) * scale}px`;
-    style.height = `${(size.height / view.scale) * scale}px`;
+    const [width, height] = [size.width, size.height].map(length => (length / view.scale) * scale);
+    // Another size has the page laid out and painted again, so the frame is stretched while its line still looks the same.
+    if ([width / this.frameSize.width, height / this.frameSize.height].some(ratio => Math.max(ratio, 1 / ratio) > STRETCH_MAX)) {
+      this.frameSize = { width, height };
+      Object.assign(style, { width: `${width}px`, height: `${height}px` });
+    }
+    style.transform = `translate(${(view.x - left) * scale}px, ${(view.y - top) * scale}px) scale(${width / this.frameSize.width}, ${height / this.frameSize.height})`;
   }
 
   /** Paints the seats as they are now, if the picture is so old. */

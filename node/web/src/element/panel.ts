@@ -33,7 +33,7 @@ export function describePanel(state: PanelState): HTMLElement[] {
 function describeTitle(state: PanelState, isSmall: boolean) {
   const { performance: { displayName, startTime }, venue } = state.sale;
   return h("header", { class: isSmall && "small", "data-key": "title" },
-    h("h2", {}, displayName), startTime && h("p", {}, formatTime(state, toMs(startTime))), !isSmall && h("p", { class: "place", "data-key": "place" }, venue.displayName));
+    h("h2", {}, displayName), startTime && h("p", {}, state.hasPicture ? formatTime(state, toMs(startTime)) : "\u00a0"), !isSmall && h("p", { class: "place", "data-key": "place" }, venue.displayName));
 }
 
 function describeFoot({ sale: { hall, prices }, words }: PanelState) {

@@ -40,7 +40,7 @@ button.main { display: block; width: 100%; height: 52px; border-radius: 12px; bo
 .zoom button:focus-visible { outline-offset: -2px; }
 .overview { position: absolute; left: 20px; bottom: 20px; border: 1px solid var(--line); border-radius: 10px; background: var(--ground); overflow: hidden; cursor: pointer; touch-action: none; }
 .overview canvas { display: block; width: 148px; }
-.overview i { will-change: transform; position: absolute; left: 0; top: 0; border: 2px solid var(--ink); border-radius: 3px; }
+.overview i { will-change: transform; transform-origin: 0 0; position: absolute; left: 0; top: 0; border: 2px solid var(--ink); border-radius: 3px; }
 .tip { position: absolute; left: 0; top: 0; pointer-events: none; white-space: nowrap; padding: 9px 12px 10px; border-radius: 10px; background: var(--ink); color: var(--onink); font-size: 13px; line-height: 18px; }
 .tip b { display: block; font-size: 15px; line-height: 20px; font-weight: 650; }
 .message { position: absolute; inset: 0; display: grid; place-content: center; color: var(--ink2); }

@@ -32,10 +32,8 @@ export class BlockNames {
   constructor(private readonly hall: Hall, private readonly free: ArrayLike<number>, context: OffscreenCanvasRenderingContext2D, font: string) {
     this.names = shortNames(hall.blocks);
     context.font = `700 ${COUNT_PX}px ${font}`;
-    this.widths = hall.blocks.map(({ first, end }, index) => {
-      const digits = "0".repeat(String(end - first).length);
-      return Math.max(context.measureText(this.names[index]).width, context.measureText(digits).width);
-    });
+    const digit = context.measureText("0").width;
+    this.widths = hall.blocks.map(({ first, end }, index) => Math.max(context.measureText(this.names[index]).width, String(end - first).length * digit));
   }
 
   private size(scale: number): number {

@@ -9,7 +9,7 @@
 import type { Hall } from "../hall/hall";
 import type { Painter } from "./painter";
 import type { Holes } from "./raster";
-import { STEP_PX, Tile, TILE_PX } from "./tile";
+import { STEP_PX, Tile } from "./tile";
 import type { Size, View } from "./view";
 
 /** A layer with more tiles forgets those that are out of sight. */
@@ -19,12 +19,16 @@ const FRAMES_AHEAD = 6;
 /** What a seat and its line reach from its middle, in parts of the distance of neighbours. */
 const SEAT_REACH = 0.62;
 
+/** The height of a layer that is not shown. */
+const HIDDEN = -1;
+
 /** Tiles that are in no layer now. */
 type Pool = Tile[];
 
 export class Layer {
   readonly element = document.createElement("div");
   private readonly tiles = new Map<number, Tile>();
+  private height = HIDDEN;
 
   /** `scale` is device pixels for each unit of the plan. */
   constructor(readonly scale: number, private readonly holes: Holes, private readonly hall: Hall, private readonly pool: Pool) {
@@ -48,7 +52,7 @@ export class Layer {
   private tile(column: number, line: number): Tile {
     const key = keyOf(column, line);
     let tile = this.tiles.get(key);
-    if (!tile) this.tiles.set(key, (tile = (this.pool.pop() ?? new Tile()).reset(column, line, this.scale)));
+    if (!tile) this.tiles.set(key, (tile = (this.pool.pop() ?? new Tile()).reset(column, line)));
     return tile;
   }
 
@@ -64,11 +68,13 @@ export class Layer {
     const y = middle(view.y, size.height);
     const away = (tile: Tile) => (tile.column - x) ** 2 + (tile.line - y) ** 2;
     todo.sort((a, b) => Number(a.isPainted) - Number(b.isPainted) || away(a) - away(b));
+    const start = performance.now();
     for (const [done, tile] of todo.entries()) {
-      // At least one, or a slow machine would never get on.
-      if (done > 0 && performance.now() > until) return false;
+      // At least one, or a slow machine would never get on. Further ones only if they will be finished in time.
+      const now = performance.now();
+      if (done > 0 && now + (now - start) / done > until) return false;
       if (!tile.isPainted) this.element.append(tile.canvas);
-      painter.paint(tile, this.holes, density);
+      tile.show(painter.paint(tile.column * STEP_PX, tile.line * STEP_PX, this.scale, this.holes, density));
     }
     return true;
   }
@@ -83,11 +89,17 @@ export class Layer {
     const ratio = isSameScale(wanted, this.scale) ? 1 : wanted / this.scale;
     // Whole pixels, or the picture would be blurred.
     const [left, top] = [view.x, view.y].map(at => -Math.round(at * wanted) / density);
-    Object.assign(this.element.style, { display: "", zIndex: height, transform: `translate(${left}px,${top}px) scale(${ratio / density})` });
+    this.element.style.transform = `translate(${left}px,${top}px) scale(${ratio / density})`;
+    this.setHeight(height);
   }
 
   hide() {
-    this.element.style.display = "none";
+    this.setHeight(HIDDEN);
+  }
+
+  private setHeight(height: number) {
+    if (height !== this.height) Object.assign(this.element.style, { display: height === HIDDEN ? "none" : "", zIndex: height });
+    this.height = height;
   }
 
   /** Marks seats as out of date, and the counts of their blocks. */
@@ -108,18 +120,14 @@ export class Layer {
   private markRect(x0: number, y0: number, x1: number, y1: number) {
     for (let column = Math.floor((x0 - 1) / STEP_PX); column <= Math.floor(x1 / STEP_PX); column++) {
       for (let line = Math.floor((y0 - 1) / STEP_PX); line <= Math.floor(y1 / STEP_PX); line++) {
-        const left = column * STEP_PX;
-        const top = line * STEP_PX;
-        this.tiles.get(keyOf(column, line))?.markStale([
-          Math.max(0, Math.floor(x0) - left), Math.max(0, Math.floor(y0) - top),
-          Math.min(TILE_PX, Math.ceil(x1) - left), Math.min(TILE_PX, Math.ceil(y1) - top),
-        ]);
+        const tile = this.tiles.get(keyOf(column, line));
+        if (tile) tile.isStale = true;
       }
     }
   }
 
   markAllStale() {
-    for (const tile of this.tiles.values()) tile.markStale();
+    for (const tile of this.tiles.values()) tile.isStale = true;
   }
 
   /** Forgets tiles that are out of sight. */
@@ -210,8 +218,9 @@ export class Layers {
         }
       }
       const step = Math.max(0, Math.round(Math.log2(wanted / this.whole.scale)));
-      const below = this.steps.get(step - 1);
-      stack = [this.whole, ...(this.exact ? [this.exact] : []), ...(below ? [below] : []), isDone && this.exact ? this.exact : this.step(step)];
+      // All coarser ones: a quick zoom leaves the next one unfinished, too.
+      const below = [this.exact, ...this.steps.values()].filter(layer => layer !== null).filter(layer => layer === this.exact || layer.scale < this.whole.scale * 2 ** step);
+      stack = [this.whole, ...below.sort((a, b) => a.scale - b.scale), isDone && this.exact ? this.exact : this.step(step)];
     }
     const top = stack[stack.length - 1];
     const wasCovered = top.covers(view, size);

@@ -22,6 +22,6 @@ export function paintPicture(canvas: HTMLCanvasElement, hall: Hall, looks: Uint8
   const context = canvas.getContext("2d")!;
   const image = context.createImageData(canvas.width, canvas.height);
   const data = new Uint32Array(image.data.buffer).fill(0xff000000 | packColor(ground));
-  paintSeats({ data, width, scale, left: left * scale, top: top * scale }, hall, looks, styles, null, [0, 0, width, canvas.height]);
+  paintSeats({ data, width, scale, left: left * scale, top: top * scale }, hall, looks, styles, null);
   context.putImageData(image, 0, 0);
 }

@@ -11,7 +11,7 @@ const FAR_PX = 6;
 /** Rows are further apart than neighbours, so from afar a seat is deeper than it is wide. */
 const FAR_DEPTH = 1.34;
 
-/** A square part of the hall, as opaque pixels. */
+/** A part of the hall, as opaque pixels. */
 export interface Pixels {
   data: Uint32Array;
   width: number;
@@ -22,26 +22,23 @@ export interface Pixels {
   top: number;
 }
 
-/** From x0, y0 until before x1, y1, in pixels. */
-export type Rect = [x0: number, y0: number, x1: number, y1: number];
-
 /** Where nothing is painted: a rectangle for each block, in pixels of the whole hall, under its name. */
 export type Holes = Float32Array | null;
 
-/** Paints the seats within `clip`. `looks` has the index of each seat's style. */
-export function paintSeats(pixels: Pixels, hall: Hall, looks: Uint8Array, styles: SeatStyle[], holes: Holes, clip: Rect) {
-  const { scale, left, top } = pixels;
+/** `looks` has the index of each seat's style. */
+export function paintSeats(pixels: Pixels, hall: Hall, looks: Uint8Array, styles: SeatStyle[], holes: Holes) {
+  const { data, width, scale, left, top } = pixels;
   const unit = hall.pitch * scale;
-  const [x0, y0, x1, y1] = clip;
+  const height = data.length / width;
   const paint = unit < FAR_PX ? paintBox : paintRounded;
   hall.grid.visit(
-    (left + x0 - unit) / scale, (top + y0 - unit) / scale, (left + x1 + unit) / scale, (top + y1 + unit) / scale,
+    (left - unit) / scale, (top - unit) / scale, (left + width + unit) / scale, (top + height + unit) / scale,
     seat => {
       const x = hall.x[seat] * scale - left;
       const y = hall.y[seat] * scale - top;
-      if (x < x0 - unit || x > x1 + unit || y < y0 - unit || y > y1 + unit) return;
+      if (x < -unit || x > width + unit || y < -unit || y > height + unit) return;
       if (holes && isInHole(holes, hall.block[seat], x + left, y + top)) return;
-      paint(pixels, clip, x, y, hall.cos[seat], hall.sin[seat], unit, styles[looks[seat]]);
+      paint(data, width, height, x, y, hall.cos[seat], hall.sin[seat], unit, styles[looks[seat]]);
     },
   );
 }
@@ -52,7 +49,7 @@ function isInHole(holes: Float32Array, block: number, x: number, y: number): boo
 }
 
 function paintBox(
-  { data, width }: Pixels, [x0, y0, x1, y1]: Rect,
+  data: Uint32Array, width: number, height: number,
   x: number, y: number, cos: number, sin: number, unit: number, { far, pixel }: SeatStyle,
 ) {
   const half = far.half * unit;
@@ -63,19 +60,19 @@ function paintBox(
   const right = x + reachX;
   const top = y - reachY;
   const bottom = y + reachY;
-  const lastColumn = Math.min(x1 - 1, Math.floor(right));
-  const lastLine = Math.min(y1 - 1, Math.floor(bottom));
-  for (let line = Math.max(y0, Math.floor(top)); line <= lastLine; line++) {
-    const height = (Math.min(bottom, line + 1) - Math.max(top, line)) * far.cover;
-    for (let column = Math.max(x0, Math.floor(left)); column <= lastColumn; column++) {
-      const cover = (Math.min(right, column + 1) - Math.max(left, column)) * height;
+  const lastColumn = Math.min(width - 1, Math.floor(right));
+  const lastLine = Math.min(height - 1, Math.floor(bottom));
+  for (let line = Math.max(0, Math.floor(top)); line <= lastLine; line++) {
+    const part = (Math.min(bottom, line + 1) - Math.max(top, line)) * far.cover;
+    for (let column = Math.max(0, Math.floor(left)); column <= lastColumn; column++) {
+      const cover = (Math.min(right, column + 1) - Math.max(left, column)) * part;
       blend(data, line * width + column, pixel, cover | 0);
     }
   }
 }
 
 function paintRounded(
-  { data, width }: Pixels, [x0, y0, x1, y1]: Rect,
+  data: Uint32Array, width: number, height: number,
   x: number, y: number, cos: number, sin: number, unit: number, style: SeatStyle,
 ) {
   const half = style.half * unit;
@@ -84,10 +81,10 @@ function paintRounded(
   const stroke = style.line * unit;
   // A turned square reaches further than half of its side.
   const reach = half * (1 + 0.42 * (1 - style.round)) + 1;
-  const lastColumn = Math.min(x1 - 1, Math.floor(x + reach));
-  const lastLine = Math.min(y1 - 1, Math.floor(y + reach));
-  for (let line = Math.max(y0, Math.floor(y - reach)); line <= lastLine; line++) {
-    for (let column = Math.max(x0, Math.floor(x - reach)); column <= lastColumn; column++) {
+  const lastColumn = Math.min(width - 1, Math.floor(x + reach));
+  const lastLine = Math.min(height - 1, Math.floor(y + reach));
+  for (let line = Math.max(0, Math.floor(y - reach)); line <= lastLine; line++) {
+    for (let column = Math.max(0, Math.floor(x - reach)); column <= lastColumn; column++) {
       const dx = column + 0.5 - x;
       const dy = line + 0.5 - y;
       const along = Math.abs(dx * cos + dy * sin) - core;
@@ -106,7 +103,7 @@ function paintRounded(
 }
 
 /** Lays a colour over a pixel; `cover` is 0 to 255. Red and blue are computed at once. */
-function blend(data: Uint32Array, at: number, color: number, cover: number) {
+export function blend(data: Uint32Array, at: number, color: number, cover: number) {
   if (cover > 250) {
     data[at] = 0xff000000 | color;
     return;

@@ -1,0 +1,77 @@
+// Paints shapes into pixels. Canvas could, but to read its pixels back takes longer than all else that a tile needs.
+//
+// Each edge notes in the pixels that it crosses by how much the cover changes there. The sum along a line is then the cover of each pixel.
+
+import type { Box } from "../hall/geometry";
+import { blend, type Pixels } from "./raster";
+
+/** Closed lines, clockwise, as x and y in turns, in units of the plan. They may overlap. */
+export interface Shape {
+  rings: number[][];
+  box: Box;
+}
+
+/** Whether something within `margin` of a box is in a tile. */
+export function reaches([x0, y0, x1, y1]: Box, margin: number, { scale, left, top, width }: Pixels): boolean {
+  return (x1 + margin) * scale > left && (x0 - margin) * scale < left + width && (y1 + margin) * scale > top && (y0 - margin) * scale < top + width;
+}
+
+export class ShapeBrush {
+  /** For each line of pixels, with one more at its end. All zero between two calls. */
+  private readonly changes: Float32Array;
+
+  constructor(private readonly width: number) {
+    this.changes = new Float32Array((width + 1) * width);
+  }
+
+  paint(pixels: Pixels, shapes: Shape[], color: number) {
+    const { scale, left, top } = pixels;
+    const shown = shapes.filter(({ box }) => reaches(box, 0, pixels));
+    for (const ring of shown.flatMap(({ rings }) => rings)) {
+      for (let from = ring.length - 2, to = 0; to < ring.length; from = to, to += 2) {
+        this.addEdge(ring[from] * scale - left, ring[from + 1] * scale - top, ring[to] * scale - left, ring[to + 1] * scale - top);
+      }
+    }
+    if (shown.length) for (let line = 0; line < this.width; line++) this.paintLine(pixels.data, line, color);
+  }
+
+  private addEdge(x0: number, y0: number, x1: number, y1: number) {
+    const { changes, width } = this;
+    const end = Math.min(width, Math.max(y0, y1));
+    const slope = (x1 - x0) / (y1 - y0);
+    for (let y = Math.max(0, Math.min(y0, y1)), line = Math.floor(y); y < end; y = ++line) {
+      const height = Math.min(line + 1, end) - y;
+      const change = y1 < y0 ? height : -height;
+      const at = line * (width + 1);
+      const middle = x0 + (y + height / 2 - y0) * slope;
+      // Never zero, so that an upright edge is no special case.
+      const half = Math.abs(height * slope) / 2 + 1e-3;
+      // What lies left of the tile counts for its first pixel.
+      if (middle < half) changes[at] += change * Math.min(1, (half - middle) / half / 2);
+      const right = Math.min(width, middle + half);
+      for (let x = Math.max(0, middle - half), column = Math.floor(x); x < right; x = ++column) {
+        const length = Math.min(column + 1, right) - x;
+        const part = (change * length) / half / 2;
+        const next = part * (x + length / 2 - column);
+        changes[at + column] += part - next;
+        changes[at + column + 1] += next;
+      }
+    }
+  }
+
+  private paintLine(data: Uint32Array, line: number, color: number) {
+    const { changes, width } = this;
+    const at = line * (width + 1);
+    for (let column = 0, sum = 0; column < width; ) {
+      sum += changes[at + column];
+      const cover = (Math.abs(sum) * 255 + 0.5) | 0;
+      const first = line * width + column;
+      do column++;
+      while (column < width && changes[at + column] === 0);
+      const end = line * width + column;
+      if (cover >= 255) data.fill(0xff000000 | color, first, end);
+      else if (cover > 0) for (let each = first; each < end; each++) blend(data, each, color, cover);
+    }
+    changes.fill(0, at, at + width + 1);
+  }
+}
