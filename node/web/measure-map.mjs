@@ -11,6 +11,10 @@ import { openHouse } from "./tests/house.mjs";
 
 const COPIES = 5;
 const CHANGES = { perSecond: 2_000, messages: 10 };
+/** Seats are put back when so many others have been taken out after them. */
+const UNDONE_AFTER = 3;
+/** Of twenty frames, one may be enlarged more. */
+const ENLARGED_MAX = 2.5;
 const MOVING_MS = 4_000;
 /** What the map must reach, by how many times the processor is slowed: usable after so long, and frames a second. */
 const TARGETS = { 1: { usableS: 0.5, dragged: 60, zoomed: 60 }, 4: { usableS: 1, dragged: 58, zoomed: 55 } };
@@ -31,10 +35,12 @@ function enlarge(plan) {
 async function change({ admin, performance }, signal) {
   const perCall = CHANGES.perSecond / CHANGES.messages;
   for (let call = 0, next = Date.now(); !signal.aborted; call++) {
-    const first = Math.floor(call / 2) % 200;
+    // Not the seats of the call before: the node would tell nothing of what is undone at once.
+    const first = (Math.floor(call / 2) + (call % 2 ? 0 : UNDONE_AFTER)) % 200;
     const seats = Array.from({ length: perCall }, (_, index) => first + index * 240);
     const request = { performance, seats, requestId: randomUUID() };
-    await (call % 2 ? admin.unblockSeats(request) : admin.blockSeats(request));
+    if (call % 2 === 0) await admin.blockSeats(request);
+    else if (call > 2 * UNDONE_AFTER) await admin.unblockSeats(request);
     next += 1000 / CHANGES.messages;
     await sleep(Math.max(0, next - Date.now()));
   }
@@ -66,13 +72,25 @@ function move([kind, lengthMs]) {
   });
 }
 
-/** Runs in the page, from its start: notes when the frame is over in which the seats were first drawn. */
+/** Runs in the page, from its start: notes when the frame is over in which the seats were first drawn, and when the panel is complete. */
 function noteUsable() {
-  const isDrawn = () => document.querySelector("earlybird-seat-map")?.map?.layers;
-  window.usable = new Promise(resolve => {
-    const look = () => (isDrawn() ? resolve(performance.now()) : setTimeout(look, 5));
+  const when = isThere => new Promise(resolve => {
+    const look = () => (isThere(document.querySelector("earlybird-seat-map")) ? resolve(performance.now()) : setTimeout(look, 5));
     look();
   });
+  window.usable = when(element => element?.map?.layers).then(async drawn => [drawn, await when(element => element.state.hasPicture)]);
+}
+
+/** Runs in the page: counts the seats that the map is told have changed. */
+function countChanges() {
+  const { map } = document.querySelector("earlybird-seat-map");
+  const [update, begin] = [map.update.bind(map), performance.now()];
+  let count = 0;
+  map.update = seats => {
+    count += seats?.length ?? 0;
+    update(seats);
+  };
+  window.changesPerSecond = () => Math.round((1000 * count) / (performance.now() - begin));
 }
 
 async function measure(browser, house, slowness) {
@@ -81,20 +99,23 @@ async function measure(browser, house, slowness) {
   const session = await page.context().newCDPSession(page);
   await session.send("Emulation.setCPUThrottlingRate", { rate: slowness });
   await page.goto(house.page());
-  const usableMs = await page.evaluate(() => window.usable);
+  const [usableMs, completeMs] = await page.evaluate(() => window.usable);
   await sleep(1000);
+  await page.evaluate(countChanges);
   const zoom = await page.evaluate(move, ["zoom", MOVING_MS]);
   await page.evaluate(() => document.querySelector("earlybird-seat-map").showBlock(3));
   await sleep(2000);
   const drag = await page.evaluate(move, ["drag", MOVING_MS]);
+  const changes = await page.evaluate(() => window.changesPerSecond());
   await page.context().close();
   const targets = TARGETS[slowness];
   console.log(`\n${slowness === 1 ? "At full speed" : `With the processor slowed ${slowness} times`}`);
-  report("usable", `after ${(usableMs / 1000).toFixed(2)} s`, `≤ ${targets.usableS} s`, usableMs / 1000 <= targets.usableS);
+  report("usable", `after ${(usableMs / 1000).toFixed(2)} s`, `≤ ${targets.usableS} s`, usableMs / 1000 <= targets.usableS, `the date follows after ${(completeMs / 1000).toFixed(2)} s`);
+  report("changes", `${changes} a second`, `≥ ${CHANGES.perSecond * 0.95}`, changes >= CHANGES.perSecond * 0.95);
   for (const [name, { perSecond, longest, enlarged }] of Object.entries({ dragged: drag, zoomed: zoom })) {
     const [median, most] = [0.5, 0.95].map(share => enlarged[Math.floor(share * enlarged.length)].toFixed(1));
     const picture = `the longest took ${longest.toFixed(0)} ms; enlarged ${median} times, 1 in 20 over ${most}`;
-    report(name, `${perSecond} frames a second`, `≥ ${targets[name]}`, perSecond >= targets[name], picture);
+    report(name, `${perSecond} frames a second`, `≥ ${targets[name]}`, perSecond >= targets[name] && most <= ENLARGED_MAX, picture);
   }
 }
 

@@ -76,10 +76,13 @@ export function themeRules(theme: Theme): string {
 /** The theme as the page has it: a style sheet may have changed its custom properties. */
 export function readTheme(element: Element): Theme {
   const style = getComputedStyle(element);
-  const context = document.createElement("canvas").getContext("2d")!;
+  let context: CanvasRenderingContext2D | undefined;
   const read = (name: string): string => {
-    // A canvas turns every way of writing a colour into `#rrggbb`.
-    context.fillStyle = style.getPropertyValue(`--${name}`);
+    const color = style.getPropertyValue(`--${name}`);
+    if (/^#[\da-f]{6}$/.test(color)) return color;
+    // A canvas turns every other way of writing a colour into `#rrggbb`.
+    context ??= document.createElement("canvas").getContext("2d")!;
+    context.fillStyle = color;
     return String(context.fillStyle);
   };
   const { prices, onPrices, ...colors } = THEMES.light;

@@ -64,3 +64,25 @@ for (const deviceScaleFactor of [1, 1.5]) {
     assert.deepEqual(page.faults, []);
   });
 }
+
+test("a machine that paints one tile for each change still shows all of them, and gets a sharp picture", async () => {
+  await open({ plan: "arena" });
+  await rest();
+  const { enlargement, neglected } = await page.evaluate(() => {
+    const { layers, size, view } = document.querySelector("earlybird-seat-map").map;
+    const near = { ...view, scale: view.scale * 1.3 };
+    const drawFrames = count => {
+      for (let frame = 0; frame < count; frame++) {
+        layers.markStale(null);
+        layers.draw(near, size, false, 0);
+        // Clocks of pages are coarse.
+        for (const until = performance.now() + 1; performance.now() < until; );
+      }
+    };
+    drawFrames(40);
+    const since = performance.now();
+    drawFrames(40);
+    return { enlargement: layers.enlargement, neglected: [...(layers.exact?.tiles.values() ?? [])].filter(tile => tile.paintedAt < since).length };
+  });
+  assert.deepEqual({ enlargement, neglected }, { enlargement: 1, neglected: 0 });
+});

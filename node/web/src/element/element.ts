@@ -272,7 +272,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (this.isStale && !isMoving) this.render();
     // The cross on a lost seat goes after a while.
     if (state.buyer?.notice?.kind === "lost") this.map?.redraw();
-    if (!isMoving) this.overview?.refresh(OVERVIEW_MS);
+    this.overview?.refresh(isMoving ? Infinity : OVERVIEW_MS);
     if (state.buyer) tickClocks(this.panel, state.buyer, seconds => this.speech.say(state.words.timeLeft(formatSpan(seconds, state.language))));
   }
 

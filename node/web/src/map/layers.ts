@@ -56,7 +56,7 @@ export class Layer {
     return tile;
   }
 
-  /** Paints what is missing or out of date, from the middle outwards, until a time. Returns whether all is done. */
+  /** Paints until a time: what is missing, from the middle outwards, then what is out of date, the oldest first. Returns whether all is done. */
   paint(painter: Painter, view: View, size: Size, density: number, until: number, isMoving = false, ring = 0): boolean {
     const todo: Tile[] = [];
     this.visit(view, size, ring, (column, line) => {
@@ -67,7 +67,7 @@ export class Layer {
     const x = middle(view.x, size.width);
     const y = middle(view.y, size.height);
     const away = (tile: Tile) => (tile.column - x) ** 2 + (tile.line - y) ** 2;
-    todo.sort((a, b) => Number(a.isPainted) - Number(b.isPainted) || away(a) - away(b));
+    todo.sort((a, b) => a.paintedAt - b.paintedAt || away(a) - away(b));
     const start = performance.now();
     for (const [done, tile] of todo.entries()) {
       // At least one, or a slow machine would never get on. Further ones only if they will be finished in time.
@@ -211,7 +211,8 @@ export class Layers {
           this.next?.close();
           this.next = this.create(wanted);
         }
-        isDone = paint(this.next);
+        // Not until it is up to date: in a sale, on a slow machine, that may never be.
+        isDone = paint(this.next) || this.next.covers(view, size);
         if (isDone) {
           this.exact?.close();
           [this.exact, this.next] = [this.next, null];

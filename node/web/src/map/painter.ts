@@ -11,6 +11,8 @@ import { TILE_PX } from "./tile";
 /** Neighbours must be so far apart, in CSS pixels, for letters at the rows and for numbers in the seats. */
 const ROW_LETTERS_PX = 9;
 const SEAT_NUMBERS_PX = 20;
+/** The largest size of the name of an area, in units of the plan. */
+const AREA_TEXT_MAX = 200;
 
 /** The sign of a place for somebody in a wheelchair, as text and not as a coloured picture. */
 export const WHEELCHAIR = "\u267f\ufe0e";
@@ -50,7 +52,7 @@ export class Painter {
     brush.paint(pixels, this.areas, packColor(skin.stage));
     paintSeats(pixels, hall, looks, skin.seats, holes);
     scratch.putImageData(this.image, 0, 0);
-    for (const area of hall.areas) if (reaches(area.box, 0, pixels)) this.nameArea(area, pixels);
+    for (const area of hall.areas) if (reaches(area.box, AREA_TEXT_MAX, pixels)) this.nameArea(area, pixels);
     if (holes) this.names?.write(scratch, pixels, holes, skin, density);
     if (labels && hall.pitch * scale >= ROW_LETTERS_PX * density) this.write(pixels, density);
     return scratch.canvas.transferToImageBitmap();
@@ -59,7 +61,7 @@ export class Painter {
   private nameArea({ box, text }: Area, { scale, left, top }: Pixels) {
     if (!text) return;
     const { scratch, skin } = this;
-    const size = Math.min(200, Math.max(text.size, 13 / scale)) * scale;
+    const size = Math.min(AREA_TEXT_MAX, Math.max(text.size, 13 / scale)) * scale;
     scratch.font = `600 ${size}px ${skin.font}`;
     if (scratch.measureText(text.text).width > (box[2] - box[0]) * scale) return;
     scratch.fillStyle = skin.stageInk;

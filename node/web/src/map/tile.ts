@@ -11,19 +11,20 @@ export class Tile {
   isPainted = false;
   /** Whether something in it has changed since. */
   isStale = false;
+  paintedAt = 0;
   column = 0;
   line = 0;
   /** Not one to draw with: that would cost something in each frame, also while it stays as it is. */
   private readonly context = this.canvas.getContext("bitmaprenderer", { alpha: false })!;
-  private paintedAt = 0;
 
   constructor() {
+    this.canvas.width = this.canvas.height = TILE_PX;
     this.canvas.style.cssText = `position:absolute;width:${TILE_PX}px;height:${TILE_PX}px;contain:strict`;
   }
 
   /** Makes it another part of the hall. Its canvas is used again, since a new one takes longer than to paint it. */
   reset(column: number, line: number): this {
-    Object.assign(this, { column, line, isPainted: false });
+    Object.assign(this, { column, line, isPainted: false, paintedAt: 0 });
     Object.assign(this.canvas.style, { left: `${column * STEP_PX}px`, top: `${line * STEP_PX}px` });
     return this;
   }
