@@ -80,9 +80,13 @@ export function readTheme(element: Element): Theme {
   const read = (name: string): string => {
     const color = style.getPropertyValue(`--${name}`);
     if (/^#[\da-f]{6}$/.test(color)) return color;
-    // A canvas turns every other way of writing a colour into `#rrggbb`.
-    context ??= document.createElement("canvas").getContext("2d")!;
-    context.fillStyle = color;
+    // Any other way of writing a colour: a canvas paints it on the ground, and tells that pixel as `#rrggbb`.
+    context ??= document.createElement("canvas").getContext("2d", { willReadFrequently: true })!;
+    for (const each of ["#fff", style.getPropertyValue("--ground"), color]) {
+      context.fillStyle = each;
+      context.fillRect(0, 0, 1, 1);
+    }
+    context.fillStyle = `rgb(${context.getImageData(0, 0, 1, 1).data.slice(0, 3)})`;
     return String(context.fillStyle);
   };
   const { prices, onPrices, ...colors } = THEMES.light;

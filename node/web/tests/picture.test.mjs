@@ -86,3 +86,29 @@ test("a machine that paints one tile for each change still shows all of them, an
   });
   assert.deepEqual({ enlargement, neglected }, { enlargement: 1, neglected: 0 });
 });
+
+test("colours of a page may be written in any way, and be translucent", async () => {
+  await open();
+  const { ground, plate } = await page.evaluate(() => {
+    const shop = document.querySelector("earlybird-seat-map");
+    shop.style.cssText += "--ground: oklch(1 0 0); --soft: rgb(0 0 255 / 20%)";
+    shop.restyle();
+    return shop.map.skin;
+  });
+  assert.deepEqual({ ground, plate }, { ground: "#ffffff", plate: "#ccccff" });
+});
+
+test("the name of an area is not written over seats", async () => {
+  const showFloor = async text => {
+    const change = ({ zones: [{ areas, rows }] }) => {
+      const [row, seat] = [rows[1].position ?? { x: 0, y: 0 }, rows[1].seats[2].position];
+      const position = { x: row.x + seat.x - 80, y: row.y + seat.y - 20 };
+      areas.push({ shape: "rectangle", position, rectangle: { width: 160, height: 40 }, ...(text && { text: { text, size: 24, position: { x: 80, y: 20 } } }) });
+    };
+    await open({ change });
+    await element().getByText("places left").first().waitFor();
+    await rest();
+    return page.screenshot({ clip: { x: 170, y: 120, width: 600, height: 600 } });
+  };
+  assert.ok((await showFloor("FLOOR")).equals(await showFloor("")));
+});

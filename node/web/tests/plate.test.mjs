@@ -51,6 +51,11 @@ for (const [name, rows, around] of [
   });
 }
 
+test("rows that are numbered to and fro keep their plate around a row of one seat", () => {
+  const cover = paint([plateOf([ROW, [28], BACK]).plate]);
+  for (const x of ROW) assert.deepEqual([cover(x, 20), cover(x, 44)], [255, 255]);
+});
+
 test("an edge covers a pixel by as much as lies inside", () => {
   const cover = paint([{ rings: [[2.25, 2, 10, 2, 18, 10, 2.25, 10]], box: [2, 2, 18, 10] }]);
   assert.deepEqual([cover(1, 5), cover(2, 5), cover(3, 5), cover(13, 5), cover(14, 5)].map(each => Math.round(each / 64)), [0, 3, 4, 2, 0]);

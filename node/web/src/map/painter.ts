@@ -58,14 +58,20 @@ export class Painter {
     return scratch.canvas.transferToImageBitmap();
   }
 
+  /** Writes the name of an area, where it has room. */
   private nameArea({ box, text }: Area, { scale, left, top }: Pixels) {
     if (!text) return;
-    const { scratch, skin } = this;
-    const size = Math.min(AREA_TEXT_MAX, Math.max(text.size, 13 / scale)) * scale;
-    scratch.font = `600 ${size}px ${skin.font}`;
-    if (scratch.measureText(text.text).width > (box[2] - box[0]) * scale) return;
+    const { scratch, skin, options: { hall } } = this;
+    const size = Math.min(AREA_TEXT_MAX, Math.max(text.size, 13 / scale));
+    scratch.font = `600 ${size * scale}px ${skin.font}`;
+    const width = scratch.measureText(text.text).width / scale;
+    let hidesSeat = false;
+    hall.grid.visit(text.x - width / 2, text.y - size / 2, text.x + width / 2, text.y + size / 2, seat => {
+      hidesSeat ||= Math.abs(hall.x[seat] - text.x) < width / 2 && Math.abs(hall.y[seat] - text.y) < size / 2;
+    });
+    if (hidesSeat || width > box[2] - box[0]) return;
     scratch.fillStyle = skin.stageInk;
-    scratch.fillText(text.text, text.x * scale - left, text.y * scale - top + size * 0.04);
+    scratch.fillText(text.text, text.x * scale - left, (text.y + size * 0.04) * scale - top);
   }
 
   /** Writes the letters of the rows before their first seats, and numbers into the seats. */

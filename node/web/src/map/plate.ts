@@ -18,7 +18,11 @@ export function shapePlate({ box, rows, isSolid }: Block, { x, y, pitch }: Hall)
   const lines = rows.map(followRow);
   const span = (line: number[], along: Float32Array) => along[line.at(-1)!] - along[line[0]];
   // Rows may be numbered to and fro, and the ring must not cross itself.
-  lines.forEach((line, at) => at && span(line, x) * span(lines[at - 1], x) + span(line, y) * span(lines[at - 1], y) < 0 && line.reverse());
+  let before = lines[0];
+  for (const line of lines.filter(each => each.length > 1)) {
+    if (span(line, x) * span(before, x) + span(line, y) * span(before, y) < 0) line.reverse();
+    before = line;
+  }
   const between = lines.slice(1, -1);
   const rings = isSolid
     ? [[...lines[0], ...between.map(line => line.at(-1)!), ...lines.at(-1)!.reverse(), ...between.map(line => line[0]).reverse()]]
