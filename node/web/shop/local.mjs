@@ -35,6 +35,13 @@ export async function start(program, args, readyFile, env = {}) {
 const secondsFromNow = seconds => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + seconds), nanos: 0 });
 const DAY_S = 86_400;
 
+/** Half past seven in the evening, so many days from today. */
+function eveningIn(days) {
+  const evening = new Date();
+  evening.setDate(evening.getDate() + days);
+  return { seconds: BigInt(evening.setHours(19, 30, 0, 0) / 1000), nanos: 0 };
+}
+
 /** How Korean concerts are sold: with cheaper tickets for children, a booking fee, and refund fees that grow until the day. */
 export const concert = async prices => ({
   ticketTypes: [{ name: "child", prices: prices.map(({ category, amountMinor }) => ({ category, amountMinor: amountMinor / 2n })) }],
@@ -55,9 +62,9 @@ export async function sell({ catalog }, plan, performanceId, displayName, settin
     .catch(error => (reasonOf(error) === "VENUE_EXISTS" ? catalog.getVenue({ name: `venues/${venueId}` }) : Promise.reject(error)));
   const prices = venue.categories.map((category, index) => ({ category, amountMinor: BigInt(Math.round(198 * 0.8 ** index) * 1000) }));
   const performance = {
-    displayName, venue: venue.name, currencyCode: "KRW", startTime: secondsFromNow(90 * DAY_S),
+    displayName, venue: venue.name, currencyCode: "KRW", startTime: eveningIn(90),
     prices,
-    phases: [{ kind: 2, openTime: secondsFromNow(-60), closeTime: secondsFromNow(89 * DAY_S), waitlistOpen: true }],
+    phases: [{ kind: 2, openTime: secondsFromNow(-60), closeTime: eveningIn(89), waitlistOpen: true }],
     ...(typeof settings === "function" ? await settings(prices) : settings),
   };
   return (await catalog.createPerformance({ performanceId, performance, requestId: randomUUID() })).name;
@@ -113,7 +120,7 @@ async function main(plans) {
   else {
     const arena = join(ROOT, "venues/arena.json");
     const first = await sell(house.api, arena, "first-light", "Haeun: First Light", drawnConcert);
-    const second = await sell(house.api, arena, "second-light", "Haeun: First Light", async prices => ({ ...(await drawnConcert(prices)), startTime: secondsFromNow(91 * DAY_S) }));
+    const second = await sell(house.api, arena, "second-light", "Haeun: First Light", async prices => ({ ...(await drawnConcert(prices)), startTime: eveningIn(91) }));
     await house.api.shows.createShow({
       showId: "first-light", requestId: randomUUID(),
       show: { title: "First Light", artist: "Haeun", genre: "Concert", runningTime: { seconds: 7_800n, nanos: 0 }, ageMin: 8, dates: [{ performance: first }, { performance: second }] },
@@ -123,6 +130,8 @@ async function main(plans) {
   await giveCoupons(house.api);
   console.log(`The shop is open: ${house.url}`);
   console.log(`Watch its sales:  ${house.console}`);
+  console.log('The prices are made up, the first category the dearest: see "Change the terms" in the console.');
+  console.log("A seat that is given back rests for up to two minutes, and is shown as held meanwhile.");
   console.log("Press Ctrl-C to close both.");
   await new Promise(resolve => process.once("SIGINT", resolve).once("SIGTERM", resolve));
   await house.close();

@@ -178,6 +178,9 @@ export function orders(visit, found) {
   });
 }
 
+/** The simulator names a host that does not exist. */
+const hasReceipt = ({ receiptUrl }) => Boolean(receiptUrl) && !receiptUrl.startsWith("https://receipts.example/");
+
 export function order(visit, { order, ...show }) {
   const { words } = visit;
   const state = STATES[order.state];
@@ -200,20 +203,21 @@ export function order(visit, { order, ...show }) {
         ${order.refundedMinor > 0n && sum(words.returned, money(words, show, order.refundedMinor), "small")}
         ${canReturn && html`<button>${words.next}</button>`}
       </form>
-      ${order.receiptUrl && html`<p><a href="${order.receiptUrl}">${words.receipt}</a></p>`}`,
+      ${hasReceipt(order) && html`<p><a href="${order.receiptUrl}">${words.receipt}</a></p>`}`,
   });
 }
 
 /** Asks once more, with the sum. */
 export function refund(visit, { order, quote, ...show }) {
   const { words } = visit;
+  const charges = order.charges.filter(({ seat }) => quote.seats.includes(seat));
   const field = (name, text) => html`<label>${text}<input name="${name}" required></label>`;
   return layout(visit, {
     title: words.giveBack,
     body: html`
       <h1>${words.getBack(money(words, show, quote.amountMinor))}</h1>${title(words, show)}
       ${quote.feeMinor > 0n && html`<p>${words.fee(money(words, show, quote.feeMinor))}</p>`}
-      ${tickets(words, show, order.charges.filter(({ seat }) => quote.seats.includes(seat)))}
+      ${tickets(words, show, charges)}${extras(words, show, charges, 0n)}
       <form method="post" action="/refund/${order.name}">
         <input type="hidden" name="request" value="${randomUUID()}">${quote.seats.map(seat => html`<input type="hidden" name="seat" value="${seat}">`)}
         ${quote.refundAccountRequired && html`<fieldset class="account">${field("bank", words.accountBank)}${field("account", words.accountNumber)}${field("holder", words.accountHolder)}</fieldset>`}

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { findMap, house, open, page, press, shows } from "./seat-map.mjs";
+import { element, findMap, house, open, page, press, shows } from "./seat-map.mjs";
 
 const README = await readFile(new URL("../README.md", import.meta.url), "utf8");
 const example = language => README.match(new RegExp(`\`\`\`${language}\\n(.+?)\`\`\``, "s"))[1];
@@ -24,6 +24,17 @@ test("the plain page holds seats and pays for them", async () => {
   await press("Find the best 2 together");
   await press(/^Pay ₩/);
   await shows("These seats are yours");
+});
+
+test("the hall of one's own is shown whole, and the names of its prices fit on a phone", async () => {
+  await open({ change: plan => Object.assign(plan, JSON.parse(example("json"))) });
+  await shows("4 of 4 places left");
+  await page.setViewportSize({ width: 1200, height: 800 });
+  await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+  assert.ok(await element().locator(".overview").isHidden(), "the small hall would only hide seats");
+  await page.setViewportSize({ width: 360, height: 740 });
+  const isCut = price => price.scrollWidth > price.clientWidth || price.getBoundingClientRect().right > innerWidth;
+  for (const price of await element().locator(".price").all()) assert.equal(await price.evaluate(isCut), false, await price.textContent());
 });
 
 test("the examples for React and Vue say where the node is, and give a token", () => {

@@ -68,7 +68,7 @@ function listFacts(outcome: Outcome): HTMLElement[] {
   const amount = outcome.soldMinor / 10 ** (money.resolvedOptions().maximumFractionDigits ?? 0);
   const facts = [
     [format(outcome.requests), "requests, each answered"],
-    [`${format(outcome.latencyMedianMs)} ms`, `for half of them, ${format(outcome.latencyP99Ms)} ms for all but 1 in 100`],
+    [`${format(outcome.latencyMedianMs)} ms`, `was the usual wait for an answer; 1 in 100 took over ${format(outcome.latencyP99Ms)} ms`],
     [money.format(amount), outcome.doLedgersAgree ? "in three ledgers that agree" : "as buyers were told. The ledgers do not agree"],
     [format(outcome.waited), `waited in line; ${format(outcome.offered)} were offered a seat that came back`],
   ];

@@ -33,6 +33,7 @@ const map = new SeatMap(element("hall"), {
 dark.addEventListener("change", () => {
   map.skin = createSkin(theme());
   track.draw();
+  if (playback.isOver) showEnd(recording, hall, theme(), track);
 });
 
 element("seats").textContent = format(hall.count);

@@ -38,10 +38,10 @@ export class Overview {
     return isShown ? [[24, 24, this.part[3] * this.scale + 40, 24], [24, 72, 24, WIDTH_PX + 40]] : undefined;
   }
 
-  /** Moves the frame; near enough to be of use, it is shown. */
+  /** Moves the frame; it is shown from near, while a part of the hall is out of sight. */
   follow() {
     const { map, scale, part: [left, top] } = this;
-    this.element.toggleAttribute("hidden", map.showsBlocks);
+    this.element.toggleAttribute("hidden", map.showsBlocks || map.showsHall);
     if (this.element.hidden) return;
     const { view, size } = map;
     const { style } = this.frame;

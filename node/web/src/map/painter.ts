@@ -92,7 +92,7 @@ export class Painter {
       }
     }
     if (unit >= SEAT_NUMBERS_PX * density) {
-      context.font = `600 ${Math.min(14 * density, unit * 0.4)}px ${this.skin.font}`;
+      context.font = `600 ${Math.min(unit * 0.4, 8 * density + unit / 6)}px ${this.skin.font}`;
       let inkBefore = "";
       hall.grid.visit((left - unit) / scale, (top - unit) / scale, (left + TILE_PX + unit) / scale, (top + TILE_PX + unit) / scale, seat => {
         const { ink } = this.skin.seats[looks[seat]];
