@@ -25,7 +25,7 @@ export interface PanelState {
   openRow: number;
   /** Whether nothing is heard of the seats. */
   isOffline: boolean;
-  /** Whether the first picture is on the screen. The date waits for it: a browser's first one takes nearly as long as the whole hall. */
+  /** Whether the first picture is on the screen. The date waits for it, since a browser takes long for its first one. */
   hasPicture: boolean;
 }
 

@@ -6,6 +6,7 @@ import { boxAround } from "../hall/geometry";
 import { buildHall, type Area, type Hall, type RowPlaces } from "../hall/hall";
 import { SeatState } from "../seat-state";
 import { explain, readPages, sleep, type Api, type Failure } from "./api";
+import { formatMoney } from "./words";
 
 export interface Price {
   category: string;
@@ -94,7 +95,10 @@ export class Sale {
       try {
         // With the states of the seats, or the first picture would show all of them as free.
         const [performance, seats] = await Promise.all([api.catalog.getPerformance({ name }), api.seating.getSeatMap({ performance: name })]);
-        const [venue, rows] = await Promise.all([api.catalog.getVenue({ name: performance.venue }), server === null ? null : fetchRows(server, performance.venue)]);
+        const coming = Promise.all([api.catalog.getVenue({ name: performance.venue }), server === null ? null : fetchRows(server, performance.venue)]);
+        // A browser takes long for the first number that it formats. Now it has nothing else to do.
+        setTimeout(formatMoney, 0, 0, "KRW", "en");
+        const [venue, rows] = await coming;
         const hall = buildHall(rows ?? (await listRows(api, venue)), venue.categories, venue.areas.map(readArea));
         return new Sale(api, performance, seats, venue, hall);
       } catch (error) {
