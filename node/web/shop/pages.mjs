@@ -217,7 +217,7 @@ export function refund(visit, { order, quote, ...show }) {
     body: html`
       <h1>${words.getBack(money(words, show, quote.amountMinor))}</h1>${title(words, show)}
       ${quote.feeMinor > 0n && html`<p>${words.fee(money(words, show, quote.feeMinor))}</p>`}
-      ${tickets(words, show, charges)}${extras(words, show, charges, 0n)}
+      ${tickets(words, show, charges)}${extras(words, show, charges, charges.reduce((all, { discountMinor }) => all + discountMinor, 0n))}
       <form method="post" action="/refund/${order.name}">
         <input type="hidden" name="request" value="${randomUUID()}">${quote.seats.map(seat => html`<input type="hidden" name="seat" value="${seat}">`)}
         ${quote.refundAccountRequired && html`<fieldset class="account">${field("bank", words.accountBank)}${field("account", words.accountNumber)}${field("holder", words.accountHolder)}</fieldset>`}
