@@ -11,9 +11,9 @@ import { openHouse } from "./tests/house.mjs";
 
 const COPIES = 5;
 const CHANGES = { perSecond: 2_000, messages: 10 };
-/** Seats are put back when so many others have been taken out after them. */
+/** The seats of a call are put back after so many further calls have taken others out. */
 const UNDONE_AFTER = 3;
-/** Of twenty frames, one may be enlarged more. */
+/** How many times the picture may be enlarged, in 19 frames of 20. */
 const ENLARGED_MAX = 2.5;
 const MOVING_MS = 4_000;
 /** What the map must reach, by how many times the processor is slowed: usable after so long, and frames a second. */

@@ -25,7 +25,7 @@ export interface PanelState {
   openRow: number;
   /** Whether nothing is heard of the seats. */
   isOffline: boolean;
-  /** Whether the first picture is on the screen. The date waits for it, since a browser takes long for its first one. */
+  /** Whether the first picture is on the screen. The date is written after it, since a browser is slow to format its first date. */
   hasPicture: boolean;
 }
 

@@ -7,6 +7,7 @@ import type { Inset } from "../map/view";
 import { h } from "./dom";
 
 const WIDTH_PX = 148;
+/** So many times the frame is stretched or squeezed at most, before it gets another size. */
 const STRETCH_MAX = 1.3;
 
 export class Overview {
@@ -46,7 +47,7 @@ export class Overview {
     const { view, size } = map;
     const { style } = this.frame;
     const [width, height] = [size.width, size.height].map(length => (length / view.scale) * scale);
-    // Another size has the page laid out and painted again, so the frame is stretched while its line still looks the same.
+    // A new size makes the browser lay out and paint again; stretching does not.
     if ([width / this.frameSize.width, height / this.frameSize.height].some(ratio => Math.max(ratio, 1 / ratio) > STRETCH_MAX)) {
       this.frameSize = { width, height };
       Object.assign(style, { width: `${width}px`, height: `${height}px` });

@@ -19,7 +19,7 @@ const FRAMES_AHEAD = 6;
 /** What a seat and its line reach from its middle, in parts of the distance of neighbours. */
 const SEAT_REACH = 0.62;
 
-/** The height of a layer that is not shown. */
+/** In place of a height among the layers, for one that is not shown. */
 const HIDDEN = -1;
 
 /** Tiles that are in no layer now. */
@@ -211,7 +211,7 @@ export class Layers {
           this.next?.close();
           this.next = this.create(wanted);
         }
-        // Not until it is up to date: in a sale, on a slow machine, that may never be.
+        // It is enough that it covers the view: in a sale, a slow machine may never have all of it up to date.
         isDone = paint(this.next) || this.next.covers(view, size);
         if (isDone) {
           this.exact?.close();
@@ -219,8 +219,9 @@ export class Layers {
         }
       }
       const step = Math.max(0, Math.round(Math.log2(wanted / this.whole.scale)));
-      // All coarser ones: a quick zoom leaves the next one unfinished, too.
-      const below = [this.exact, ...this.steps.values()].filter(layer => layer !== null).filter(layer => layer === this.exact || layer.scale < this.whole.scale * 2 ** step);
+      // All coarser steps lie under it, since a quick zoom leaves several unfinished.
+      const below = [...this.steps].filter(([each]) => each < step).map(([, layer]) => layer);
+      if (this.exact) below.unshift(this.exact);
       stack = [this.whole, ...below.sort((a, b) => a.scale - b.scale), isDone && this.exact ? this.exact : this.step(step)];
     }
     const top = stack[stack.length - 1];

@@ -16,13 +16,7 @@ const STRAIGHT = 0.01;
 /** Around a solid block: first row, ends of the rows, last row. Else along each row, and back. */
 export function shapePlate({ box, rows, isSolid }: Block, { x, y, pitch }: Hall): Shape {
   const lines = rows.map(followRow);
-  const span = (line: number[], along: Float32Array) => along[line.at(-1)!] - along[line[0]];
-  // Rows may be numbered to and fro, and the ring must not cross itself.
-  let before = lines[0];
-  for (const line of lines.filter(each => each.length > 1)) {
-    if (span(line, x) * span(before, x) + span(line, y) * span(before, y) < 0) line.reverse();
-    before = line;
-  }
+  alignLines(lines, x, y);
   const between = lines.slice(1, -1);
   const rings = isSolid
     ? [[...lines[0], ...between.map(line => line.at(-1)!), ...lines.at(-1)!.reverse(), ...between.map(line => line[0]).reverse()]]
@@ -43,6 +37,16 @@ function followRow({ first, end }: Row): number[] {
   return seats;
 }
 
+/** Turns lines of seats so that all run the same way. Rows may be numbered to and fro, and a ring around those would cross itself. */
+function alignLines(lines: number[][], x: Float32Array, y: Float32Array) {
+  const span = (line: number[], along: Float32Array) => along[line.at(-1)!] - along[line[0]];
+  let before = lines[0];
+  for (const line of lines.filter(each => each.length > 1)) {
+    if (span(line, x) * span(before, x) + span(line, y) * span(before, y) < 0) line.reverse();
+    before = line;
+  }
+}
+
 const widenBox = ([left, top, right, bottom]: Box, reach: number): Box => [left - reach, top - reach, right + reach, bottom + reach];
 
 /** The line that goes around a ring of points at a distance. */
@@ -50,6 +54,7 @@ function widenRing(x: number[], y: number[], reach: number): number[] {
   const count = x.length;
   let area = 0;
   for (let at = 0; at < count; at++) area += x[at] * y[(at + 1) % count] - x[(at + 1) % count] * y[at];
+  // A negative area means that they go anticlockwise.
   if (area < 0) for (const each of [x, y]) each.reverse();
   // Where each edge begins, and in which direction its outside is.
   const starts: number[] = [];
@@ -66,6 +71,7 @@ function widenRing(x: number[], y: number[], reach: number): number[] {
     const steps = turn < 0 ? 1 : Math.ceil(turn / STEP);
     for (let step = 0; step <= steps; step++) ring.push(x[at] + reach * Math.cos(from + (turn * step) / steps), y[at] + reach * Math.sin(from + (turn * step) / steps));
   };
+  // A single point gets a circle.
   if (count && !starts.length) turnAround(0, 0, 2 * Math.PI);
   let before = outwards[outwards.length - 1];
   starts.forEach((at, edge) => {

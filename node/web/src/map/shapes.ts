@@ -5,7 +5,7 @@
 import type { Box } from "../hall/geometry";
 import { blend, type Pixels } from "./raster";
 
-/** Closed lines, clockwise, as x and y in turns, in units of the plan. They may overlap. */
+/** Closed lines, clockwise, each as `[x0, y0, x1, y1, …]` in units of the plan. They may overlap. */
 export interface Shape {
   rings: number[][];
   box: Box;
@@ -17,7 +17,7 @@ export function reaches([x0, y0, x1, y1]: Box, margin: number, { scale, left, to
 }
 
 export class ShapeBrush {
-  /** For each line of pixels, with one more at its end. All zero between two calls. */
+  /** By how much the cover changes at each pixel, with a spare one at the end of each line. All zero between two calls. */
   private readonly changes: Float32Array;
 
   constructor(private readonly width: number) {
@@ -35,6 +35,7 @@ export class ShapeBrush {
     if (shown.length) for (let line = 0; line < this.width; line++) this.paintLine(pixels.data, line, color);
   }
 
+  /** Notes an edge in each line that it crosses. There it lies within `half` of `middle`, and its change is shared among those pixels. */
   private addEdge(x0: number, y0: number, x1: number, y1: number) {
     const { changes, width } = this;
     const end = Math.min(width, Math.max(y0, y1));
@@ -59,6 +60,7 @@ export class ShapeBrush {
     }
   }
 
+  /** Sums up the changes of a line, and paints each run of pixels that have the same cover. */
   private paintLine(data: Uint32Array, line: number, color: number) {
     const { changes, width } = this;
     const at = line * (width + 1);
