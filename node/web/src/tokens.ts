@@ -74,7 +74,7 @@ export function themeRules(theme: Theme): string {
 }
 
 /** The theme as the page has it: a style sheet may have changed its custom properties. */
-export function readTheme(element: Element): Theme {
+export function readTheme(element: HTMLElement): Theme {
   const style = getComputedStyle(element);
   let context: CanvasRenderingContext2D | undefined;
   const read = (name: string): string => {
@@ -82,8 +82,10 @@ export function readTheme(element: Element): Theme {
     if (/^#[\da-f]{6}$/.test(color)) return color;
     // Any other way of writing a colour: a canvas paints it on the ground, and tells that pixel as `#rrggbb`.
     context ??= document.createElement("canvas").getContext("2d", { willReadFrequently: true })!;
-    for (const each of ["#fff", style.getPropertyValue("--ground"), color]) {
-      context.fillStyle = each;
+    for (const each of ["#fff", "var(--ground)", color]) {
+      // A canvas does not know `light-dark()`. So CSS works the colour out, in a property that does nothing here.
+      element.style.floodColor = each;
+      context.fillStyle = style.floodColor;
       context.fillRect(0, 0, 1, 1);
     }
     context.fillStyle = `rgb(${context.getImageData(0, 0, 1, 1).data.slice(0, 3)})`;

@@ -87,15 +87,15 @@ test("a machine that paints one tile for each change still shows all of them, an
   assert.deepEqual({ enlargement, neglected }, { enlargement: 1, neglected: 0 });
 });
 
-test("colours of a page may be written in any way, and be translucent", async () => {
+test("colours of a page may be in oklch(), depend on the theme, and be translucent", async () => {
   await open();
-  const { ground, plate } = await page.evaluate(() => {
+  const { ground, plate, ink } = await page.evaluate(() => {
     const shop = document.querySelector("earlybird-seat-map");
-    shop.style.cssText += "--ground: oklch(1 0 0); --soft: rgb(0 0 255 / 20%)";
+    shop.style.cssText += "--ground: oklch(1 0 0); --soft: rgb(0 0 255 / 20%); --ink: light-dark(navy, lime)";
     shop.restyle();
     return shop.map.skin;
   });
-  assert.deepEqual({ ground, plate }, { ground: "#ffffff", plate: "#ccccff" });
+  assert.deepEqual({ ground, plate, ink }, { ground: "#ffffff", plate: "#ccccff", ink: "#000080" });
 });
 
 test("the name of an area is not written over seats", async () => {

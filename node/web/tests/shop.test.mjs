@@ -44,6 +44,7 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await page.getByLabel("Give this seat back").first().check();
   await page.getByRole("button", { name: "What do I get back?" }).click();
   await page.getByRole("heading", { name: "You get ₩180,200 back." }).waitFor();
+  await page.getByText("−₩19,800").waitFor();
   await checkPage(page);
   await page.getByRole("button", { name: "Give it back" }).click();
   await page.getByRole("heading", { name: "Some of these seats are still yours." }).waitFor();
