@@ -91,7 +91,7 @@ test("colours of a page may be in oklch(), depend on the theme, and be transluce
   await open();
   const { ground, plate, ink } = await page.evaluate(() => {
     const shop = document.querySelector("earlybird-seat-map");
-    shop.style.cssText += "--ground: oklch(1 0 0); --soft: rgb(0 0 255 / 20%); --ink: light-dark(navy, lime)";
+    shop.style.cssText += "--ground: oklch(1 0 0); --soft: rgb(0 0 255 / 20%); --ink: light-dark(navy, lime); transition: all 1s";
     shop.restyle();
     return shop.map.skin;
   });

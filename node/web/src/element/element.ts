@@ -118,7 +118,8 @@ export class EarlybirdSeatMap extends HTMLElement {
   private applyTheme() {
     const theme = this.getAttribute("theme") ?? (this.dark.matches ? "dark" : "light");
     this.dataset.theme = theme;
-    this.palette = readTheme(this);
+    // At an element that the page's rules do not reach: a transition would delay the colours that are tried on it.
+    this.palette = readTheme(this.speech.element);
   }
 
   private restart() {

@@ -127,7 +127,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
   header .place { display: none; }
   .prices { margin: 0; display: flex; flex-wrap: wrap; gap: 6px; max-height: 180px; overflow: auto; }
   .price b { white-space: normal; }
-  .price { flex: 1 1 76px; width: auto; grid-template-columns: 12px 1fr; column-gap: 6px; padding: 9px 2px 9px 8px; background: var(--soft); height: auto; }
+  .price { outline-offset: -2px; flex: 1 1 76px; width: auto; grid-template-columns: 12px 1fr; column-gap: 6px; padding: 9px 2px 9px 8px; background: var(--soft); height: auto; }
   .price[aria-pressed=true] { box-shadow: inset 0 0 0 2px var(--ink); }
   .price span, .price strong { grid-column: 1 / -1; font-size: 12px; line-height: 18px; }
   .price strong { grid-row: 2; letter-spacing: -.02em; }
