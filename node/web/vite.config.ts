@@ -1,4 +1,6 @@
 import { fileURLToPath } from "node:url";
+import { fromBinary } from "@bufbuild/protobuf";
+import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
 
 // Three builds: the element as one module for any page, the page of the demo, and the console. Names are fixed, since they are committed.
@@ -10,10 +12,33 @@ const squeezeStyle: Plugin = {
   transform: { filter: { id: /src\/element\/style\.ts$/ }, handler: code => code.replaceAll("; }", "}").replace(/ ?([{:;]) /g, "$1") },
 };
 
+/** Decodes the descriptors of protocol files now. In the browser that needs the descriptor of descriptors: a tenth of what each buyer downloads and waits for. */
+const decodeDescriptors: Plugin = {
+  name: "decode-descriptors",
+  transform: {
+    filter: { id: /(_pb|codegenv2\/file)\.js$/ },
+    handler(code, id) {
+      if (id.endsWith("_pb.js")) return code.replace(/(?<=fileDesc\()"([\w+/=]+)"/, (_, encoded) => writeDescriptor(encoded));
+      const decoding = "fromBinary(FileDescriptorProtoSchema, base64Decode(b64))";
+      if (!code.includes(decoding)) this.error("this release of @bufbuild/protobuf decodes descriptors in another way: adapt vite.config.ts");
+      return code.replace(decoding, "b64");
+    },
+  },
+};
+
+/** As an object in JavaScript, without the parts that only generators of code read. */
+function writeDescriptor(base64: string): string {
+  const file = { ...fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, "base64")), options: undefined };
+  return JSON.stringify(file, (key, value) => (/^(\$|reserved|extensionRange)/.test(key) && value !== file.$typeName ? undefined : value));
+}
+
+/** Has Chromium compile all functions while it downloads them, and not each at its first call, on the page's thread. */
+const COMPILE_AT_ONCE = "//# allFunctionsCalledOnLoad";
+
 const element: UserConfig = {
-  plugins: [squeezeStyle],
+  plugins: [squeezeStyle, decodeDescriptors],
   resolve: { alias: [{ find: /^\.\/(from|to)-json\.js$/, replacement: fileURLToPath(new URL("src/no-json.ts", import.meta.url)) }] },
-  build: { outDir: "dist/element", rolldownOptions: { input: { "earlybird-seat-map": "src/element/index.ts" }, output } },
+  build: { outDir: "dist/element", rolldownOptions: { input: { "earlybird-seat-map": "src/element/index.ts" }, output: { ...output, postBanner: COMPILE_AT_ONCE } } },
 };
 
 const page = (name: string): UserConfig => ({

@@ -69,12 +69,12 @@ test("a machine that paints one tile for each change still shows all of them, an
   await open({ plan: "arena" });
   await rest();
   const { enlargement, neglected } = await page.evaluate(() => {
-    const { layers, size, view } = document.querySelector("earlybird-seat-map").map;
+    const { layers, view } = document.querySelector("earlybird-seat-map").map;
     const near = { ...view, scale: view.scale * 1.3 };
     const drawFrames = count => {
       for (let frame = 0; frame < count; frame++) {
         layers.markStale(null);
-        layers.draw(near, size, false, 0);
+        layers.draw(near, false, 0);
         // Clocks of pages are coarse.
         for (const until = performance.now() + 1; performance.now() < until; );
       }
@@ -85,6 +85,30 @@ test("a machine that paints one tile for each change still shows all of them, an
     return { enlargement: layers.enlargement, neglected: [...(layers.exact?.tiles.values() ?? [])].filter(tile => tile.paintedAt < since).length };
   });
   assert.deepEqual({ enlargement, neglected }, { enlargement: 1, neglected: 0 });
+});
+
+test("a zoom shows seats where they are, and as they are now", async () => {
+  await open({ plan: "arena" });
+  await rest();
+  // Towards a seat, and then to and fro by a hair, so that the map never rests.
+  await page.evaluate(() => {
+    const { map, state } = document.querySelector("earlybird-seat-map");
+    const [pivot, near] = [map.locate(400), 50 / state.sale.hall.pitch];
+    Object.defineProperty(map, "isMoving", { value: true });
+    const zoom = () => {
+      map.zoomTo(map.view.scale < near ? Math.min(map.view.scale * 1.2, near) : near * 0.9999, ...pivot, false);
+      requestAnimationFrame(zoom);
+    };
+    zoom();
+  });
+  const isSharp = () => page.evaluate(() => {
+    const { exact, enlargement, steps } = document.querySelector("earlybird-seat-map").map.layers;
+    return !exact && steps.size > 0 && enlargement <= 2;
+  });
+  await eventually("free seat", async () => (await isSharp()) && ["84 0 149", "38 83 216"].includes(await readColor(400)));
+  await block([400]);
+  await eventually("plate around a dot", async () => (await readColor(400)) === "243 243 247");
+  assert.deepEqual(page.faults, []);
 });
 
 test("colours of a page may be in oklch(), depend on the theme, and be translucent", async () => {

@@ -13,7 +13,7 @@ const brush = new ShapeBrush(WIDTH);
 
 /** Paints in red on black, and returns the cover of each pixel, 0 to 255. */
 function paint(shapes, { scale = 1, left = 0, top = 0 } = {}) {
-  const data = new Uint32Array(WIDTH * WIDTH);
+  const data = new Int32Array(WIDTH * WIDTH);
   brush.paint({ data, width: WIDTH, scale, left, top }, shapes, 0xff);
   return (x, y) => data[y * WIDTH + x] & 0xff;
 }

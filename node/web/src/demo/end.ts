@@ -58,7 +58,7 @@ function describeMoment(recording: Recording, hall: Hall, theme: Theme, atMs: nu
   const time = document.createElement("b");
   time.textContent = `${Math.round(atMs / 1000)} s`;
   const canvas = document.createElement("canvas");
-  paintPicture(canvas, hall, playback.states, createSkin(theme).seats, theme.ground, PICTURE_PX * 2, measureSeats(hall));
+  paintPicture(canvas.getContext("2d")!, hall, playback.states, createSkin(theme).seats, theme.ground, PICTURE_PX * 2, measureSeats(hall));
   item.append(canvas, time, ` ${format(playback.counts[SeatState.SOLD])} sold`);
   return item;
 }

@@ -24,6 +24,7 @@ export class Overview {
     const [left, top, right, bottom] = hall.box;
     this.part = [left, top, right - left, bottom - top];
     this.scale = WIDTH_PX / (right - left);
+    Object.assign(this.canvas, { width: WIDTH_PX * 2, height: Math.round((bottom - top) * this.scale * 2) });
     const look = (event: PointerEvent) => {
       if (!event.buttons) return;
       const box = this.canvas.getBoundingClientRect();
@@ -61,13 +62,15 @@ export class Overview {
     if ((this.element.hidden && ageMs > 0) || now - this.paintedAt < ageMs) return;
     this.paintedAt = now;
     const { canvas, hall, looks, map: { skin }, part, scale } = this;
-    paintPicture(canvas, hall, looks, skin.seats, skin.ground, WIDTH_PX * 2, part);
-    const context = canvas.getContext("2d")!;
+    const context = new OffscreenCanvas(1, 1).getContext("2d")!;
+    paintPicture(context, hall, looks, skin.seats, skin.ground, WIDTH_PX * 2, part);
     context.fillStyle = skin.stage;
     for (const { corners } of hall.areas) {
       context.beginPath();
       for (const [x, y] of corners) context.lineTo((x - part[0]) * scale * 2, (y - part[1]) * scale * 2);
       context.fill();
     }
+    // As a bitmap, which costs nothing while the map is dragged.
+    canvas.getContext("bitmaprenderer")!.transferFromImageBitmap(context.canvas.transferToImageBitmap());
   }
 }

@@ -102,5 +102,5 @@ export function surroundBlock(hall: Hall, { rows, box, middle, isSolid }: Block)
 }
 
 function median(values: number[]): number | undefined {
-  return values.sort((a, b) => a - b)[values.length >> 1];
+  return new Float64Array(values).sort()[values.length >> 1];
 }

@@ -4,6 +4,8 @@
 import type { Box } from "./geometry";
 
 export interface Grid {
+  /** The seats of the cells that a box touches, a list for each line of cells. */
+  find(left: number, top: number, right: number, bottom: number): Uint32Array[];
   /** Calls `take` with each seat of the cells that a box touches. */
   visit(left: number, top: number, right: number, bottom: number, take: (seat: number) => void): void;
 }
@@ -28,13 +30,12 @@ export function buildGrid(x: Float32Array, y: Float32Array, box: Box, cell: numb
   const next = starts.slice();
   for (let seat = 0; seat < x.length; seat++) seats[next[cellOf[seat]]++] = seat;
 
-  return {
-    visit(fromX, fromY, toX, toY, take) {
-      const first = column(fromX);
-      const last = column(toX);
-      for (let each = line(fromY), end = line(toY); each <= end; each++) {
-        for (let at = starts[each * columns + first], stop = starts[each * columns + last + 1]; at < stop; at++) take(seats[at]);
-      }
-    },
+  const find: Grid["find"] = (fromX, fromY, toX, toY) => {
+    const runs = [];
+    for (let each = line(fromY), first = column(fromX), last = column(toX), end = line(toY); each <= end; each++) {
+      runs.push(seats.subarray(starts[each * columns + first], starts[each * columns + last + 1]));
+    }
+    return runs;
   };
+  return { find, visit: (fromX, fromY, toX, toY, take) => find(fromX, fromY, toX, toY).forEach(run => run.forEach(take)) };
 }

@@ -6,6 +6,8 @@ import type { Pen } from "./sheet";
 import type { Skin } from "./style";
 import type { Size, View } from "./view";
 
+export type Context = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
+
 /** Neighbours further apart than this, in pixels, are seats to choose; nearer ones are a block to open. */
 const SEATS_FROM_PX = 11;
 
@@ -29,7 +31,8 @@ export class BlockNames {
   /** At the size of `COUNT_PX`. */
   private readonly widths: number[];
 
-  constructor(private readonly hall: Hall, private readonly free: ArrayLike<number>, context: OffscreenCanvasRenderingContext2D, font: string) {
+  constructor(private readonly hall: Hall, private readonly free: ArrayLike<number>, font: string) {
+    const context = new OffscreenCanvas(1, 1).getContext("2d")!;
     this.names = shortNames(hall.blocks);
     context.font = `700 ${COUNT_PX}px ${font}`;
     const digit = context.measureText("0").width;
@@ -66,7 +69,7 @@ export class BlockNames {
   }
 
   /** Writes the names that reach into a tile. */
-  write(context: OffscreenCanvasRenderingContext2D, { left, scale, top, width }: Pixels, holes: Float32Array, skin: Skin, density: number) {
+  write(context: Context, { left, scale, top, width }: Pixels, holes: Float32Array, skin: Skin, density: number) {
     const size = this.size(scale / density) * density;
     const shown = this.hall.blocks.flatMap(({ middle: [x, y] }, index) => {
       const at = index * 4;

@@ -1,268 +1,156 @@
-// Which tiles make the picture. Tiles are painted for one scale, so there are layers of several:
+// Which layers make the picture. Each is painted for one scale:
 //
-//   whole   the whole hall, under everything: there is always something to see
-//   exact   at the very scale of the view: for a picture that rests or is dragged
-//   steps   one for each doubling of the scale: for a picture that is being zoomed; dropped once it rests
-//
-// A layer is an element, with a canvas for each tile. The browser moves and enlarges it beside the page's thread, which only paints new tiles.
+//   whole   a board of the whole hall, under everything: there is always something to see
+//   exact   a mosaic at the very scale of the view: for a picture that rests or is dragged
+//   steps   a board for each doubling of the scale, painted ahead of a zoom; dropped once it rests
 
-import type { Hall } from "../hall/hall";
+import { Board, Easel } from "./board";
+import { isSameScale, STEP_PX, type Budget } from "./layer";
+import { Mosaic } from "./mosaic";
 import type { Painter } from "./painter";
-import type { Holes } from "./raster";
-import { STEP_PX, Tile } from "./tile";
-import type { Size, View } from "./view";
+import { findPivot, zoomAround, type Size, type View } from "./view";
 
-/** A layer with more tiles forgets those that are out of sight. */
-const TILES_MAX = 48;
 /** A drag finds the tiles painted that it reaches within so many frames. */
 const FRAMES_AHEAD = 6;
-/** What a seat and its line reach from its middle, in parts of the distance of neighbours. */
-const SEAT_REACH = 0.62;
+/** While the picture moves, changes of seats wait so long. */
+const CHANGE_DELAY_MS = { dragged: 300, zoomed: 1_000 };
+/** A step with more pixels would be finished when the zoom has passed it. */
+const STEP_PIXELS_MAX = 2_000_000;
 
-/** In place of a height among the layers, for one that is not shown. */
-const HIDDEN = -1;
+type Layer = Board | Mosaic;
 
-/** Tiles that are in no layer now. */
-type Pool = Tile[];
-
-export class Layer {
-  readonly element = document.createElement("div");
-  private readonly tiles = new Map<number, Tile>();
-  private height = HIDDEN;
-
-  /** `scale` is device pixels for each unit of the plan. */
-  constructor(readonly scale: number, private readonly holes: Holes, private readonly hall: Hall, private readonly pool: Pool) {
-    this.element.style.cssText = "display:none;position:absolute;left:0;top:0;transform-origin:0 0;will-change:transform";
-  }
-
-  /** Calls `take` with the place of each tile of a view, and `ring` more on each side, until it returns false. */
-  private visit(view: View, size: Size, ring: number, take: (column: number, line: number) => boolean | void): boolean {
-    const [left, top, right, bottom] = this.hall.box;
-    const index = (at: number) => Math.floor((at * this.scale) / STEP_PX);
-    const lastColumn = index(Math.min(view.x + size.width / view.scale, right)) + ring;
-    const lastLine = index(Math.min(view.y + size.height / view.scale, bottom)) + ring;
-    for (let line = index(Math.max(view.y, top)) - ring; line <= lastLine; line++) {
-      for (let column = index(Math.max(view.x, left)) - ring; column <= lastColumn; column++) {
-        if (take(column, line) === false) return false;
-      }
-    }
-    return true;
-  }
-
-  private tile(column: number, line: number): Tile {
-    const key = keyOf(column, line);
-    let tile = this.tiles.get(key);
-    if (!tile) this.tiles.set(key, (tile = (this.pool.pop() ?? new Tile()).reset(column, line)));
-    return tile;
-  }
-
-  /** Paints until a time: what is missing, from the middle outwards, then what is out of date, the oldest first. Returns whether all is done. */
-  paint(painter: Painter, view: View, size: Size, density: number, until: number, isMoving = false, ring = 0): boolean {
-    const todo: Tile[] = [];
-    this.visit(view, size, ring, (column, line) => {
-      const tile = this.tile(column, line);
-      if (tile.needsPaint(isMoving)) todo.push(tile);
-    });
-    const middle = (at: number, length: number) => ((at + length / 2 / view.scale) * this.scale) / STEP_PX - 0.5;
-    const x = middle(view.x, size.width);
-    const y = middle(view.y, size.height);
-    const away = (tile: Tile) => (tile.column - x) ** 2 + (tile.line - y) ** 2;
-    todo.sort((a, b) => a.paintedAt - b.paintedAt || away(a) - away(b));
-    const start = performance.now();
-    for (const [done, tile] of todo.entries()) {
-      // At least one, or a slow machine would never get on. Further ones only if they will be finished in time.
-      const now = performance.now();
-      if (done > 0 && now + (now - start) / done > until) return false;
-      if (!tile.isPainted) this.element.append(tile.canvas);
-      tile.show(painter.paint(tile.column * STEP_PX, tile.line * STEP_PX, this.scale, this.holes, density));
-    }
-    return true;
-  }
-
-  covers(view: View, size: Size): boolean {
-    return this.visit(view, size, 0, (column, line) => this.tiles.get(keyOf(column, line))?.isPainted ?? false);
-  }
-
-  /** Shows it as a view has it, at a height among the layers. */
-  show(view: View, density: number, height: number) {
-    const wanted = view.scale * density;
-    const ratio = isSameScale(wanted, this.scale) ? 1 : wanted / this.scale;
-    // Whole pixels, or the picture would be blurred.
-    const [left, top] = [view.x, view.y].map(at => -Math.round(at * wanted) / density);
-    this.element.style.transform = `translate(${left}px,${top}px) scale(${ratio / density})`;
-    this.setHeight(height);
-  }
-
-  hide() {
-    this.setHeight(HIDDEN);
-  }
-
-  private setHeight(height: number) {
-    if (height !== this.height) Object.assign(this.element.style, { display: height === HIDDEN ? "none" : "", zIndex: height });
-    this.height = height;
-  }
-
-  /** Marks seats as out of date, and the counts of their blocks. */
-  markStale(seats: Iterable<number>) {
-    const { hall, holes, scale } = this;
-    const reach = hall.pitch * scale * SEAT_REACH + 1;
-    let block = -1;
-    for (const seat of seats) {
-      const x = hall.x[seat] * scale;
-      const y = hall.y[seat] * scale;
-      this.markRect(x - reach, y - reach, x + reach, y + reach);
-      if (!holes || block === hall.block[seat]) continue;
-      block = hall.block[seat];
-      if (holes[block * 4] < holes[block * 4 + 2]) this.markRect(holes[block * 4], holes[block * 4 + 1], holes[block * 4 + 2], holes[block * 4 + 3]);
-    }
-  }
-
-  private markRect(x0: number, y0: number, x1: number, y1: number) {
-    for (let column = Math.floor((x0 - 1) / STEP_PX); column <= Math.floor(x1 / STEP_PX); column++) {
-      for (let line = Math.floor((y0 - 1) / STEP_PX); line <= Math.floor(y1 / STEP_PX); line++) {
-        const tile = this.tiles.get(keyOf(column, line));
-        if (tile) tile.isStale = true;
-      }
-    }
-  }
-
-  markAllStale() {
-    for (const tile of this.tiles.values()) tile.isStale = true;
-  }
-
-  /** Forgets tiles that are out of sight. */
-  trim(view: View, size: Size) {
-    if (this.tiles.size <= TILES_MAX) return;
-    const kept = new Set<number>();
-    this.visit(view, size, 1, (column, line) => void kept.add(keyOf(column, line)));
-    for (const [key, tile] of this.tiles) {
-      if (kept.has(key)) continue;
-      this.tiles.delete(key);
-      tile.canvas.remove();
-      this.pool.push(tile);
-    }
-  }
-
-  /** Gives its tiles to other layers. */
-  close() {
-    this.pool.push(...this.tiles.values());
-    this.tiles.clear();
-    this.element.replaceChildren();
-    this.element.remove();
-  }
+interface Zoom {
+  /** The pixel that stays where it is. */
+  pivot: [number, number];
+  /** 1 towards the seats, -1 away from them. */
+  direction: number;
 }
-
-/** A number for each place; no hall has so many lines of tiles. */
-const keyOf = (column: number, line: number) => column * 65_536 + line;
-
-const isSameScale = (a: number, b: number) => Math.abs(a / b - 1) < 1e-4;
 
 export class Layers {
   readonly element = document.createElement("div");
   /** How much the coarsest layer is enlarged that was drawn last. A frame rate alone says nothing of the picture. */
   enlargement = 1;
   /** The view of the last frame. */
-  private before?: View;
-  private exact: Layer | null = null;
-  /** The next `exact`, until it covers the view. */
-  private next: Layer | null = null;
-  private steps = new Map<number, Layer>();
-  private readonly whole: Layer;
-  private readonly pool: Pool = [];
+  private before: View;
+  private zoom: Zoom | null = null;
+  private readonly whole: Board;
+  private exact: Mosaic | null = null;
+  /** The `exact` of an earlier scale, until the new one covers the view. */
+  private former: Mosaic | null = null;
+  /** By how often the scale of the whole hall is doubled. */
+  private readonly steps = new Map<number, Board>();
+  private readonly easels: Easel[] = [];
+  /** The step that is being painted, out of sight. */
+  private draft: { step: number; board: Board } | null = null;
 
-  /** `home` is the scale at which the whole hall fits, in CSS pixels. */
-  constructor(private readonly hall: Hall, private readonly painter: Painter, home: number, private readonly density: number) {
-    this.element.style.isolation = "isolate";
-    this.whole = this.create(home * density);
-  }
-
-  private create(scale: number): Layer {
-    const holes = this.painter.names?.holes(scale / this.density, this.density) ?? null;
-    const layer = new Layer(scale, holes, this.hall, this.pool);
-    this.element.append(layer.element);
-    return layer;
+  /** Paints the whole hall at once. `home` is the view that shows it. */
+  constructor(private readonly painter: Painter, home: View, private readonly size: Size, private readonly density: number) {
+    this.before = home;
+    this.whole = new Board(painter, home, size, density);
+    this.whole.paint(home, size, { until: Infinity, ageMs: 0 });
   }
 
   private get all(): Layer[] {
-    return [this.whole, this.exact, this.next, ...this.steps.values()].filter(layer => layer !== null);
+    return [this.whole, ...this.steps.values(), this.former, this.exact].filter(layer => layer !== null);
   }
 
   markStale(seats: Iterable<number> | null) {
-    for (const layer of this.all) {
-      if (seats) layer.markStale(seats);
-      else layer.markAllStale();
+    for (const layer of [...this.all, this.draft?.board]) {
+      if (seats) layer?.markStale(seats);
+      else layer?.markAllStale();
     }
   }
 
   /** Paints for as long as there is time, and shows the view. Returns whether all is as it should be. */
-  draw(view: View, size: Size, isMoving: boolean, until: number): boolean {
-    const paint = (layer: Layer, end = until) => layer.paint(this.painter, view, size, this.density, end, isMoving);
-    const wanted = view.scale * this.density;
-    let isDone = !isMoving;
-    // The first picture is the whole hall, at once.
-    if (!this.whole.covers(view, size)) paint(this.whole, Infinity);
+  draw(view: View, isMoving: boolean, until: number): boolean {
+    const { before, size } = this;
+    // Between two notches of a wheel the view stands still, and is being zoomed all the same.
+    if (!isMoving || view.x !== before.x || view.y !== before.y) this.zoom = null;
+    if (isMoving && view.scale !== before.scale) this.zoom = { pivot: findPivot(before, view, size), direction: Math.sign(view.scale - before.scale) };
 
-    let stack: Layer[];
-    if (isSameScale(wanted, this.whole.scale)) stack = [this.whole];
-    else if (this.exact && isSameScale(wanted, this.exact.scale)) stack = [this.whole, this.exact];
-    else {
-      if (!isMoving) {
-        if (!this.next || !isSameScale(wanted, this.next.scale)) {
-          this.next?.close();
-          this.next = this.create(wanted);
-        }
-        // It is enough that it covers the view: in a sale, a slow machine may never have all of it up to date.
-        isDone = paint(this.next) || this.next.covers(view, size);
-        if (isDone) {
-          this.exact?.close();
-          [this.exact, this.next] = [this.next, null];
-        }
-      }
-      const step = Math.max(0, Math.round(Math.log2(wanted / this.whole.scale)));
-      // All coarser steps lie under it, since a quick zoom leaves several unfinished.
-      const below = [...this.steps].filter(([each]) => each < step).map(([, layer]) => layer);
-      if (this.exact) below.unshift(this.exact);
-      stack = [this.whole, ...below.sort((a, b) => a.scale - b.scale), isDone && this.exact ? this.exact : this.step(step)];
-    }
-    const top = stack[stack.length - 1];
-    const wasCovered = top.covers(view, size);
-    const isPainted = paint(top);
-    isDone &&= isPainted;
-    // One more tile of what a drag shows next: all around a picture that rests, ahead of one that moves.
-    if (wasCovered && isPainted && top === this.exact && performance.now() < until) {
-      top.paint(this.painter, this.lookAhead(view), size, this.density, 0, isMoving, isMoving ? 0 : 1);
-    }
+    let isDone = false;
+    const budget = { until, ageMs: isMoving ? CHANGE_DELAY_MS[this.zoom ? "zoomed" : "dragged"] : 0 };
+    if (isSameScale(view.scale, this.whole.scale)) isDone = this.whole.paint(view, size, budget);
+    else if (this.zoom) this.paintSteps(view, this.zoom, budget);
+    else isDone = this.paintExact(view, isMoving, budget);
     this.before = view;
 
-    let first = stack.length - 1;
-    while (first > 0 && !stack[first].covers(view, size)) first--;
-    this.enlargement = wanted / stack[first].scale;
-    for (const layer of this.all) {
-      const height = stack.lastIndexOf(layer);
-      if (height >= first) layer.show(view, this.density, height);
-      else layer.hide();
-      if (layer !== this.whole) layer.trim(view, size);
+    const stack = this.stackLayers(view);
+    this.enlargement = view.scale / stack[0].scale;
+    this.showStack(stack, view);
+    return isDone && !isMoving;
+  }
+
+  private paintExact(view: View, isMoving: boolean, budget: Budget): boolean {
+    const { size } = this;
+    if (!this.exact || !isSameScale(view.scale, this.exact.scale)) {
+      [this.former, this.exact] = [this.exact, new Mosaic(this.painter, view.scale, this.density)];
     }
+    const { exact } = this;
+    const wasCovered = exact.covers(view, size);
+    const isDone = exact.paint(view, size, budget);
+    if (wasCovered || isDone) this.former = null;
+    // One more tile of what a drag shows next: ahead of a picture that moves, all around one that rests.
+    if (wasCovered && isDone && performance.now() < budget.until) {
+      const next: [View, Size] = isMoving ? [this.lookAhead(view), size] : exact.widenView(view, size);
+      exact.paint(...next, { until: 0, ageMs: isMoving ? Infinity : 0 });
+    }
+    exact.trim(view, size);
     return isDone;
   }
 
   private lookAhead({ scale, x, y }: View): View {
     const most = STEP_PX / scale / this.density;
-    const ahead = (at: number, before = at) => at + Math.max(-most, Math.min(most, (at - before) * FRAMES_AHEAD));
-    return { scale, x: ahead(x, this.before?.x), y: ahead(y, this.before?.y) };
+    const ahead = (at: number, before: number) => at + Math.max(-most, Math.min(most, (at - before) * FRAMES_AHEAD));
+    return { scale, x: ahead(x, this.before.x), y: ahead(y, this.before.y) };
   }
 
-  private step(step: number): Layer {
-    if (step === 0) return this.whole;
-    let layer = this.steps.get(step);
-    if (!layer) this.steps.set(step, (layer = this.create(this.whole.scale * 2 ** step)));
-    return layer;
+  /** Paints the step of the view, or else the one that the zoom comes to next, or else what has changed in the picture. */
+  private paintSteps(view: View, { pivot, direction }: Zoom, budget: Budget) {
+    const { size, steps, whole } = this;
+    const current = Math.floor(Math.log2(view.scale / whole.scale));
+    const foresee = (step: number) => zoomAround(view, whole.scale * 2 ** step, ...pivot);
+    const wanted = [current, current + direction].filter(step => step > 0);
+    // A draft is finished also if the zoom turns, as a pinch does all the time.
+    if (!this.draft || Math.abs(this.draft.step - current) > 1) {
+      this.draft?.board.close();
+      const step = wanted.find(each => !steps.get(each)?.covers(each === current ? view : foresee(each), size));
+      const density = Math.min(this.density, Math.sqrt(STEP_PIXELS_MAX / size.width / size.height));
+      this.draft = step ? { step, board: new Board(this.painter, foresee(step), size, density) } : null;
+    }
+    if (!this.draft) this.stackLayers(view)[0].paint(view, size, budget);
+    // Changes wait, or a slow machine would never finish it during a sale.
+    else if (this.draft.board.paint(view, size, { ...budget, ageMs: Infinity })) {
+      steps.get(this.draft.step)?.close();
+      steps.set(this.draft.step, this.draft.board);
+      this.draft = null;
+    }
+  }
+
+  /** What is shown, from the bottom: the best layer that covers the view, and better ones that cover a part of it. */
+  private stackLayers(view: View): Layer[] {
+    const rank = (layer: Layer) => (isSameScale(layer.scale, view.scale) ? view.scale * 2 : layer.scale);
+    const usable = this.all.filter(layer => layer === this.whole || layer.scale < view.scale * 2).sort((a, b) => rank(a) - rank(b));
+    const [base, ...better] = usable.slice(usable.findLastIndex(layer => layer === this.whole || layer.covers(view, this.size)));
+    // Without a graphics card, a board over another one takes long to draw. It is worth that only over a coarse one.
+    return [base, ...better.filter(layer => layer instanceof Mosaic || base.scale * 2 < view.scale)];
+  }
+
+  private showStack(stack: Layer[], view: View) {
+    let boards = 0;
+    const elements = stack.map(layer => (layer instanceof Board ? (this.easels[boards++] ??= new Easel()).show(layer) : layer.element));
+    for (const shown of [...this.element.children]) if (!elements.includes(shown as HTMLElement)) shown.remove();
+    elements.forEach((element, height) => {
+      stack[height].place(element, view);
+      if (this.element.children[height] !== element) this.element.insertBefore(element, this.element.children[height] ?? null);
+    });
   }
 
   /** Frees what only a moving picture needs. */
   rest() {
-    for (const layer of this.steps.values()) layer.close();
+    for (const board of [...this.steps.values(), this.draft?.board]) board?.close();
     this.steps.clear();
-    this.pool.length = 0;
+    this.easels.splice(1);
+    this.draft = null;
   }
 }

@@ -1,13 +1,13 @@
 // Paints tiles: ground and plates, then seats, then numbers or the names of blocks.
 
 import type { Area, Hall } from "../hall/hall";
-import { BlockNames } from "./labels";
+import { BlockNames, type Context } from "./labels";
 import { shapeArea, shapePlate } from "./plate";
 import { paintSeats, type Holes, type Pixels } from "./raster";
 import { reaches, ShapeBrush, type Shape } from "./shapes";
 import { packColor, type Skin } from "./style";
-import { TILE_PX } from "./tile";
 
+export const TILE_PX = 256;
 /** Neighbours must be so far apart, in CSS pixels, for letters at the rows and for numbers in the seats. */
 const ROW_LETTERS_PX = 9;
 const SEAT_NUMBERS_PX = 20;
@@ -28,56 +28,62 @@ export interface PainterOptions {
 }
 
 export class Painter {
-  private readonly scratch = new OffscreenCanvas(TILE_PX, TILE_PX).getContext("2d", { alpha: false, willReadFrequently: true })!;
+  readonly hall: Hall;
   private readonly image = new ImageData(TILE_PX, TILE_PX);
-  private readonly data = new Uint32Array(this.image.data.buffer);
+  private readonly data = new Int32Array(this.image.data.buffer);
   private readonly brush = new ShapeBrush(TILE_PX);
+  private readonly edge = new Path2D(`M0 0H${TILE_PX}V${TILE_PX}H0z`);
   private readonly plates: Shape[];
   private readonly areas: Shape[];
   /** None for a hall whose blocks have no names. */
   readonly names: BlockNames | null;
 
   constructor(private readonly options: PainterOptions, public skin: Skin) {
-    Object.assign(this.scratch, { textAlign: "center", textBaseline: "middle" });
-    this.names = options.freeOfBlock ? new BlockNames(options.hall, options.freeOfBlock, this.scratch, skin.font) : null;
+    this.hall = options.hall;
+    this.names = options.freeOfBlock ? new BlockNames(options.hall, options.freeOfBlock, skin.font) : null;
     this.plates = options.hall.blocks.map(block => shapePlate(block, options.hall));
     this.areas = options.hall.areas.map(shapeArea);
   }
 
-  /** Paints the tile whose first pixel is at `left` and `top`, in pixels of the whole hall. */
-  paint(left: number, top: number, scale: number, holes: Holes, density: number): ImageBitmap {
-    const { brush, scratch, skin, options: { hall, labels, looks } } = this;
+  /** Paints a tile of the hall onto a canvas, at `x` and `y`. */
+  paint(context: Context, x: number, y: number, { scale, left, top }: Pick<Pixels, "scale" | "left" | "top">, holes: Holes, density: number) {
+    const { brush, hall, skin, options: { labels, looks } } = this;
     const pixels = { data: this.data.fill(0xff000000 | packColor(skin.ground)), width: TILE_PX, scale, left, top };
     if (skin.plate !== skin.ground) brush.paint(pixels, this.plates, packColor(skin.plate));
     brush.paint(pixels, this.areas, packColor(skin.stage));
     paintSeats(pixels, hall, looks, skin.seats, holes);
-    scratch.putImageData(this.image, 0, 0);
-    for (const area of hall.areas) if (reaches(area.box, AREA_TEXT_MAX, pixels)) this.nameArea(area, pixels);
-    if (holes) this.names?.write(scratch, pixels, holes, skin, density);
-    if (labels && hall.pitch * scale >= ROW_LETTERS_PX * density) this.write(pixels, density);
-    return scratch.canvas.transferToImageBitmap();
+    context.putImageData(this.image, x, y);
+    // A word on the edge is written by both tiles, each its own part.
+    context.save();
+    context.translate(x, y);
+    context.clip(this.edge);
+    context.textAlign = "center";
+    context.textBaseline = "middle";
+    for (const area of hall.areas) if (reaches(area.box, AREA_TEXT_MAX, pixels)) this.nameArea(context, area, pixels);
+    if (holes) this.names?.write(context, pixels, holes, skin, density);
+    if (labels && hall.pitch * scale >= ROW_LETTERS_PX * density) this.write(context, pixels, density);
+    context.restore();
   }
 
   /** Writes the name of an area, where it has room. */
-  private nameArea({ box, text }: Area, { scale, left, top }: Pixels) {
+  private nameArea(context: Context, { box, text }: Area, { scale, left, top }: Pixels) {
     if (!text) return;
-    const { scratch, skin, options: { hall } } = this;
+    const { hall, skin } = this;
     const size = Math.min(AREA_TEXT_MAX, Math.max(text.size, 13 / scale));
-    scratch.font = `600 ${size * scale}px ${skin.font}`;
-    const width = scratch.measureText(text.text).width / scale;
+    context.font = `600 ${size * scale}px ${skin.font}`;
+    const width = context.measureText(text.text).width / scale;
     let hidesSeat = false;
     hall.grid.visit(text.x - width / 2, text.y - size / 2, text.x + width / 2, text.y + size / 2, seat => {
       hidesSeat ||= Math.abs(hall.x[seat] - text.x) < width / 2 && Math.abs(hall.y[seat] - text.y) < size / 2;
     });
     if (hidesSeat || width > box[2] - box[0]) return;
-    scratch.fillStyle = skin.stageInk;
-    scratch.fillText(text.text, text.x * scale - left, (text.y + size * 0.04) * scale - top);
+    context.fillStyle = skin.stageInk;
+    context.fillText(text.text, text.x * scale - left, (text.y + size * 0.04) * scale - top);
   }
 
   /** Writes the letters of the rows before their first seats, and numbers into the seats. */
-  private write(pixels: Pixels, density: number) {
+  private write(context: Context, pixels: Pixels, density: number) {
     const { hall, looks } = this.options;
-    const context = this.scratch;
     const { left, scale, top } = pixels;
     const unit = hall.pitch * scale;
     const isInside = (x: number, y: number) => Math.min(x, y) > -unit / 2 && Math.max(x, y) < TILE_PX + unit / 2;

@@ -1,6 +1,7 @@
 // The seats of a hall as one small picture, without the stage.
 
 import type { Hall } from "../hall/hall";
+import type { Context } from "./labels";
 import { paintSeats } from "./raster";
 import { packColor, type SeatStyle } from "./style";
 
@@ -14,14 +15,14 @@ export function measureSeats({ blocks, box: [left, , right, bottom], pitch }: Ha
 }
 
 /** Paints a part `width` pixels wide. `looks` has the index of each seat's style. */
-export function paintPicture(canvas: HTMLCanvasElement, hall: Hall, looks: Uint8Array, styles: SeatStyle[], ground: string, width: number, part: Part) {
+export function paintPicture(context: Context, hall: Hall, looks: Uint8Array, styles: SeatStyle[], ground: string, width: number, part: Part) {
   const [left, top, length, depth] = part;
+  const { canvas } = context;
   const scale = width / length;
   canvas.width = width;
-  canvas.height = Math.round(depth * scale);
-  const context = canvas.getContext("2d")!;
+  canvas.height = Math.max(1, Math.round(depth * scale));
   const image = context.createImageData(canvas.width, canvas.height);
-  const data = new Uint32Array(image.data.buffer).fill(0xff000000 | packColor(ground));
+  const data = new Int32Array(image.data.buffer).fill(0xff000000 | packColor(ground));
   paintSeats({ data, width, scale, left: left * scale, top: top * scale }, hall, looks, styles, null);
   context.putImageData(image, 0, 0);
 }

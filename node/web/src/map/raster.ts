@@ -10,10 +10,13 @@ import type { SeatStyle } from "./style";
 const FAR_PX = 6;
 /** Rows are further apart than neighbours, so from afar a seat is deeper than it is wide. */
 const FAR_DEPTH = 1.34;
+/** Steps in a pixel, for the edges of a box. */
+const FINE_BITS = 8;
+const FINE = 1 << FINE_BITS;
 
 /** A part of the hall, as opaque pixels. */
 export interface Pixels {
-  data: Uint32Array;
+  data: Int32Array;
   width: number;
   /** Pixels for each unit of the plan. */
   scale: number;
@@ -30,17 +33,33 @@ export function paintSeats(pixels: Pixels, hall: Hall, looks: Uint8Array, styles
   const { data, width, scale, left, top } = pixels;
   const unit = hall.pitch * scale;
   const height = data.length / width;
-  const paint = unit < FAR_PX ? paintBox : paintRounded;
-  hall.grid.visit(
-    (left - unit) / scale, (top - unit) / scale, (left + width + unit) / scale, (top + height + unit) / scale,
-    seat => {
-      const x = hall.x[seat] * scale - left;
-      const y = hall.y[seat] * scale - top;
-      if (x < -unit || x > width + unit || y < -unit || y > height + unit) return;
-      if (holes && isInHole(holes, hall.block[seat], x + left, y + top)) return;
-      paint(data, width, height, x, y, hall.cos[seat], hall.sin[seat], unit, styles[looks[seat]]);
-    },
-  );
+  for (const seats of hall.grid.find((left - unit) / scale, (top - unit) / scale, (left + width + unit) / scale, (top + height + unit) / scale)) {
+    paintRun(seats, pixels, hall, looks, styles, holes);
+  }
+}
+
+function paintRun(seats: Uint32Array, { data, width, scale, left, top }: Pixels, hall: Hall, looks: Uint8Array, styles: SeatStyle[], holes: Holes) {
+  const unit = hall.pitch * scale;
+  const height = (data.length / width) | 0;
+  for (let at = 0; at < seats.length; at++) {
+    const seat = seats[at];
+    const x = hall.x[seat] * scale - left;
+    const y = hall.y[seat] * scale - top;
+    if (holes && isInHole(holes, hall.block[seat], x + left, y + top)) continue;
+    const style = styles[looks[seat]];
+    const sin = hall.sin[seat];
+    if (unit >= FAR_PX) {
+      paintRounded(data, width, height, x, y, hall.cos[seat], sin, unit, style);
+      continue;
+    }
+    const turned = (FAR_DEPTH - 1) * sin * sin;
+    const reachX = style.far.half * unit * (1 + turned);
+    const reachY = style.far.half * unit * (FAR_DEPTH - turned);
+    paintBox(
+      data, width, Math.max(0, ((x - reachX) * FINE) | 0), Math.max(0, ((y - reachY) * FINE) | 0),
+      Math.min(width * FINE, ((x + reachX) * FINE) | 0), Math.min(height * FINE, ((y + reachY) * FINE) | 0), style,
+    );
+  }
 }
 
 function isInHole(holes: Float32Array, block: number, x: number, y: number): boolean {
@@ -48,31 +67,23 @@ function isInHole(holes: Float32Array, block: number, x: number, y: number): boo
   return x > holes[at] && y > holes[at + 1] && x < holes[at + 2] && y < holes[at + 3];
 }
 
-function paintBox(
-  data: Uint32Array, width: number, height: number,
-  x: number, y: number, cos: number, sin: number, unit: number, { far, pixel }: SeatStyle,
-) {
-  const half = far.half * unit;
-  const deep = half * FAR_DEPTH;
-  const reachX = Math.sqrt(half * half * cos * cos + deep * deep * sin * sin);
-  const reachY = Math.sqrt(half * half * sin * sin + deep * deep * cos * cos);
-  const left = x - reachX;
-  const right = x + reachX;
-  const top = y - reachY;
-  const bottom = y + reachY;
-  const lastColumn = Math.min(width - 1, Math.floor(right));
-  const lastLine = Math.min(height - 1, Math.floor(bottom));
-  for (let line = Math.max(0, Math.floor(top)); line <= lastLine; line++) {
-    const part = (Math.min(bottom, line + 1) - Math.max(top, line)) * far.cover;
-    for (let column = Math.max(0, Math.floor(left)); column <= lastColumn; column++) {
-      const cover = (Math.min(right, column + 1) - Math.max(left, column)) * part;
-      blend(data, line * width + column, pixel, cover | 0);
+/** Its edges are in fine steps, as whole numbers: with fractions it takes three times as long. */
+function paintBox(data: Int32Array, width: number, left: number, top: number, right: number, bottom: number, { far, pixel }: SeatStyle) {
+  for (let y = top; y < bottom; ) {
+    const below = Math.min(bottom, (y | (FINE - 1)) + 1);
+    const part = (below - y) * far.cover;
+    let at = (y >> FINE_BITS) * width + (left >> FINE_BITS);
+    for (let x = left; x < right; ) {
+      const beside = Math.min(right, (x | (FINE - 1)) + 1);
+      blend(data, at++, pixel, ((beside - x) * part) >> (2 * FINE_BITS));
+      x = beside;
     }
+    y = below;
   }
 }
 
 function paintRounded(
-  data: Uint32Array, width: number, height: number,
+  data: Int32Array, width: number, height: number,
   x: number, y: number, cos: number, sin: number, unit: number, style: SeatStyle,
 ) {
   const half = style.half * unit;
@@ -80,7 +91,7 @@ function paintRounded(
   const core = half - radius;
   const stroke = style.line * unit;
   // A turned square reaches further than half of its side.
-  const reach = half * (1 + 0.42 * (1 - style.round)) + 1;
+  const reach = core * (Math.abs(cos) + Math.abs(sin)) + radius + 0.5;
   const lastColumn = Math.min(width - 1, Math.floor(x + reach));
   const lastLine = Math.min(height - 1, Math.floor(y + reach));
   for (let line = Math.max(0, Math.floor(y - reach)); line <= lastLine; line++) {
@@ -89,7 +100,7 @@ function paintRounded(
       const dy = line + 0.5 - y;
       const along = Math.abs(dx * cos + dy * sin) - core;
       const across = Math.abs(dy * cos - dx * sin) - core;
-      const outside = along > 0 && across > 0 ? Math.sqrt(along * along + across * across) : Math.max(along, across);
+      const outside = along > 0 && across > 0 ? Math.sqrt(along * along + across * across) : along > across ? along : across;
       const away = outside - radius;
       if (away >= 0.5) continue;
       let cover = away > -0.5 ? 0.5 - away : 1;
@@ -103,7 +114,7 @@ function paintRounded(
 }
 
 /** Lays a colour over a pixel; `cover` is 0 to 255. Red and blue are computed at once. */
-export function blend(data: Uint32Array, at: number, color: number, cover: number) {
+export function blend(data: Int32Array, at: number, color: number, cover: number) {
   if (cover > 250) {
     data[at] = 0xff000000 | color;
     return;

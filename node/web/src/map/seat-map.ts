@@ -230,11 +230,11 @@ export class SeatMap {
     const { hall, labels, drawOver } = this.options;
     const { density, isMoving, marks, picture, rowLetters, size, skin, view } = this;
     if (!this.layers) {
-      this.layers = new Layers(hall, this.painter, this.home, density);
+      this.layers = new Layers(this.painter, this.fit(hall.box), size, density);
       picture.style.background = skin.ground;
       picture.replaceChildren(this.layers.element, marks.canvas, rowLetters.canvas);
     }
-    const isDone = this.layers.draw(view, size, isMoving, start + (isMoving ? BUDGET_MS.moving : BUDGET_MS.resting));
+    const isDone = this.layers.draw(view, isMoving, start + (isMoving ? BUDGET_MS.moving : BUDGET_MS.resting));
     const wantsMore = (isMoving && marks.follow(view, size)) || marks.draw(view, size, density, pen => drawOver?.(pen, this, now));
     rowLetters.draw(view, { ...size, width: ROW_EDGE_PX }, density, pen => labels && !isMoving && drawRowLetters(pen, hall, skin, view, size));
     if (!isDone || wantsMore) this.redraw();
