@@ -76,7 +76,6 @@ impl StreamingService<SessionRequest> for Sessions {
 #[derive(Clone)]
 struct SilentSeating;
 
-#[tonic::async_trait]
 impl Seating for SilentSeating {
     type WatchSeatMapStream = Pin<Box<dyn Stream<Item = Result<WatchSeatMapResponse, Status>> + Send>>;
 

@@ -31,7 +31,6 @@ fn parse_bucket(number: u32) -> Result<Bucket, Status> {
     bucket.ok_or_else(|| Status::invalid_argument(format!("bucket: there is no {number}")))
 }
 
-#[tonic::async_trait]
 impl Peer for PeerService {
     async fn hand_over(
         &self,

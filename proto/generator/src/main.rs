@@ -37,6 +37,7 @@ fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
     take_as_bytes(&mut descriptors, "ReadChangesResponse", "changes", Label::Repeated)?;
     let peers = protox::compile([root.join("earlybird/cluster/v1/peer.proto")], [&root])?;
     tonic_prost_build::configure().out_dir(out).compile_fds(peers)?;
+    unbox_methods(&out.join("earlybird.cluster.v1.rs"))?;
     compile_servers(&out.join("servers"), descriptors.clone())?;
     tonic_prost_build::configure()
         .build_server(false)
@@ -66,7 +67,22 @@ fn compile_servers(out: &Path, mut descriptors: FileDescriptorSet) -> Result<(),
         .extern_path(".earlybird.v1", "crate::v1")
         .out_dir(out)
         .compile_fds(descriptors)?;
-    Ok(())
+    unbox_methods(&out.join("earlybird.v1.rs"))
+}
+
+/// Rewrites the traits of servers so that a plain `async fn` implements each method. With `async_trait` a call allocates once more, and the
+/// compiler proves anew for each method that all of the node is `Send`.
+fn unbox_methods(file: &Path) -> Result<(), Box<dyn Error>> {
+    let code = std::fs::read_to_string(file)?.replace("    #[async_trait]\n", "");
+    // Those of clients are `pub`.
+    let mut parts = code.split("  async fn ");
+    let mut unboxed = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (method, rest) = part.split_once(';').ok_or("a method has no end")?;
+        let (head, output) = method.split_once(" -> ").ok_or("a method returns nothing")?;
+        unboxed += &format!("  fn {head} -> impl Future<Output = {output}> + Send;{rest}");
+    }
+    Ok(std::fs::write(file, unboxed)?)
 }
 
 /// Makes a field one of bytes, in the generated code alone: on the wire, packed numbers are the same as one value of bytes, and messages

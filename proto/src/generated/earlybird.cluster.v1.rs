@@ -284,33 +284,32 @@ pub mod peer_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with PeerServer.
-    #[async_trait]
     pub trait Peer: std::marker::Send + std::marker::Sync + 'static {
         /// Asks the owner of a bucket to hand it over to another node.
-        async fn hand_over(
+        fn hand_over(
             &self,
             request: tonic::Request<super::HandOverRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<super::HandOverResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Announces a bucket to the node that will own it. It answers when it has read the states of the performances ahead: all
         /// of their journals but for the last entries, or as much as it could in a few seconds.
-        async fn prepare(
+        fn prepare(
             &self,
             request: tonic::Request<super::PrepareRequest>,
-        ) -> std::result::Result<tonic::Response<super::PrepareResponse>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::PrepareResponse>, tonic::Status>> + Send;
         /// Tells a node that a bucket is its own from here on. Its journals are whole, so the new owner reads what it lacks in the
         /// store. It answers when the performances are served.
-        async fn receive(
+        fn receive(
             &self,
             request: tonic::Request<super::ReceiveRequest>,
-        ) -> std::result::Result<tonic::Response<super::ReceiveResponse>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::ReceiveResponse>, tonic::Status>> + Send;
         /// What the node's active performances cost it.
-        async fn loads(
+        fn loads(
             &self,
             request: tonic::Request<super::LoadsRequest>,
-        ) -> std::result::Result<tonic::Response<super::LoadsResponse>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::LoadsResponse>, tonic::Status>> + Send;
     }
     /// A node, as the others know it. Calls prove that they know the cluster's key.
     #[derive(Debug)]

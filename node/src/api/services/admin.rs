@@ -25,7 +25,6 @@ const AUDIT_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 const CALLS: Listing = Listing { name: "admin-calls", size_default: 50, size_max: 1_000 };
 
-#[tonic::async_trait]
 impl Admin for Services {
     async fn audit_performance(
         &self,

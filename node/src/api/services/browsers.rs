@@ -19,7 +19,6 @@ pub(crate) struct BrowsersService {
     pub(crate) config: BrowsersConfig,
 }
 
-#[tonic::async_trait]
 impl Browsers for BrowsersService {
     async fn create_browser_session(
         &self,

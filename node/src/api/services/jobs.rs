@@ -97,7 +97,6 @@ impl Api {
     }
 }
 
-#[tonic::async_trait]
 impl Jobs for Services {
     async fn get_job(&self, request: Request<v1::GetJobRequest>) -> Result<Response<v1::Job>, Status> {
         let caller = Caller::of_request(&request);

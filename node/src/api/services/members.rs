@@ -130,7 +130,6 @@ impl Api {
     }
 }
 
-#[tonic::async_trait]
 impl Members for Services {
     type ImportMembersStream =
         Pin<Box<dyn Stream<Item = Result<v1::ImportMembersResponse, Status>> + Send + 'static>>;

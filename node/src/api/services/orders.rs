@@ -119,7 +119,6 @@ impl Api {
     }
 }
 
-#[tonic::async_trait]
 impl Orders for Services {
     async fn pay_hold(&self, request: Request<v1::PayHoldRequest>) -> Result<Response<v1::Order>, Status> {
         let settle = async |DecidedMutation { shard, reply, expires_at }: DecidedMutation| match reply {

@@ -117,7 +117,6 @@ impl Api {
 
 type Messages = Pin<Box<dyn Stream<Item = Result<v1::ReconcileResponse, Status>> + Send>>;
 
-#[tonic::async_trait]
 impl Payments for Services {
     type ReconcileStream = Messages;
 

@@ -97,7 +97,6 @@ impl Reading {
     }
 }
 
-#[tonic::async_trait]
 impl Changes for Services {
     type ReadChangesStream = BoxStream<'static, Result<v1::ReadChangesResponse, Status>>;
 

@@ -29,7 +29,6 @@ async fn take_hold(decided: DecidedMutation) -> Result<Response<v1::Hold>, Probl
     }
 }
 
-#[tonic::async_trait]
 impl Seating for Services {
     type WatchSeatMapStream = BoxStream<'static, Result<v1::WatchSeatMapResponse, Status>>;
 

@@ -15,7 +15,6 @@ use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
 use crate::sale::directory::ActivateError;
 
-#[tonic::async_trait]
 impl Waitlist for Services {
     type WatchOffersStream = BoxStream<'static, Result<v1::WatchOffersResponse, Status>>;
 

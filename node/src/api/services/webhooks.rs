@@ -132,7 +132,6 @@ impl Api {
     }
 }
 
-#[tonic::async_trait]
 impl Webhooks for Services {
     async fn put_receiver(
         &self,

@@ -89,7 +89,6 @@ impl Troubled {
     }
 }
 
-#[tonic::async_trait]
 impl Peer for Troubled {
     async fn hand_over(&self, _: Request<HandOverRequest>) -> Result<Response<HandOverResponse>, Status> {
         Err(Status::unimplemented("it owns nothing"))

@@ -10,88 +10,87 @@ pub mod catalog_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with CatalogServer.
-    #[async_trait]
     pub trait Catalog: std::marker::Send + std::marker::Sync + 'static {
         /// Imports a venue from seating-plan JSON, the format that seating plan editors such as pretix's export.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) names the field of the plan that is wrong, with its path;
         /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted).
         /// Promise: durable.
-        async fn import_venue(
+        fn import_venue(
             &self,
             request: tonic::Request<crate::v1::ImportVenueRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>> + Send;
         /// Returns a venue without its seats. `NOT_FOUND` (`VENUE_NOT_FOUND`).
         /// Promise: as of a moment ago.
-        async fn get_venue(
+        fn get_venue(
             &self,
             request: tonic::Request<crate::v1::GetVenueRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>> + Send;
         /// Changes the name or the time zone of a venue. Its seats never change: another seating plan is another venue. Nor do the terms of
         /// its performances: where refund fees depend on the day, update their `refund_policy` without a `time_zone`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`).
         /// Promise: durable.
-        async fn update_venue(
+        fn update_venue(
             &self,
             request: tonic::Request<crate::v1::UpdateVenueRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>> + Send;
         /// Deletes a venue at which there are no performances, but for deleted ones: from then on it is `NOT_FOUND`. Its name is not given again.
         ///
         /// Errors: `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`VENUE_IN_USE`, metadata
         /// `performance`; `OLDER_NODES`).
         /// Promise: durable.
-        async fn delete_venue(
+        fn delete_venue(
             &self,
             request: tonic::Request<crate::v1::DeleteVenueRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::DeleteVenueResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Lists venues by name.
         /// Promise: as of a moment ago.
-        async fn list_venues(
+        fn list_venues(
             &self,
             request: tonic::Request<crate::v1::ListVenuesRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListVenuesResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Lists the seats of a venue with their labels and positions, in the order of their index. They never change, so keep them: a
         /// buyer may list 300,000 in a minute, then it is `RESOURCE_EXHAUSTED` (`OVERLOADED`) until that is over.
         /// Promise: durable.
-        async fn list_seats(
+        fn list_seats(
             &self,
             request: tonic::Request<crate::v1::ListSeatsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListSeatsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Creates a performance at a venue.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the field; `NOT_FOUND` (`VENUE_NOT_FOUND`);
         /// `ALREADY_EXISTS` (`PERFORMANCE_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`: they do not know `ticket_types`, `seat_prices` and
         /// `booking_fee_minor`).
         /// Promise: durable.
-        async fn create_performance(
+        fn create_performance(
             &self,
             request: tonic::Request<crate::v1::CreatePerformanceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>> + Send;
         /// Returns a performance. `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
         /// Promise: durable.
-        async fn get_performance(
+        fn get_performance(
             &self,
             request: tonic::Request<crate::v1::GetPerformanceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>> + Send;
         /// Lists performances by name. A buyer may list 30,000 in a minute; each counts as ten seats of `ListSeats`.
         /// Promise: as of a moment ago.
-        async fn list_performances(
+        fn list_performances(
             &self,
             request: tonic::Request<crate::v1::ListPerformancesRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListPerformancesResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// Venues and performances. Mutations need the role `admin`.
     #[derive(Debug)]
@@ -626,50 +625,49 @@ pub mod shows_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with ShowsServer.
-    #[async_trait]
     pub trait Shows: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a show.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `ALREADY_EXISTS` (`SHOW_EXISTS`), also if it was deleted.
         /// Promise: durable.
-        async fn create_show(
+        fn create_show(
             &self,
             request: tonic::Request<crate::v1::CreateShowRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Show>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Show>, tonic::Status>> + Send;
         /// Returns a show with all of its dates, past ones included. `NOT_FOUND` (`SHOW_NOT_FOUND`).
         /// Promise: durable, and its `dates` as of some seconds ago.
-        async fn get_show(
+        fn get_show(
             &self,
             request: tonic::Request<crate::v1::GetShowRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Show>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Show>, tonic::Status>> + Send;
         /// Changes fields of a show.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `NOT_FOUND` (`SHOW_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`).
         /// Promise: durable.
-        async fn update_show(
+        fn update_show(
             &self,
             request: tonic::Request<crate::v1::UpdateShowRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Show>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Show>, tonic::Status>> + Send;
         /// Deletes a show. Its performances stay as they are. Errors: `NOT_FOUND` (`SHOW_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`).
         /// Promise: durable.
-        async fn delete_show(
+        fn delete_show(
             &self,
             request: tonic::Request<crate::v1::DeleteShowRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::DeleteShowResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Finds shows that have a date which fits in all that is asked for. A page goes on behind the last show of the page before, whatever
         /// changes meanwhile. A buyer may search ten times a second, or less often if hundreds of dates are found; beyond it is
         /// `RESOURCE_EXHAUSTED` (`OVERLOADED`) for the rest of the minute.
         /// Promise: as of some seconds ago.
-        async fn search_shows(
+        fn search_shows(
             &self,
             request: tonic::Request<crate::v1::SearchShowsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::SearchShowsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// Shows: what people look for. A show has performances at several dates, and each is sold by itself.
     ///
@@ -1024,7 +1022,6 @@ pub mod waitlist_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with WaitlistServer.
-    #[async_trait]
     pub trait Waitlist: std::marker::Send + std::marker::Sync + 'static {
         /// Queues for a seat that is taken.
         ///
@@ -1032,40 +1029,40 @@ pub mod waitlist_server {
         /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`); `INVALID_ARGUMENT` (`INVALID_SEATS`).
         /// Promise: durable.
-        async fn join_waitlist(
+        fn join_waitlist(
             &self,
             request: tonic::Request<crate::v1::JoinWaitlistRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::WaitlistEntry>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Stops queueing for a seat. `NOT_FOUND` (`NOT_WAITING`).
         /// Promise: durable.
-        async fn leave_waitlist(
+        fn leave_waitlist(
             &self,
             request: tonic::Request<crate::v1::LeaveWaitlistRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::LeaveWaitlistResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Returns a buyer's place in the queue of a seat. `NOT_FOUND` (`NOT_WAITING`).
         /// Promise: durable.
-        async fn get_waitlist_entry(
+        fn get_waitlist_entry(
             &self,
             request: tonic::Request<crate::v1::GetWaitlistEntryRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::WaitlistEntry>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Lists the places of one buyer in a performance, by seat.
         /// Promise: durable.
-        async fn list_waitlist_entries(
+        fn list_waitlist_entries(
             &self,
             request: tonic::Request<crate::v1::ListWaitlistEntriesRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListWaitlistEntriesResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Server streaming response type for the WatchOffers method.
         type WatchOffersStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<crate::v1::WatchOffersResponse, tonic::Status>,
@@ -1078,13 +1075,13 @@ pub mod waitlist_server {
         /// `UNAVAILABLE` (`DRAINING`, `OWNER_LOST`), or is cut: call again at any node with `known_offers`, and nothing is missed or
         /// told twice. Some minutes after its token it ends with `UNAUTHENTICATED` (`TOKEN_EXPIRED`): call again with a new one.
         /// Promise: durable.
-        async fn watch_offers(
+        fn watch_offers(
             &self,
             request: tonic::Request<crate::v1::WatchOffersRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<Self::WatchOffersStream>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
     /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
@@ -1446,7 +1443,6 @@ pub mod orders_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with OrdersServer.
-    #[async_trait]
     pub trait Orders: std::marker::Send + std::marker::Sync + 'static {
         /// Pays a hold. The order is committed before the provider is asked, and its outcome before this call returns.
         ///
@@ -1460,10 +1456,10 @@ pub mod orders_server {
         /// (`LIMIT_REACHED`: `payment_attempts_max`); `UNAVAILABLE` (`PAYMENT_UNKNOWN`): ask `GetOrder`, or call again with the
         /// same `request_id`.
         /// Promise: durable.
-        async fn pay_hold(
+        fn pay_hold(
             &self,
             request: tonic::Request<crate::v1::PayHoldRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Begins to pay a hold in your own way: by another provider, a card terminal, an invoice, or cash. No provider is asked, and the order is
         /// `PAYING` until `SettlePayment` says what became of the money. If nobody has said it by `settle_deadline`, the order is `DECLINED` with
         /// the reason `NOT_SETTLED`, and its seats come back. Where nothing is to be paid, it is `PAID` at once.
@@ -1471,10 +1467,10 @@ pub mod orders_server {
         /// Needs the role `bff` or `admin`. Errors: those of `PayHold`, without `PAYMENT_DECLINED` and `PAYMENT_UNKNOWN`; `FAILED_PRECONDITION`
         /// (`OLDER_NODES`).
         /// Promise: durable.
-        async fn begin_payment(
+        fn begin_payment(
             &self,
             request: tonic::Request<crate::v1::BeginPaymentRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Says what became of the money of an order that `BeginPayment` has made. Saying it again, however late, changes nothing and brings the
         /// order as it is by now.
         ///
@@ -1484,10 +1480,10 @@ pub mod orders_server {
         /// Needs the role `cashier` or `admin`. Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`); `FAILED_PRECONDITION`
         /// (`ORDER_STATE`: it was paid and is now to be refused, or its money is the payment provider's).
         /// Promise: durable.
-        async fn settle_payment(
+        fn settle_payment(
             &self,
             request: tonic::Request<crate::v1::SettlePaymentRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Says whether a refund of such an order was paid back. Its seats stay sold until then. Saying it again changes nothing.
         ///
         /// Nothing asks again for what you have `REFUSED`. If it is owed all the same, since the money came late or the performance is cancelled,
@@ -1495,16 +1491,16 @@ pub mod orders_server {
         ///
         /// Needs the role `cashier` or `admin`. Errors: those of `SettlePayment`.
         /// Promise: durable.
-        async fn settle_refund(
+        fn settle_refund(
             &self,
             request: tonic::Request<crate::v1::SettleRefundRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Returns an order. `NOT_FOUND` (`ORDER_NOT_FOUND`).
         /// Promise: durable.
-        async fn get_order(
+        fn get_order(
             &self,
             request: tonic::Request<crate::v1::GetOrderRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Lists orders, newest first or oldest first. Whatever comes meanwhile, the pages have each order once that there was when the first
         /// of them was read.
         ///
@@ -1513,13 +1509,13 @@ pub mod orders_server {
         ///
         /// Errors: `NOT_FOUND` (`SHOW_NOT_FOUND`).
         /// Promise: as of a moment ago.
-        async fn list_orders(
+        fn list_orders(
             &self,
             request: tonic::Request<crate::v1::ListOrdersRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListOrdersResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Refunds an order or some of its seats. The seats stay sold until the provider has agreed; then each goes to the first
         /// of its waitlist or is free. A buyer is bound by the performance's `refund_policy`, an administrator is not. Each seat
         /// brings back what was paid for it, as `charges` says, so the refunds and fees of an order add up to `amount_minor`.
@@ -1539,20 +1535,20 @@ pub mod orders_server {
         /// with an account and without seats. Then the money may be on its way, so another account is refused (`ORDER_STATE`) unless
         /// the provider refuses the first.
         /// Promise: durable.
-        async fn refund_order(
+        fn refund_order(
             &self,
             request: tonic::Request<crate::v1::RefundOrderRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Tells what `RefundOrder` would give back now, and changes nothing. Errors: those of `RefundOrder` but
         /// `REFUND_ACCOUNT_REQUIRED`.
         /// Promise: as of a moment ago.
-        async fn quote_refund(
+        fn quote_refund(
             &self,
             request: tonic::Request<crate::v1::QuoteRefundRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::QuoteRefundResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// Orders: a hold being paid, paid, or refunded.
     #[derive(Debug)]
@@ -2042,15 +2038,14 @@ pub mod seating_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with SeatingServer.
-    #[async_trait]
     pub trait Seating: std::marker::Send + std::marker::Sync + 'static {
         /// Returns the state of all seats, as last published: a tenth of a second ago at most, or a second while much changes before
         /// thousands of watchers.
         /// Promise: as of a moment ago.
-        async fn get_seat_map(
+        fn get_seat_map(
             &self,
             request: tonic::Request<crate::v1::GetSeatMapRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::SeatMap>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::SeatMap>, tonic::Status>> + Send;
         /// Server streaming response type for the WatchSeatMap method.
         type WatchSeatMapStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<
@@ -2069,13 +2064,13 @@ pub mod seating_server {
         /// `OWNER_LOST`), or is cut: call again at any node with the version and generation that you have. Some minutes after its token it
         /// ends with `UNAUTHENTICATED` (`TOKEN_EXPIRED`): call again with a new one.
         /// Promise: as of a moment ago.
-        async fn watch_seat_map(
+        fn watch_seat_map(
             &self,
             request: tonic::Request<crate::v1::WatchSeatMapRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<Self::WatchSeatMapStream>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Holds the named seats, all or none.
         ///
         /// Errors: `ABORTED` (`SEAT_TAKEN`, metadata `seats`); `FAILED_PRECONDITION` (`SEAT_BLOCKED`, `SALE_NOT_OPEN`,
@@ -2084,10 +2079,10 @@ pub mod seating_server {
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) with `QuotaFailure`; `INVALID_ARGUMENT` (`INVALID_SEATS`) for no seats, the same
         /// seat twice or one that does not exist.
         /// Promise: durable; as decided where `hold_ack` is `MEMORY`.
-        async fn hold_seats(
+        fn hold_seats(
             &self,
             request: tonic::Request<crate::v1::HoldSeatsRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>> + Send;
         /// Holds the best seats that are free: side by side where possible, near the front and the centre of the row, leaving no
         /// single seat between taken ones.
         ///
@@ -2096,42 +2091,42 @@ pub mod seating_server {
         ///
         /// Errors: as `HoldSeats`, and `ABORTED` (`NOT_ENOUGH_SEATS`, metadata `free`).
         /// Promise: as `HoldSeats`.
-        async fn hold_best_available(
+        fn hold_best_available(
             &self,
             request: tonic::Request<crate::v1::HoldBestAvailableRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>> + Send;
         /// Gives a hold a new life, within the limits of the performance. A failed attempt changes no deadline.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `FAILED_PRECONDITION` (`HOLD_EXPIRED`, `PAYMENT_IN_PROGRESS`);
         /// `PERMISSION_DENIED` (`NOT_HOLDER`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`).
         /// Promise: durable.
-        async fn extend_hold(
+        fn extend_hold(
             &self,
             request: tonic::Request<crate::v1::ExtendHoldRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>> + Send;
         /// Gives the seats of a hold back; each goes to the first of its waitlist or is free.
         ///
         /// Errors: as `ExtendHold` without the limit.
         /// Promise: durable.
-        async fn release_hold(
+        fn release_hold(
             &self,
             request: tonic::Request<crate::v1::ReleaseHoldRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>> + Send;
         /// Returns a hold that is live. `NOT_FOUND` (`HOLD_NOT_FOUND`) when it was released, expired or paid.
         /// Promise: durable.
-        async fn get_hold(
+        fn get_hold(
             &self,
             request: tonic::Request<crate::v1::GetHoldRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>> + Send;
         /// Lists the live holds and offers of one buyer in a performance, oldest first.
         /// Promise: durable.
-        async fn list_holds(
+        fn list_holds(
             &self,
             request: tonic::Request<crate::v1::ListHoldsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListHoldsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// The seat map, and holds: one buyer's claim on one or more seats, all or nothing, until a deadline.
     ///
@@ -2628,66 +2623,65 @@ pub mod admin_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with AdminServer.
-    #[async_trait]
     pub trait Admin: std::marker::Send + std::marker::Sync + 'static {
         /// Replays the journal of a performance and checks what must always hold, without disturbing its sale.
         /// One at a time for the house, and for each organiser: `RESOURCE_EXHAUSTED` (`OVERLOADED`) while another is under way.
         /// Promise: as of a moment ago.
-        async fn audit_performance(
+        fn audit_performance(
             &self,
             request: tonic::Request<crate::v1::AuditPerformanceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::AuditReport>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AuditReport>, tonic::Status>> + Send;
         /// Takes free seats out of the sale, all or none. `FAILED_PRECONDITION` (`SEAT_NOT_FREE`, metadata `seats`).
         /// Promise: durable.
-        async fn block_seats(
+        fn block_seats(
             &self,
             request: tonic::Request<crate::v1::BlockSeatsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::BlockSeatsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Puts blocked seats back; each goes to the first of its waitlist or is free. `FAILED_PRECONDITION`
         /// (`SEAT_NOT_BLOCKED`, metadata `seats`).
         /// Promise: durable.
-        async fn unblock_seats(
+        fn unblock_seats(
             &self,
             request: tonic::Request<crate::v1::UnblockSeatsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::UnblockSeatsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Deletes a performance of which nobody has ever held a seat: from then on it is `NOT_FOUND`. Its name is not given again.
         /// `FAILED_PRECONDITION` (`PERFORMANCE_IN_USE`: cancel it instead; `OLDER_NODES`).
         /// Promise: durable.
-        async fn delete_performance(
+        fn delete_performance(
             &self,
             request: tonic::Request<crate::v1::DeletePerformanceRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::DeletePerformanceResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Interrupts a sale: whoever wants to hold seats or join a waitlist is told `FAILED_PRECONDITION` (`SALE_PAUSED`) with the reason.
         /// What is held can be paid, extended and given back as before, and a seat that comes back is offered to who waits for it. Frontends
         /// hear of it from `WatchSeatMap` within a second.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SALE_PAUSED`: it is paused already; `PERFORMANCE_CANCELLED`; `OLDER_NODES`).
         /// Promise: durable.
-        async fn pause_sale(
+        fn pause_sale(
             &self,
             request: tonic::Request<crate::v1::PauseSaleRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::PauseSaleResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Lets a paused sale go on. `FAILED_PRECONDITION` (`SALE_NOT_PAUSED`, `PERFORMANCE_CANCELLED`).
         /// Promise: durable.
-        async fn resume_sale(
+        fn resume_sale(
             &self,
             request: tonic::Request<crate::v1::ResumeSaleRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ResumeSaleResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Changes a performance while it is sold: its name, times, prices, limits and refunds, from the next command on. A hold keeps the price
         /// and the deadline that it was given, and an order the refund policy under which its payment began, unless the new one gives more back
         /// or the performance has begun.
@@ -2697,48 +2691,48 @@ pub mod admin_server {
         /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the fields; `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
         /// (`PERFORMANCE_CANCELLED`, `OLDER_NODES`).
         /// Promise: durable.
-        async fn update_performance(
+        fn update_performance(
             &self,
             request: tonic::Request<crate::v1::UpdatePerformanceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>> + Send;
         /// Ends the sale of a performance that will not take place, for good: holds are released, waitlists are emptied, and
         /// whoever wants seats is told `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`). A job then refunds every order in full, at a
         /// bounded rate; orders that are being paid are settled first. To cancel what is cancelled changes nothing and returns the
         /// same job.
         /// Promise: durable.
-        async fn cancel_performance(
+        fn cancel_performance(
             &self,
             request: tonic::Request<crate::v1::CancelPerformanceRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::CancelPerformanceResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Ends a refund that the provider neither makes nor refuses for good: it is `FAILED`, and its seats stay sold. If the provider's record
         /// shows that the money went back, the refund is completed instead; while it may be on its way, the order stays `REFUNDING`. What was paid
         /// back in cash or by a transfer can then be booked with `RefundOrder.paid_outside`. Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`);
         /// `FAILED_PRECONDITION` (`ORDER_STATE`: no refund is under way, or it ends by `SettleRefund`).
         /// Promise: durable.
-        async fn end_refund(
+        fn end_refund(
             &self,
             request: tonic::Request<crate::v1::EndRefundRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Lists what administrators have changed through the API, the latest first: calls that change something and need the role `admin`,
         /// and their refunds, but for those in a `Session`. The journals of performances name their callers, too: see `AuditPerformance`.
         /// Promise: durable.
-        async fn list_admin_calls(
+        fn list_admin_calls(
             &self,
             request: tonic::Request<crate::v1::ListAdminCallsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListAdminCallsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Returns how the sale of a performance goes: what its owner has counted since it has the performance in memory. For rates, ask again
         /// and subtract.
         /// Promise: as of a moment ago.
-        async fn get_sale_figures(
+        fn get_sale_figures(
             &self,
             request: tonic::Request<crate::v1::GetSaleFiguresRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::SaleFigures>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::SaleFigures>, tonic::Status>> + Send;
     }
     /// What operators do. Needs the role `admin`.
     #[derive(Debug)]
@@ -3363,7 +3357,6 @@ pub mod members_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with MembersServer.
-    #[async_trait]
     pub trait Members: std::marker::Send + std::marker::Sync + 'static {
         /// Server streaming response type for the ImportMembers method.
         type ImportMembersStream: tonic::codegen::tokio_stream::Stream<
@@ -3382,38 +3375,38 @@ pub mod members_server {
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) for a message with more than 10,000 members.
         /// Promise: durable.
-        async fn import_members(
+        fn import_members(
             &self,
             request: tonic::Request<tonic::Streaming<crate::v1::ImportMembersRequest>>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<Self::ImportMembersStream>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Returns a member. `NOT_FOUND` (`MEMBER_NOT_FOUND`).
         /// Promise: as of a moment ago.
-        async fn get_member(
+        fn get_member(
             &self,
             request: tonic::Request<crate::v1::GetMemberRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Member>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Member>, tonic::Status>> + Send;
         /// Lists members by id. Needs the role `bff` or `admin`.
         /// Promise: as of a moment ago.
-        async fn list_members(
+        fn list_members(
             &self,
             request: tonic::Request<crate::v1::ListMembersRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListMembersResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Forgets a member; one that is not there is forgotten already. The member's orders and coupons stay. Needs the role
         /// `admin`.
         /// Promise: durable.
-        async fn delete_member(
+        fn delete_member(
             &self,
             request: tonic::Request<crate::v1::DeleteMemberRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::DeleteMemberResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// Members: buyers of whom more is known. A member's id is the `buyer_id` of all other calls.
     ///
@@ -3729,36 +3722,35 @@ pub mod jobs_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with JobsServer.
-    #[async_trait]
     pub trait Jobs: std::marker::Send + std::marker::Sync + 'static {
         /// Returns a job. `NOT_FOUND` (`JOB_NOT_FOUND`).
         /// Promise: as of a moment ago.
-        async fn get_job(
+        fn get_job(
             &self,
             request: tonic::Request<crate::v1::GetJobRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
         /// Lists jobs, newest first.
         /// Promise: as of a moment ago.
-        async fn list_jobs(
+        fn list_jobs(
             &self,
             request: tonic::Request<crate::v1::ListJobsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListJobsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Starts a job by hand. `INVALID_ARGUMENT` (`INVALID_FIELD`) names the kinds that there are, or the argument.
         /// Promise: durable.
-        async fn start_job(
+        fn start_job(
             &self,
             request: tonic::Request<crate::v1::StartJobRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
         /// Stops a job: one that nobody has begun at once, one that is running after its step. What it did stays done. A job that
         /// has ended is returned as it is, so a repetition does no harm. `NOT_FOUND` (`JOB_NOT_FOUND`).
         /// Promise: durable.
-        async fn cancel_job(
+        fn cancel_job(
             &self,
             request: tonic::Request<crate::v1::CancelJobRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
     }
     /// Jobs: work that takes long, done in steps on one node at a time. A job whose node dies goes on elsewhere from where it
     /// was. Needs the role `admin`. Jobs that ended are kept for 30 days.
@@ -4063,62 +4055,61 @@ pub mod coupons_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with CouponsServer.
-    #[async_trait]
     pub trait Coupons: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a campaign. Needs the role `admin`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`).
         /// Promise: durable.
-        async fn create_campaign(
+        fn create_campaign(
             &self,
             request: tonic::Request<crate::v1::CreateCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
         /// Returns a campaign. Needs the role `bff` or `admin`.
         /// Promise: as of a moment ago.
-        async fn get_campaign(
+        fn get_campaign(
             &self,
             request: tonic::Request<crate::v1::GetCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
         /// Lists campaigns by name. Needs the role `bff` or `admin`.
         /// Promise: as of a moment ago.
-        async fn list_campaigns(
+        fn list_campaigns(
             &self,
             request: tonic::Request<crate::v1::ListCampaignsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListCampaignsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
         /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`).
         /// Promise: durable.
-        async fn update_campaign(
+        fn update_campaign(
             &self,
             request: tonic::Request<crate::v1::UpdateCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
         /// Sets when a campaign ends, in whatever state it is. Coupons that were issued keep their own dates. A repetition does no harm. Needs
         /// the role `admin`.
         /// Promise: durable.
-        async fn end_campaign(
+        fn end_campaign(
             &self,
             request: tonic::Request<crate::v1::EndCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
         /// Issues a coupon to a member, also of a campaign whose coupons cannot be claimed. Needs the role `admin`. Errors: as
         /// `ClaimCoupon`.
         /// Promise: durable.
-        async fn issue_coupon(
+        fn issue_coupon(
             &self,
             request: tonic::Request<crate::v1::IssueCouponRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
         /// Issues a coupon to each of many members: a job, whose progress `GetJob` shows. One coupon for each member, however
         /// often the job runs or crashes; members who had as many as the campaign grants are passed over. Needs the role `admin`.
         /// An organiser's token hears `RESOURCE_EXHAUSTED` (`OVERLOADED`) while four such jobs of that organiser have not ended.
         /// Promise: durable.
-        async fn issue_coupons(
+        fn issue_coupons(
             &self,
             request: tonic::Request<crate::v1::IssueCouponsRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
         /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
         /// `claimable`. Many claims are decided together; the stock is never exceeded.
         ///
@@ -4126,34 +4117,34 @@ pub mod coupons_server {
         /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
         /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`).
         /// Promise: durable.
-        async fn claim_coupon(
+        fn claim_coupon(
             &self,
             request: tonic::Request<crate::v1::ClaimCouponRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
         /// Takes a coupon back that was not used: it is `EXPIRED` at once. Its place in the stock stays taken. One that has expired is returned as
         /// it is. Needs the role `admin`.
         ///
         /// Errors: `FAILED_PRECONDITION` (`COUPON_RESERVED`: a payment with it is under way, which may be declined; `COUPON_USED`: refund its order).
         /// Promise: durable.
-        async fn revoke_coupon(
+        fn revoke_coupon(
             &self,
             request: tonic::Request<crate::v1::RevokeCouponRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
         /// Returns a coupon.
         /// Promise: as of a moment ago.
-        async fn get_coupon(
+        fn get_coupon(
             &self,
             request: tonic::Request<crate::v1::GetCouponRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
         /// Lists the coupons of a member, newest first.
         /// Promise: as of a moment ago.
-        async fn list_coupons(
+        fn list_coupons(
             &self,
             request: tonic::Request<crate::v1::ListCouponsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListCouponsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Tells what a hold costs with these tickets and a coupon, and changes nothing. Pay with `payable_minor` as the amount.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
@@ -4161,10 +4152,10 @@ pub mod coupons_server {
         /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`); `INVALID_ARGUMENT`
         /// (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`).
         /// Promise: as of a moment ago.
-        async fn quote_price(
+        fn quote_price(
             &self,
             request: tonic::Request<crate::v1::QuotePriceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::PriceQuote>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::PriceQuote>, tonic::Status>> + Send;
     }
     /// Coupons, and the campaigns that they come from. One coupon may be used with an order: it is named in `PayHold`, taken for
     /// the payment, used up when the order is paid, and free again when the payment is declined.
@@ -4838,7 +4829,6 @@ pub mod payments_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with PaymentsServer.
-    #[async_trait]
     pub trait Payments: std::marker::Send + std::marker::Sync + 'static {
         /// Server streaming response type for the Reconcile method.
         type ReconcileStream: tonic::codegen::tokio_stream::Stream<
@@ -4852,45 +4842,45 @@ pub mod payments_server {
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `UNAVAILABLE` (`PAYMENT_UNKNOWN` when the provider does not tell,
         /// `PAYMENTS_OFF`, `STORE_UNAVAILABLE`).
         /// Promise: as of a moment ago.
-        async fn reconcile(
+        fn reconcile(
             &self,
             request: tonic::Request<crate::v1::ReconcileRequest>,
-        ) -> std::result::Result<tonic::Response<Self::ReconcileStream>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::ReconcileStream>, tonic::Status>> + Send;
         /// Adds up what was sold, given back and kept: of a day, a month, a performance, or all. It comes from the orders, which are stored together
         /// with the journal. If that is wished, it says whether it agrees with the journals and with the payment provider's books.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`); `UNAVAILABLE` (`PAYMENT_UNKNOWN` when the provider
         /// does not tell, `STORE_UNAVAILABLE`).
         /// Promise: durable.
-        async fn get_report(
+        fn get_report(
             &self,
             request: tonic::Request<crate::v1::GetReportRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Report>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Report>, tonic::Status>> + Send;
         /// Lists the differences with the provider's books that are for people, oldest first. They were found by the comparisons that
         /// nodes make by themselves, or by `Reconcile` with `repair`. One is gone once both sides agree, which the next comparison sees.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `UNAVAILABLE` (`STORE_UNAVAILABLE`).
         /// Promise: as of a moment ago.
-        async fn list_differences(
+        fn list_differences(
             &self,
             request: tonic::Request<crate::v1::ListDifferencesRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListDifferencesResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Closes a difference that may stay as it is. It is open again if the amounts change, or if the provider refuses a
         /// later refund.
         ///
         /// Errors: `NOT_FOUND` (`DIFFERENCE_NOT_FOUND`: no difference of that payment is open); `INVALID_ARGUMENT` (`INVALID_FIELD`);
         /// `UNAVAILABLE` (`STORE_UNAVAILABLE`).
         /// Promise: durable.
-        async fn close_difference(
+        fn close_difference(
             &self,
             request: tonic::Request<crate::v1::CloseDifferenceRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::PaymentDifference>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// What operators do about money. Needs the role `admin`.
     #[derive(Debug)]
@@ -5201,39 +5191,38 @@ pub mod cluster_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with ClusterServer.
-    #[async_trait]
     pub trait Cluster: std::marker::Send + std::marker::Sync + 'static {
         /// Returns the nodes with their loads, of one moment.
         /// Promise: as of a moment ago.
-        async fn get_cluster(
+        fn get_cluster(
             &self,
             request: tonic::Request<crate::v1::GetClusterRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::ClusterView>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::ClusterView>, tonic::Status>> + Send;
         /// Lists performances by name, each with its owner and what it is doing.
         /// Promise: as of a moment ago.
-        async fn list_placements(
+        fn list_placements(
             &self,
             request: tonic::Request<crate::v1::ListPlacementsRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListPlacementsResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Returns who owns a performance, so that a client may connect straight to it. For frontends. A node that is not the owner
         /// any more answers `NOT_OWNER`; then ask again. `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
         /// Promise: as of a moment ago.
-        async fn get_routing(
+        fn get_routing(
             &self,
             request: tonic::Request<crate::v1::GetRoutingRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>> + Send;
         /// Computes what `ApplyRebalance` would do now, and changes nothing.
         /// Promise: as of a moment ago.
-        async fn plan_rebalance(
+        fn plan_rebalance(
             &self,
             request: tonic::Request<crate::v1::PlanRebalanceRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::RebalancePlan>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Server streaming response type for the ApplyRebalance method.
         type ApplyRebalanceStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<
@@ -5250,13 +5239,13 @@ pub mod cluster_server {
         /// Errors: `ABORTED` (`REBALANCE_IN_PROGRESS` while another is under way; `COORDINATOR_CHANGED` after some of the moves, when another
         /// node has become the coordinator: no further move is begun, and what was moved stays there).
         /// Promise: durable.
-        async fn apply_rebalance(
+        fn apply_rebalance(
             &self,
             request: tonic::Request<crate::v1::ApplyRebalanceRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<Self::ApplyRebalanceStream>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Server streaming response type for the DrainNode method.
         type DrainNodeStream: tonic::codegen::tokio_stream::Stream<
                 Item = std::result::Result<crate::v1::DrainNodeResponse, tonic::Status>,
@@ -5269,17 +5258,17 @@ pub mod cluster_server {
         /// Errors: `NOT_FOUND` (`NODE_NOT_FOUND`); `FAILED_PRECONDITION` (`NODE_NOT_ACTIVE` when it is dead, `LAST_NODE` when no
         /// other node could take what it has).
         /// Promise: durable.
-        async fn drain_node(
+        fn drain_node(
             &self,
             request: tonic::Request<crate::v1::DrainNodeRequest>,
-        ) -> std::result::Result<tonic::Response<Self::DrainNodeStream>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::DrainNodeStream>, tonic::Status>> + Send;
         /// Lets a draining node own again; one that is not draining stays as it is. Its buckets come back with the next rebalance.
         /// `NOT_FOUND` (`NODE_NOT_FOUND`); `FAILED_PRECONDITION` (`NODE_NOT_ACTIVE` when it is dead).
         /// Promise: durable.
-        async fn undrain_node(
+        fn undrain_node(
             &self,
             request: tonic::Request<crate::v1::UndrainNodeRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::ClusterNode>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::ClusterNode>, tonic::Status>> + Send;
         /// Brings a performance to a node and keeps it there, as long as that node can own. Pinned to the same node already, it stays
         /// as it is; pinned to another, it changes its pin.
         ///
@@ -5287,26 +5276,26 @@ pub mod cluster_server {
         /// dead or draining; `PIN_CONFLICT`, metadata `performance` and `node`, when another performance of the bucket is pinned to
         /// another node); `UNAVAILABLE` (`MOVE_FAILED`) when it is pinned and could not be moved: a rebalance tries again.
         /// Promise: durable.
-        async fn pin_performance(
+        fn pin_performance(
             &self,
             request: tonic::Request<crate::v1::PinPerformanceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>> + Send;
         /// Lets a performance go where the placement would have it. It stays where it is until a rebalance; one that is not pinned
         /// stays as it is. `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
         /// Promise: durable.
-        async fn unpin_performance(
+        fn unpin_performance(
             &self,
             request: tonic::Request<crate::v1::UnpinPerformanceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>> + Send;
         /// Brings a performance to a node once; a rebalance may bring it back. One that is there already stays as it is.
         ///
         /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`, `NODE_NOT_FOUND`); `FAILED_PRECONDITION` (`NODE_NOT_ACTIVE` when the node is
         /// dead or draining); `UNAVAILABLE` (`MOVE_FAILED`) when it is still where it was, or with nobody for a moment.
         /// Promise: durable.
-        async fn move_performance(
+        fn move_performance(
             &self,
             request: tonic::Request<crate::v1::MovePerformanceRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Routing>, tonic::Status>> + Send;
     }
     /// The nodes and which of them owns what. Needs the role `admin`; `GetRouting` is for frontends, too. Any node answers for the cluster.
     ///
@@ -5891,19 +5880,18 @@ pub mod browsers_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with BrowsersServer.
-    #[async_trait]
     pub trait Browsers: std::marker::Send + std::marker::Sync + 'static {
         /// Opens a session for a buyer whom the caller knows. Needs the role `bff`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) for an origin that is not among `browsers.origins`.
         /// Promise: any node takes the token at once. A node without a cluster forgets its sessions when it restarts.
-        async fn create_browser_session(
+        fn create_browser_session(
             &self,
             request: tonic::Request<crate::v1::CreateBrowserSessionRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::BrowserSession>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// Sessions for browsers, which call a port of their own: `browsers.listen` of the configuration.
     ///
@@ -6084,7 +6072,6 @@ pub mod changes_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with ChangesServer.
-    #[async_trait]
     pub trait Changes: std::marker::Send + std::marker::Sync + 'static {
         /// Server streaming response type for the ReadChanges method.
         type ReadChangesStream: tonic::codegen::tokio_stream::Stream<
@@ -6104,24 +6091,24 @@ pub mod changes_server {
         /// `RESOURCE_EXHAUSTED` (`OVERLOADED`) if the node has a hundred readers.
         /// `DATA_LOSS` (`STORE_CORRUPT`) names a damaged row of a journal; name other `performances` to read on without that one.
         /// Promise: durable.
-        async fn read_changes(
+        fn read_changes(
             &self,
             request: tonic::Request<crate::v1::ReadChangesRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<Self::ReadChangesStream>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Lists what has happened to a seat, an order or a buyer in a performance, the oldest first: who, what and when. It is read from the
         /// journal, whatever the age of the performance. Needs the role `admin`.
         /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`, `ORDER_NOT_FOUND`).
         /// Promise: as of a moment ago.
-        async fn list_history(
+        fn list_history(
             &self,
             request: tonic::Request<crate::v1::ListHistoryRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListHistoryResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// What has happened to the seats of all performances, and to members and coupons, for systems beside the shop: mails and tickets after a
     /// payment, search, reports, fraud checks, customer service. Needs the role `bff` or `admin`, since it names buyers.
@@ -6344,70 +6331,69 @@ pub mod webhooks_server {
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with WebhooksServer.
-    #[async_trait]
     pub trait Webhooks: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a receiver, which is sent what happens from now on; or changes one, which goes on from where it is, also if it was disabled.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the field; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) beyond 100 receivers. A repetition
         /// does no harm.
         /// Promise: durable.
-        async fn put_receiver(
+        fn put_receiver(
             &self,
             request: tonic::Request<crate::v1::PutReceiverRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Receiver>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Receiver>, tonic::Status>> + Send;
         /// Lists all receivers by name.
         /// Promise: as of a moment ago.
-        async fn list_receivers(
+        fn list_receivers(
             &self,
             request: tonic::Request<crate::v1::ListReceiversRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListReceiversResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Sends nothing more to a receiver until `PutReceiver`, which then goes on from where it is. `NOT_FOUND` (`RECEIVER_NOT_FOUND`).
         /// Promise: durable.
-        async fn disable_receiver(
+        fn disable_receiver(
             &self,
             request: tonic::Request<crate::v1::DisableReceiverRequest>,
-        ) -> std::result::Result<tonic::Response<crate::v1::Receiver>, tonic::Status>;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Receiver>, tonic::Status>> + Send;
         /// Sends a message of the type `TEST`, also to a receiver that is disabled. `NOT_FOUND` (`RECEIVER_NOT_FOUND`).
         /// Promise: as of a moment ago.
-        async fn test_receiver(
+        fn test_receiver(
             &self,
             request: tonic::Request<crate::v1::TestReceiverRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::TestReceiverResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Lists what became of changes at a receiver within the last month, the last tries first. Skipped ones stay until they are sent again.
         /// Promise: as of a moment ago.
-        async fn list_deliveries(
+        fn list_deliveries(
             &self,
             request: tonic::Request<crate::v1::ListDeliveriesRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ListDeliveriesResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Passes over a change that a receiver does not accept, and for which others of its performance wait. `NOT_FOUND` (`RECEIVER_NOT_FOUND`);
         /// `INVALID_ARGUMENT` (`INVALID_FIELD`) if none waits for that change.
         /// Promise: durable.
-        async fn skip_delivery(
+        fn skip_delivery(
             &self,
             request: tonic::Request<crate::v1::SkipDeliveryRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::SkipDeliveryResponse>,
             tonic::Status,
-        >;
+        >> + Send;
         /// Sends a change again, one that was skipped or any other, with the `id` that it has. Others do not wait for it. `NOT_FOUND`
         /// (`RECEIVER_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`) if there is no such change.
         /// Promise: durable.
-        async fn replay_delivery(
+        fn replay_delivery(
             &self,
             request: tonic::Request<crate::v1::ReplayDeliveryRequest>,
-        ) -> std::result::Result<
+        ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::ReplayDeliveryResponse>,
             tonic::Status,
-        >;
+        >> + Send;
     }
     /// Tells services of yours what happens, if they cannot read it from `Changes`: each change is a request to a URL of theirs, signed as
     /// Standard Webhooks says (https://www.standardwebhooks.com). Needs the role `admin`.

@@ -143,7 +143,6 @@ fn see_venue(caller: &Caller, field: &'static str, name: &str) -> Result<VenueId
     Ok(id.into())
 }
 
-#[tonic::async_trait]
 impl Catalog for CatalogService {
     async fn import_venue(
         &self,

@@ -124,7 +124,6 @@ fn pinned_elsewhere(other: &PinRow) -> Problem {
         .with_fact("node", names::of_node(&other.node))
 }
 
-#[tonic::async_trait]
 impl cluster_server::Cluster for Services {
     type ApplyRebalanceStream = BoxStream<'static, Result<v1::ApplyRebalanceResponse, Status>>;
     type DrainNodeStream = BoxStream<'static, Result<v1::DrainNodeResponse, Status>>;

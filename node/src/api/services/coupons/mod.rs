@@ -131,7 +131,6 @@ fn keep_to_own(caller: &Caller, id: &str, campaign: &mut v1::Campaign) -> Result
     Ok(())
 }
 
-#[tonic::async_trait]
 impl Coupons for Services {
     async fn create_campaign(
         &self,

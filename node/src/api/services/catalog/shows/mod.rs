@@ -84,7 +84,6 @@ fn wire_date(date: &ShowDate) -> v1::ShowDate {
     }
 }
 
-#[tonic::async_trait]
 impl Shows for CatalogService {
     async fn create_show(
         &self,
