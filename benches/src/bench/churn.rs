@@ -8,7 +8,7 @@ use super::{median, quantile_ms};
 use crate::house;
 use crate::load::{Churn, Timing, closed, open};
 use crate::peers::earlybird::Earlybird;
-use crate::peers::plain_writer::write_again;
+use crate::peers::plain_writer::PlainWriter;
 use crate::row::{Figure, Goal, Row};
 use crate::world::World;
 
@@ -73,13 +73,23 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         rows.push(Row::new(at("p99"), quantile(0.99), Goal::AtMost(p99_ms_max)));
     }
     // After the short runs, which it would disturb: it needs both cores.
-    let alone = write_again(&database, &world.make_database().await?, &performances, entries).await?;
+    let mut writer = PlainWriter::open(&database, &world.make_database().await?, &performances).await?;
+    let alone = writer.measure_rate(entries).await?;
     let peer = format!("the same entries without a node, {entries} a commit");
     rows.insert(1, row(Goal::None).against(peer, Figure::per_second(alone)));
     if !world.quick {
         world.postgres()?.execute(&database, "CHECKPOINT").await?;
-        rows.push(measure_with_snapshots(world, &node, scripts, most / 2.0).await?);
+        let per_second = most / 2.0;
+        let seconds = ENTRIES_BETWEEN_SNAPSHOTS * f64::from(PERFORMANCES) / per_second;
+        let timing =
+            Timing { per_second, warm_up: world.span().warm_up, measured: Duration::from_secs_f64(seconds) };
+        let row = measure_with_snapshots(&node, scripts, timing).await?;
+        // The node stays, idle: a disk may pause while the system takes its memory back.
+        world.postgres()?.execute(&database, "CHECKPOINT").await?;
+        let alone = quantile_ms(&writer.measure_latency(timing, entries).await?, 0.99);
+        rows.push(row.against("the same entries without a node", Figure::milliseconds(alone)));
     }
+    writer.close().await;
     Ok(rows)
 }
 
@@ -92,15 +102,13 @@ async fn make_log_files(world: &World, database: &str) -> anyhow::Result<()> {
 
 /// The p99 over so long a time that each performance has its largest snapshot in it: some seconds may have none, or all of them.
 async fn measure_with_snapshots(
-    world: &World,
     node: &Earlybird,
     scripts: Vec<Churn>,
-    per_second: f64,
+    timing: Timing,
 ) -> anyhow::Result<Row> {
+    let Timing { per_second, measured, .. } = timing;
     let count = async || anyhow::Ok(read_metric(&node.read_metrics().await?, "earlybird_snapshots_total"));
     let before = count().await?.unwrap_or_default();
-    let measured = Duration::from_secs_f64(ENTRIES_BETWEEN_SNAPSHOTS * f64::from(PERFORMANCES) / per_second);
-    let timing = Timing { per_second, warm_up: world.span().warm_up, measured };
     let (latency, tally, _) = open(&node.dialer, scripts, timing).await?;
     ensure!(tally.failed == 0, "commands failed at {per_second:.0}/s: {tally:?}");
     let snapshots = count().await?.unwrap_or_default() - before;
