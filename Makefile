@@ -36,6 +36,11 @@ demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/d
 	$(CARGO) build --locked --profile quick --bin earlybird --bin rush
 	$(CARGO) run --locked --profile quick --bin rush -- demo
 
+# Not for the demo: to prepare for changes makes a first build longer by half a minute.
+.PHONY: quick
+quick: ## Build target/quick/earlybird to try a change out: half a minute, from the second time on
+	CARGO_INCREMENTAL=1 $(CARGO) build --locked --profile quick --bin earlybird
+
 .PHONY: own-shop
 own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http://127.0.0.1:50051 BROWSERS=http://127.0.0.1:8080
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent generate && exec node shop/main.mjs
