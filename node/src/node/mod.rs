@@ -131,7 +131,7 @@ impl Node {
         // 4. Create the parts that do not sell seats.
         let webhooks =
             Webhooks::new(Arc::clone(&store), Arc::clone(&clock), &directory, Arc::clone(&payments));
-        tasks.push(spawn_vital(Arc::clone(&webhooks).run()));
+        tasks.push(spawn_vital(Arc::clone(&webhooks).review_until_dropped()));
         tasks.push(spawn_vital(Arc::clone(&payments).count_differences()));
         tasks.push(spawn_vital(keep_sealing(Arc::clone(&store))));
         let shows = Shows::new(Arc::clone(&store), Arc::clone(&clock));
@@ -204,7 +204,8 @@ fn start_snapshots(
     writer: Incarnation,
 ) -> anyhow::Result<mpsc::Sender<SnapshotRequest>> {
     let (sender, requests) = mpsc::channel(snapshots::WAITING_MAX);
-    snapshots::start(Arc::clone(store), writer, requests).context("cannot start the thread for snapshots")?;
+    snapshots::start_thread(Arc::clone(store), writer, requests)
+        .context("cannot start the thread for snapshots")?;
     Ok(sender)
 }
 
@@ -242,7 +243,7 @@ fn spawn_committers(
         hooks: Arc::clone(&hooks),
         snapshot_every_entries: config.shard.snapshot_every_entries,
     };
-    lanes.iter().map(|lane| spawn_vital(committer(lane).run())).collect()
+    lanes.iter().map(|lane| spawn_vital(committer(lane).commit_until_dropped())).collect()
 }
 
 fn spawn_tasks(

@@ -119,10 +119,10 @@ mod tests {
             "no answer names the order any more"
         );
 
-        let summary = node.payments.reconcile(window, false, &|_| {}).await.expect("it is compared");
+        let summary = node.payments.reconcile_window(window, false, &|_| {}).await.expect("it is compared");
         let kinds: Vec<_> = summary.findings.iter().map(|finding| finding.difference.kind).collect();
         assert_eq!(kinds, [DifferenceKind::CapturedOtherwise]);
-        let summary = node.payments.reconcile(window, true, &|_| {}).await.expect("it is compared");
+        let summary = node.payments.reconcile_window(window, true, &|_| {}).await.expect("it is compared");
         assert_eq!((summary.repaired, summary.left), (1, 0), "{summary:?}");
         assert_eq!(simulator.provider().read(Ledger::totals).refunded_amount, 1_000);
         assert_eq!(read_difference(&node, LATE_KEY).await, None);
@@ -143,7 +143,7 @@ mod tests {
         let (node, shard) = house.start(&config).await;
         let key = "sim.done-REJECT_CARD_PAYMENT.cancel-NOT_CANCELABLE_PAYMENT.1";
         let window = decline_long_ago(&node, &shard, key).await;
-        node.payments.reconcile(window, true, &|_| {}).await.expect("it is compared");
+        node.payments.reconcile_window(window, true, &|_| {}).await.expect("it is compared");
         assert_eq!(read_difference(&node, key).await.as_deref(), Some("CAPTURED_OTHERWISE"));
 
         // The provider refuses only once.

@@ -141,7 +141,7 @@ impl Payments for Services {
                 drop(teller.try_send(Ok(wire_event(Event::Progress(v1::ReconcileProgress { orders })))));
             };
             let reconcile = async {
-                let summary = payments.reconcile(window, request.repair, &progress).await?;
+                let summary = payments.reconcile_window(window, request.repair, &progress).await?;
                 if request.repair {
                     payments.review_differences(began_at).await?;
                 }

@@ -37,7 +37,7 @@ impl DeadlineTimer {
     }
 
     /// Whether the timer has fired; then it is off until it is set again.
-    fn poll(&mut self, context: &mut Context<'_>) -> bool {
+    fn poll_fired(&mut self, context: &mut Context<'_>) -> bool {
         let rings = self.sleep.as_mut().is_some_and(|sleep| sleep.as_mut().poll(context).is_ready());
         if rings {
             self.sleep = None;
@@ -49,7 +49,7 @@ impl DeadlineTimer {
 impl Session {
     /// Sends a time-out for each command that is past its deadline.
     pub(super) fn poll_deadlines(&mut self, context: &mut Context<'_>) {
-        while self.deadline_timer.poll(context) {
+        while self.deadline_timer.poll_fired(context) {
             let now = Instant::now();
             for slot in self.in_flight.overdue_slots(now) {
                 self.expire_command(slot);

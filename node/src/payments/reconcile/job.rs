@@ -94,7 +94,7 @@ impl JobKind for ReconciliationJob {
             return end_step(unanswered, job.progress.clone());
         }
         let window = Window { from: Timestamp(from), to: Timestamp(to) };
-        let summary = self.payments.reconcile(window, true, &|_| {}).await?;
+        let summary = self.payments.reconcile_window(window, true, &|_| {}).await?;
         for finding in summary.findings {
             if finding.is_repaired {
                 continue;

@@ -96,7 +96,7 @@ impl Payments {
     ///
     /// # Errors
     /// The store or the provider does not answer, or the window has too many payments.
-    pub async fn reconcile(
+    pub async fn reconcile_window(
         self: &Arc<Self>,
         window: Window,
         repairs: bool,

@@ -43,8 +43,7 @@ struct ReadPosition {
 }
 
 impl Webhooks {
-    /// Reviews webhooks until it is dropped.
-    pub(crate) async fn run(self: Arc<Self>) {
+    pub(crate) async fn review_until_dropped(self: Arc<Self>) {
         let looks = self.open_webhooks().map(|row| {
             // The same as that of its receipt, which may have been by another node.
             let trace = TraceContext::named(&row.transmission_id);

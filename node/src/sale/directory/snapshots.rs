@@ -49,7 +49,7 @@ enum SnapshotError {
 ///
 /// # Errors
 /// When the operating system cannot start a thread.
-pub(crate) fn start(
+pub(crate) fn start_thread(
     store: Arc<dyn Store>,
     writer: Incarnation,
     mut asked: mpsc::Receiver<SnapshotRequest>,

@@ -83,8 +83,7 @@ enum WrittenPart {
 }
 
 impl Committer {
-    /// Commits batches until the task is dropped.
-    pub(crate) async fn run(self) {
+    pub(crate) async fn commit_until_dropped(self) {
         loop {
             let batches = self.lane.next_batches().await;
             let batch_count = batches.len();

@@ -66,7 +66,7 @@ async fn settle(node: &Node, lane: &Arc<Lane>, batches: Vec<ShardBatch>) {
     let (lane_of_it, writer) = (Arc::clone(lane), node.cluster.incarnation());
     let committer = Committer { lane: lane_of_it, store, writer, hooks, snapshot_every_entries: 50_000 };
     tokio::select! {
-        () = committer.run() => unreachable!("it goes on until it is dropped"),
+        () = committer.commit_until_dropped() => unreachable!("it goes on until it is dropped"),
         () = lane.wait_until_settled() => {}
     }
 }

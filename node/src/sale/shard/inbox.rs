@@ -257,7 +257,7 @@ impl Inbox {
     }
 
     /// Lets commands wait until [`Inbox::admit_callers`].
-    pub(super) fn suspend(&self) {
+    pub(super) fn suspend_callers(&self) {
         self.queues.lock().is_suspended = true;
     }
 

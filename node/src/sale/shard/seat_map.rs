@@ -78,7 +78,7 @@ impl SeatMapDelta {
     }
 
     /// One delta that does what these do, which follow each other. None if there are none.
-    fn join(deltas: &[&Self]) -> Option<Self> {
+    fn join_deltas(deltas: &[&Self]) -> Option<Self> {
         let (first, last) = (deltas.first()?, deltas.last()?);
         let (mut seats, mut free_seats) = (BTreeMap::new(), BTreeMap::new());
         for delta in deltas {
@@ -106,7 +106,7 @@ struct RecentDeltas {
 }
 
 impl RecentDeltas {
-    fn add(&mut self, delta: Arc<SeatMapDelta>) {
+    fn add_delta(&mut self, delta: Arc<SeatMapDelta>) {
         if self.published.len() == DELTAS_KEPT {
             self.published.pop_front();
         }
@@ -126,7 +126,7 @@ impl RecentDeltas {
         {
             return Some(Arc::clone(&self.published[next]));
         }
-        let joined = Arc::new(SeatMapDelta::join(&missed.collect::<Vec<_>>())?);
+        let joined = Arc::new(SeatMapDelta::join_deltas(&missed.collect::<Vec<_>>())?);
         self.joined.push(Arc::clone(&joined));
         Some(joined)
     }
@@ -224,7 +224,7 @@ impl SeatMapFeed {
             is_cancelled,
         }));
         let delta_bytes = delta.count_bytes();
-        recent.add(delta);
+        recent.add_delta(delta);
         drop(recent);
         let watchers = self.watchers.count_watchers();
         self.pause_ms.store(pause_ms(delta_bytes, watchers, time_of_round(watchers)), Ordering::Relaxed);
@@ -339,8 +339,8 @@ mod tests {
         let mut recent = RecentDeltas::default();
         let phases: Arc<[SalePhase]> = Arc::default();
         let first = delta(1, &[(3, 1), (9, 1)], &[(0, 8), (2, 5)]);
-        recent.add(Arc::new(SeatMapDelta { new_phases: Some(phases.clone()), ..first }));
-        recent.add(Arc::new(delta(2, &[(1, 3), (9, 0)], &[(2, 6)])));
+        recent.add_delta(Arc::new(SeatMapDelta { new_phases: Some(phases.clone()), ..first }));
+        recent.add_delta(Arc::new(delta(2, &[(1, 3), (9, 0)], &[(2, 6)])));
         let joined = recent.find_from(1).expect("it is kept");
         assert_eq!((joined.from_version, joined.version, joined.terms_revision), (1, 3, 2));
         assert_eq!(SeatChanges::new(joined.changes.clone()).collect::<Vec<_>>(), [(1, 3), (3, 1), (9, 0)]);
@@ -348,10 +348,10 @@ mod tests {
         assert_eq!(joined.new_phases, Some(phases));
         assert!(recent.find_from(1).is_some_and(|again| Arc::ptr_eq(&again, &joined)), "it is made once");
 
-        recent.add(Arc::new(delta(3, &[(4, 1)], &[])));
+        recent.add_delta(Arc::new(delta(3, &[(4, 1)], &[])));
         assert_eq!(recent.find_from(1).map(|joined| joined.version), Some(4));
         let many: Vec<_> = (0..JOINED_BYTES_MAX as u32).map(|seat| (seat, 4)).collect();
-        recent.add(Arc::new(delta(4, &many, &[])));
+        recent.add_delta(Arc::new(delta(4, &many, &[])));
         assert_eq!(recent.find_from(1).map(|next| next.version), Some(2));
         assert!(recent.find_from(0).is_none());
     }

@@ -8,7 +8,7 @@ impl Shard {
     /// finished, and its entries are with the lane, when this returns.
     pub(in crate::sale) fn suspend_shard(&self) {
         // Before the state is sealed: the actor refuses what it takes out afterwards.
-        self.inbox.suspend();
+        self.inbox.suspend_callers();
         self.seal_state();
     }
 
