@@ -373,7 +373,7 @@ pub(crate) struct KafkaTarget {
     /// Brokers to ask first, such as kafka-1:9092,kafka-2:9092. They speak plain text
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     pub(crate) brokers: Vec<String>,
-    /// Topic
+    /// The topic that the changes are written to
     #[arg(long)]
     pub(crate) topic: String,
     /// File that has the place in the stream up to which all is written. While it is not there, it begins with the first change

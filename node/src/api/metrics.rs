@@ -13,33 +13,19 @@ use crate::sale::shard::SaleFigures;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum CommandKind {
-    /// `Seating.HoldSeats`
     HoldSeats,
-    /// `Seating.HoldBestAvailable`
     HoldBestAvailable,
-    /// `Seating.ExtendHold`
     ExtendHold,
-    /// `Seating.ReleaseHold`
     ReleaseHold,
-    /// `Waitlist.JoinWaitlist`
     JoinWaitlist,
-    /// `Waitlist.LeaveWaitlist`
     LeaveWaitlist,
-    /// `Orders.PayHold`
     PayHold,
-    /// `Orders.BeginPayment`
     BeginPayment,
-    /// `Orders.RefundOrder`
     RefundOrder,
-    /// `Admin.BlockSeats`
     BlockSeats,
-    /// `Admin.UnblockSeats`
     UnblockSeats,
-    /// `Admin.PauseSale`
     PauseSale,
-    /// `Admin.ResumeSale`
     ResumeSale,
-    /// `Admin.DeletePerformance`
     DeletePerformance,
     /// A message of a session that is no valid command.
     Invalid,
@@ -127,13 +113,9 @@ pub struct Meters {
 /// A method whose streams last long.
 #[derive(Clone, Copy, Debug)]
 pub enum StreamKind {
-    /// `Seating.Session`
     Session,
-    /// `Seating.WatchSeatMap`
     WatchSeatMap,
-    /// `Waitlist.WatchOffers`
     WatchOffers,
-    /// `Changes.ReadChanges`
     ReadChanges,
 }
 

@@ -47,7 +47,7 @@ struct Filter {
 }
 
 impl CheckedRequest {
-    /// The `{performance}`.
+    /// Its id, without `performances/`.
     #[must_use]
     pub(crate) fn performance(&self) -> &str {
         &self.name["performances/".len()..self.id_end]

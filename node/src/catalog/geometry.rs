@@ -80,7 +80,6 @@ pub(super) fn mean_point(points: &[Point]) -> Point {
     Point { x: sum.x / count, y: sum.y / count }
 }
 
-/// Straight distance.
 pub(super) fn distance(from: Point, to: Point) -> f64 {
     (to.x - from.x).hypot(to.y - from.y)
 }

@@ -118,7 +118,7 @@ impl Payments {
     ) -> AwaitOutcome {
         let look = |shard: &Arc<Shard>| shard.start_time();
         let Ok(starts_at) = self.read_shard(performance, look).await else { return AwaitOutcome::Over };
-        // Who paid after the beginning would have missed it, and get nothing back. A start that has passed says nothing: the sale goes on
+        // A buyer who paid after the start would miss the show, and get nothing back. A start that has passed says nothing: the sale goes on
         // at the door.
         let starts_at = starts_at.filter(|starts_at| *starts_at > self.clock.now());
         let deadline = deposit.deadline.unwrap_or(NO_DEADLINE).min(starts_at.unwrap_or(NO_DEADLINE));

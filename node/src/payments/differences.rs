@@ -40,7 +40,7 @@ impl Payments {
             Comparison::Agree if facts.state == OrderStateName::Paying && !compared.is_found => {}
             // Nearly all orders agree, so the store is only called while there are differences.
             Comparison::Agree if !self.has_differences.load(Ordering::Relaxed) => {}
-            // What the provider does not find says nothing of a difference: the merchant account may be another one.
+            // A payment that the provider does not find ends no difference: it may be in another merchant account.
             Comparison::Agree if !compared.is_found => {
                 let known = self.retry_store(|| self.store.difference(&facts.payment.payment_key)).await;
                 if known.is_some_and(|known| &*known.kind == DifferenceKind::NotCompared.as_str()) {

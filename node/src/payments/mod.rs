@@ -230,7 +230,7 @@ impl Payments {
     /// Settles all payments and refunds that a shard's state has open. Called at every activation. An earlier run may have
     /// called the provider for them, so its records are read first.
     pub(crate) fn resume_tasks(self: &Arc<Self>, shard: &Arc<Shard>) {
-        // Whoever has the performance loaded did not begin them.
+        // These tasks do not belong to the trace of the call that loads the performance.
         let _traced = traces::enter(None);
         let id = &shard.performance().id;
         let (orders, refunds): (Vec<_>, Vec<_>) = shard.read_state(|state| {

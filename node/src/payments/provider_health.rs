@@ -85,7 +85,7 @@ mod tests {
             while health.failed_in_row.load(Ordering::Relaxed) < CALLS_MIN {
                 std::thread::yield_now();
             }
-            // What an answer does that gets the lock first.
+            // As if an answer had come and got the lock first.
             health.failed_in_row.store(0, Ordering::Relaxed);
         });
         assert!(health.since.lock().is_none());

@@ -86,7 +86,7 @@ struct LoopFlags {
     /// Session streams, or one call a command.
     #[arg(long, value_enum, default_value = "session")]
     mode: Mode,
-    /// Sessions.
+    /// How many sessions share the load.
     #[arg(long, default_value_t = 4)]
     sessions: usize,
     /// Write the report as JSON.

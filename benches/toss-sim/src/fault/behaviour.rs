@@ -55,7 +55,7 @@ pub struct Shares {
     pub reset_done: f64,
     /// An error, nothing done.
     pub error: f64,
-    /// An error, done.
+    /// An error, although the call was carried out.
     pub error_done: f64,
 }
 

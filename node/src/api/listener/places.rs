@@ -85,7 +85,7 @@ pub(super) struct Places {
 struct Taken {
     /// In no order. Each knows its index.
     strangers: Vec<Arc<Connection>>,
-    /// Likewise.
+    /// Kept in the same way as `strangers`.
     clients: Vec<Arc<Connection>>,
     nodes: usize,
     /// How many connections have been given a place so far.

@@ -208,7 +208,7 @@ impl Session {
             .authorise_caller(&self.origin.caller)
             .map_err(|status| Problem::from_caller_check(&status))?;
         if checked.buyer().is_none() {
-            // What administrators do is recorded, and that is done for unary calls.
+            // Changes by administrators must be recorded, and only unary calls are.
             return Err(Problem::invalid_field(
                 "buyer_id",
                 "required in a session; administrators give money back with a unary call of RefundOrder",

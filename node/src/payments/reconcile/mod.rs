@@ -32,7 +32,6 @@ use super::review::{REVIEW_MAX, ReviewOutcome, review_each};
 use super::{GatewayError, PaymentName, Payments, Window, paid_outside};
 use crate::sale::shard::read_order_state;
 
-/// Longest window.
 pub const WINDOW_MS_MAX: u64 = 31 * 24 * 3_600 * 1_000;
 /// Differences that are listed; further ones are only counted.
 const FINDINGS_MAX: usize = 10_000;

@@ -44,7 +44,7 @@ impl Directory {
             return Ok(shard);
         }
         loop {
-            // Who joins others needs no turn.
+            // Waiting for a load that has begun does not count against the limit of loads.
             let shard = if self.is_activating(id) {
                 self.activate_performance(id, None).await?
             } else {

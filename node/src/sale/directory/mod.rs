@@ -236,7 +236,7 @@ impl Directory {
         let mut records = 0;
         for shard in idle {
             records += shard.read_state(State::records);
-            // Who has found it a moment ago may not have sent the command yet.
+            // A caller that has just found the shard may not have sent its command yet.
             let is_wanted = shard.forget_interest();
             if records > records_max || !is_wanted && is_over(&shard) {
                 shard.send_to_actor(ShardMessage::Rest);
