@@ -111,6 +111,44 @@ test("a zoom shows seats where they are, and as they are now", async () => {
   assert.deepEqual(page.faults, []);
 });
 
+test("a window that grows shows the hall as large as it fits, and what changes in it", async () => {
+  await open({ browser: { viewport: { width: 360, height: 640 } } });
+  await element().evaluate(({ map }) => map.zoomBy(1.2));
+  await rest();
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await eventually("whole hall", () => element().evaluate(({ map }) => map.size.width > 1000 && map.view.scale === map.home));
+  await block([10]);
+  await eventually("plate around a dot", async () => (await readColor(10)) === "243 243 247");
+});
+
+test("a zoom shows nothing that was painted for an earlier one", async () => {
+  await open({ plan: "arena" });
+  await element().evaluate(({ map }) => map.zoomBy(1.8));
+  await rest();
+  await element().evaluate(({ map }) => map.showHall());
+  await rest();
+  const shown = await element().evaluate(({ map: { layers, view } }) => {
+    layers.markStale(null);
+    layers.draw({ ...view, scale: view.scale * 1.1 }, true, 0);
+    return layers.element.querySelectorAll("canvas").length;
+  });
+  assert.equal(shown, 1);
+});
+
+test("two fingers that drag, and hardly zoom, have a sharp picture to the edge", async () => {
+  await open({ plan: "arena" });
+  await element().evaluate(({ map }) => map.zoomBy(8.2));
+  await rest();
+  const sharp = await element().evaluate(({ map: { layers, view } }) => {
+    const frames = Array.from({ length: 90 }, (_, frame) => {
+      layers.draw({ ...view, scale: view.scale * 1.003 ** frame, x: view.x + (frame * 12) / view.scale }, true, 0);
+      return layers.enlargement;
+    });
+    return frames.filter(enlargement => enlargement < 2).length;
+  });
+  assert.ok(sharp > 60, `only ${sharp} of 90 frames are sharp`);
+});
+
 test("colours of a page may be in oklch(), depend on the theme, and be translucent", async () => {
   await open();
   const { ground, plate, ink } = await page.evaluate(() => {

@@ -54,6 +54,8 @@ export const holdFor = (buyerId, seats) => house.seating.holdSeats({ performance
 export async function locate(seat) {
   let before;
   return eventually("map at rest", async () => {
+    // On a busy machine a flight may stand still between two looks.
+    if (await page.evaluate(() => document.querySelector("earlybird-seat-map").map.flight)) return false;
     const at = await page.evaluate(each => document.querySelector("earlybird-seat-map").map.locate(each), seat);
     const top = await page.evaluate(() => document.querySelector("earlybird-seat-map").map.surface.getBoundingClientRect().top);
     const isResting = before && Math.abs(before[0] - at[0]) + Math.abs(before[1] - at[1]) < 0.01;

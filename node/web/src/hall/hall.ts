@@ -69,8 +69,8 @@ export interface Hall {
   grid: Grid;
 }
 
-/** Space around the outermost seats, in units of the plan. */
-const MARGIN = 40;
+/** Space around the outermost seats, in parts of the distance of neighbours: room for plates and the letters of rows. */
+const MARGIN = 1.6;
 
 /** Builds a hall of rows in the order of their seats' indexes. */
 export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[] = []): Hall {
@@ -93,7 +93,7 @@ export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[]
   const blocks = runs.map(run => ({ ...run, ...measureBlock(run, x, y, pitch) }));
   const block = new Uint16Array(count);
   blocks.forEach((each, index) => block.fill(index, each.first, each.end));
-  const box = surround(blocks, areas);
+  const box = surround(blocks, areas, pitch * MARGIN);
   return {
     count, x, y, cos, sin, category, block, row, number, categories, blocks, areas, box, pitch,
     wheelchair: findWheelchairPlaces(blocks, category, categories),
@@ -132,13 +132,13 @@ function splitIntoBlocks(rows: RowPlaces[]): Pick<Block, "name" | "first" | "end
   return blocks;
 }
 
-function surround(blocks: Block[], areas: Area[]): Box {
+function surround(blocks: Block[], areas: Area[], margin: number): Box {
   const corners = [
     ...blocks.flatMap(({ box: [left, top, right, bottom] }) => [[left, top], [right, bottom]]),
     ...areas.flatMap(({ box: [left, top, right, bottom] }) => [[left, top], [right, bottom]]),
   ];
   const [left, top, right, bottom] = boxAround(corners.map(corner => corner[0]), corners.map(corner => corner[1]));
-  return [left - MARGIN, top - MARGIN, right + MARGIN, bottom + MARGIN];
+  return [left - margin, top - margin, right + margin, bottom + margin];
 }
 
 /** The seat nearest to a point, at most `reach` away; -1 when there is none. */

@@ -12,6 +12,8 @@ import { findPivot, zoomAround, type Size, type View } from "./view";
 
 /** A drag finds the tiles painted that it reaches within so many frames. */
 const FRAMES_AHEAD = 6;
+/** Two fingers that drag also zoom. The same mosaic serves them until it is enlarged or reduced so many times. */
+const DRAGGED_ZOOM_MAX = 1.5;
 /** While the picture moves, changes of seats wait so long. */
 const CHANGE_DELAY_MS = { dragged: 300, zoomed: 1_000 };
 /** A step with more pixels would be finished when the zoom has passed it. */
@@ -24,6 +26,7 @@ interface Zoom {
   pivot: [number, number];
   /** 1 towards the seats, -1 away from them. */
   direction: number;
+  since: number;
 }
 
 export class Layers {
@@ -64,13 +67,19 @@ export class Layers {
   /** Paints for as long as there is time, and shows the view. Returns whether all is as it should be. */
   draw(view: View, isMoving: boolean, until: number): boolean {
     const { before, size } = this;
+    const now = performance.now();
     // Between two notches of a wheel the view stands still, and is being zoomed all the same.
-    if (!isMoving || view.x !== before.x || view.y !== before.y) this.zoom = null;
-    if (isMoving && view.scale !== before.scale) this.zoom = { pivot: findPivot(before, view, size), direction: Math.sign(view.scale - before.scale) };
+    if (!isMoving || view.scale !== before.scale || Math.hypot(view.x - before.x, view.y - before.y) * view.scale > 0.01) {
+      const pivot = isMoving ? findPivot(before, view, size) : null;
+      this.zoom = pivot && { pivot, direction: Math.sign(view.scale - before.scale), since: this.zoom?.since ?? now };
+    }
+    const isWhole = isSameScale(view.scale, this.whole.scale);
+    // Mosaics that are not kept up to date must not be seen again.
+    if (isWhole || (this.zoom && now - this.zoom.since > CHANGE_DELAY_MS.zoomed)) this.exact = this.former = null;
 
     let isDone = false;
     const budget = { until, ageMs: isMoving ? CHANGE_DELAY_MS[this.zoom ? "zoomed" : "dragged"] : 0 };
-    if (isSameScale(view.scale, this.whole.scale)) isDone = this.whole.paint(view, size, budget);
+    if (isWhole) isDone = this.whole.paint(view, size, budget);
     else if (this.zoom) this.paintSteps(view, this.zoom, budget);
     else isDone = this.paintExact(view, isMoving, budget);
     this.before = view;
@@ -83,7 +92,8 @@ export class Layers {
 
   private paintExact(view: View, isMoving: boolean, budget: Budget): boolean {
     const { size } = this;
-    if (!this.exact || !isSameScale(view.scale, this.exact.scale)) {
+    const fits = ({ scale }: Mosaic) => (isMoving ? Math.max(scale / view.scale, view.scale / scale) < DRAGGED_ZOOM_MAX : isSameScale(scale, view.scale));
+    if (!this.exact || !fits(this.exact)) {
       [this.former, this.exact] = [this.exact, new Mosaic(this.painter, view.scale, this.density)];
     }
     const { exact } = this;
@@ -129,7 +139,8 @@ export class Layers {
 
   /** What is shown, from the bottom: the best layer that covers the view, and better ones that cover a part of it. */
   private stackLayers(view: View): Layer[] {
-    const rank = (layer: Layer) => (isSameScale(layer.scale, view.scale) ? view.scale * 2 : layer.scale);
+    // The layer that is kept up to date lies over all others.
+    const rank = (layer: Layer) => (!this.zoom && layer === (this.exact ?? this.whole) ? Infinity : layer.scale);
     const usable = this.all.filter(layer => layer === this.whole || layer.scale < view.scale * 2).sort((a, b) => rank(a) - rank(b));
     const [base, ...better] = usable.slice(usable.findLastIndex(layer => layer === this.whole || layer.covers(view, this.size)));
     // Without a graphics card, a board over another one takes long to draw. It is worth that only over a coarse one.

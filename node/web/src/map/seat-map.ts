@@ -215,7 +215,7 @@ export class SeatMap {
     this.home = this.fit(this.options.hall.box).scale;
     this.layers = null;
     // A sheet that grows beside the map must not throw the buyer back to the whole hall.
-    if (wasWhole) this.showHall(false);
+    if (wasWhole || scale < this.home) this.showHall(false);
     else this.go(centerOn(middle[0], middle[1], scale, this.size), Boolean(this.flight));
     // To wait for the next frame would show the old picture in the new size.
     this.draw(performance.now());

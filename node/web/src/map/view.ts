@@ -39,10 +39,10 @@ export function zoomAround(view: View, scale: number, px: number, py: number): V
   return { scale, x: view.x + px / view.scale - px / scale, y: view.y + py / view.scale - py / scale };
 }
 
-/** The pixel around which one view is zoomed into another, or the nearest one of the map. Their scales must differ. */
-export function findPivot(from: View, to: View, { width, height }: Size): [number, number] {
-  const find = (moved: number, length: number) => Math.max(0, Math.min(length, moved / (1 / from.scale - 1 / to.scale) || 0));
-  return [find(to.x - from.x, width), find(to.y - from.y, height)];
+/** The pixel around which one view is zoomed into another. None if it is not on the map: then the view is rather dragged than zoomed. */
+export function findPivot(from: View, to: View, { width, height }: Size): [number, number] | null {
+  const [x, y] = [to.x - from.x, to.y - from.y].map(moved => moved / (1 / from.scale - 1 / to.scale));
+  return x >= 0 && x <= width && y >= 0 && y <= height ? [x, y] : null;
 }
 
 /** The view at `progress` (0 to 1) of a flight. It zooms by ratio, and moves so that the picture does not swing. */
