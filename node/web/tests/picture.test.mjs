@@ -4,13 +4,9 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, house, locate, open, openBlockOf, page, seatInSight } from "./seat-map.mjs";
+import { element, house, locate, open, openBlockOf, page, readPicture, rest, seatInSight } from "./seat-map.mjs";
 
-const readPicture = () => element().locator(".surface").screenshot();
 const block = seats => house.admin.blockSeats({ performance: house.performance, seats, requestId: randomUUID() });
-
-/** Waits until the map has nothing more to paint. */
-const rest = () => eventually("map at rest", () => page.evaluate(() => !document.querySelector("earlybird-seat-map").map.frame));
 
 /** The colour on the screen in a seat, above its number: red, green and blue. */
 async function readColor(seat) {

@@ -50,6 +50,11 @@ export const shows = text => element().locator(".panel, .bar").getByText(text).f
 export const hears = text => eventually(`"${text}" to hear`, async () => text.test(await element().locator(".spoken").textContent()));
 export const holdFor = (buyerId, seats) => house.seating.holdSeats({ performance: house.performance, buyerId, seats, requestId: randomUUID() });
 
+/** Waits until the map has nothing more to paint. */
+export const rest = () => eventually("map at rest", () => page.evaluate(() => !document.querySelector("earlybird-seat-map").map.frame));
+
+export const readPicture = () => element().locator(".surface").screenshot();
+
 /** Where a seat is on the page, once the map rests. */
 export async function locate(seat) {
   let before;

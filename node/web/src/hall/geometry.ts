@@ -23,7 +23,7 @@ export function lineUp(rows: Row[], x: Float32Array, y: Float32Array) {
       after = seat + 1 < end ? distance(x[seat + 1] - x[seat], y[seat + 1] - y[seat]) : Infinity;
       if (before === Infinity && after === Infinity) continue;
       // A sample is enough for what is usual.
-      if (seat % 7 === 0 && after !== Infinity) gaps.push(after);
+      if (seat % 7 === 0 && after > 0 && after !== Infinity) gaps.push(after);
       // Across an aisle a curved row has another direction, so only near neighbours count.
       const from = before < after * AISLE ? seat - 1 : seat;
       const to = after < before * AISLE ? seat + 1 : seat;

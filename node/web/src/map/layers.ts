@@ -46,10 +46,11 @@ export class Layers {
   /** The step that is being painted, out of sight. */
   private draft: { step: number; board: Board } | null = null;
 
-  /** Paints the whole hall at once. `home` is the view that shows it. */
-  constructor(private readonly painter: Painter, home: View, private readonly size: Size, private readonly density: number) {
+  /** Paints the whole hall at once. `home` is the view that shows it. `onLoss` is told when the browser has thrown all pixels away. */
+  constructor(private readonly painter: Painter, home: View, private readonly size: Size, readonly density: number, onLoss: () => void) {
     this.before = home;
     this.whole = new Board(painter, home, size, density);
+    this.whole.canvas.addEventListener("contextrestored", onLoss);
     this.whole.paint(home, size, { until: Infinity, ageMs: 0 });
   }
 

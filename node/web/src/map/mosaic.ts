@@ -17,6 +17,8 @@ export class Mosaic extends Layer {
   constructor(painter: Painter, scale: number, density: number) {
     super(painter, scale, density);
     this.element.style.cssText = LAYER_STYLE;
+    // Not at the origin of the plan, which may be further away than a page can lay out.
+    [this.left, this.top] = painter.hall.box.map(at => Math.floor(at * this.resolution));
   }
 
   /** Calls `take` with the place of each tile of a view, until it returns false. */
@@ -53,7 +55,7 @@ export class Mosaic extends Layer {
       canvas.style.cssText = `position:absolute;left:${left}px;top:${top}px;width:${TILE_PX}px;height:${TILE_PX}px;contain:strict`;
       this.canvases.set(tile, this.element.appendChild(canvas));
     }
-    this.painter.paint(this.scratch, 0, 0, { left, top, scale: this.resolution }, this.holes, this.density);
+    this.painter.paint(this.scratch, 0, 0, { left: this.left + left, top: this.top + top, scale: this.resolution }, this.holes, this.density);
     // Not a context to draw with: each of those costs something in every frame, also while it stays as it is.
     canvas.getContext("bitmaprenderer", { alpha: false })!.transferFromImageBitmap(this.scratch.canvas.transferToImageBitmap());
   }

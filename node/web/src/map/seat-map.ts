@@ -8,7 +8,7 @@ import { Layers } from "./layers";
 import { Painter } from "./painter";
 import { Sheet, type Pen } from "./sheet";
 import type { Skin } from "./style";
-import { centerOn, fitBox, flyBetween, zoomAround, type Inset, type Size, type View } from "./view";
+import { centerOn, fitBox, flyBetween, keepInSight, zoomAround, type Inset, type Size, type View } from "./view";
 
 /** How long a flight takes. */
 const FLIGHT_MS = 420;
@@ -63,7 +63,6 @@ export class SeatMap {
   private layers: Layers | null = null;
   /** The scale at which the whole hall fits. */
   private home = 1;
-  private density = 1;
   private frame = 0;
   private movedAt = 0;
   private restTimer = 0;
@@ -97,6 +96,10 @@ export class SeatMap {
 
   set skin(skin: Skin) {
     this.painter.skin = skin;
+    this.paintAnew();
+  }
+
+  private paintAnew() {
     this.layers = null;
     this.redraw();
   }
@@ -179,9 +182,9 @@ export class SeatMap {
   }
 
   private zoomTo(wanted: number, x: number, y: number, isFlight: boolean) {
-    const { pitch } = this.options.hall;
+    const { box, pitch } = this.options.hall;
     const scale = Math.min(Math.max(wanted, this.home), Math.max(SEAT_PX.max / pitch, this.home));
-    this.go(scale === this.home ? this.fit(this.options.hall.box) : zoomAround(this.view, scale, x, y), isFlight);
+    this.go(scale === this.home ? this.fit(box) : keepInSight(zoomAround(this.view, scale, x, y), this.size, box), isFlight);
   }
 
   private fit(box: Box): View {
@@ -211,7 +214,6 @@ export class SeatMap {
     const wasWhole = isFirst || scale < this.home * 1.01;
     const middle = [x + this.size.width / 2 / scale, y + this.size.height / 2 / scale];
     this.size = { width, height };
-    this.density = Math.min(2, devicePixelRatio || 1);
     this.home = this.fit(this.options.hall.box).scale;
     this.layers = null;
     // A sheet that grows beside the map must not throw the buyer back to the whole hall.
@@ -228,9 +230,11 @@ export class SeatMap {
     if (this.flight) this.fly(now);
     const start = performance.now();
     const { hall, labels, drawOver } = this.options;
-    const { density, isMoving, marks, picture, rowLetters, size, skin, view } = this;
-    if (!this.layers) {
-      this.layers = new Layers(this.painter, this.fit(hall.box), size, density);
+    const { isMoving, marks, picture, rowLetters, size, skin, view } = this;
+    // The window may have been moved to another screen.
+    const density = Math.min(2, devicePixelRatio || 1);
+    if (this.layers?.density !== density) {
+      this.layers = new Layers(this.painter, this.fit(hall.box), size, density, () => this.paintAnew());
       picture.style.background = skin.ground;
       picture.replaceChildren(this.layers.element, marks.canvas, rowLetters.canvas);
     }
@@ -258,7 +262,7 @@ export class SeatMap {
     listenToGestures(this.surface, {
       drag: (dx, dy) => {
         const { scale, x, y } = this.view;
-        this.go({ scale, x: x - dx / scale, y: y - dy / scale }, false);
+        this.go(keepInSight({ scale, x: x - dx / scale, y: y - dy / scale }, this.size, this.options.hall.box), false);
       },
       zoom: (factor, x, y) => this.zoomTo(this.view.scale * factor, x, y, false),
       press: (x, y, isTouch) => this.press(x, y, isTouch),

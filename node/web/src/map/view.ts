@@ -34,6 +34,12 @@ export function centerOn(x: number, y: number, scale: number, size: Size): View 
   return { scale, x: x - size.width / 2 / scale, y: y - size.height / 2 / scale };
 }
 
+/** The nearest view in which a box reaches into the middle third. */
+export function keepInSight({ scale, x, y }: View, { width, height }: Size, [left, top, right, bottom]: Box): View {
+  const limit = (at: number, from: number, to: number, third: number) => Math.max(from - 2 * third, Math.min(to - third, at));
+  return { scale, x: limit(x, left, right, width / 3 / scale), y: limit(y, top, bottom, height / 3 / scale) };
+}
+
 /** Another scale, with the place under the pixel `px`, `py` where it was. */
 export function zoomAround(view: View, scale: number, px: number, py: number): View {
   return { scale, x: view.x + px / view.scale - px / scale, y: view.y + py / view.scale - py / scale };
