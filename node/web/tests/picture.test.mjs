@@ -145,6 +145,22 @@ test("two fingers that drag, and hardly zoom, have a sharp picture to the edge",
   assert.ok(sharp > 60, `only ${sharp} of 90 frames are sharp`);
 });
 
+test("a machine that paints one tile a frame paints ahead of a drag, however many seats change", async () => {
+  await open({ plan: "arena" });
+  await element().evaluate(({ map }) => map.zoomBy(8.2));
+  await rest();
+  const blurred = await element().evaluate(({ map: { layers, view } }) => {
+    const frames = Array.from({ length: 90 }, (_, frame) => {
+      layers.markStale(null);
+      layers.draw({ ...view, x: view.x + (frame * 12) / view.scale }, true, 0);
+      return layers.enlargement;
+    });
+    // Nobody foresees where it begins to go.
+    return frames.slice(10).filter(enlargement => enlargement > 1).length;
+  });
+  assert.equal(blurred, 0);
+});
+
 test("colours of a page may be in oklch(), depend on the theme, and be translucent", async () => {
   await open();
   const { ground, plate, ink } = await page.evaluate(() => {

@@ -11,7 +11,7 @@ import type { Painter } from "./painter";
 import { findPivot, zoomAround, type Size, type View } from "./view";
 
 /** A drag finds the tiles painted that it reaches within so many frames. */
-const FRAMES_AHEAD = 6;
+const FRAMES_AHEAD = 10;
 /** Two fingers that drag also zoom. The same mosaic serves them until it is enlarged or reduced so many times. */
 const DRAGGED_ZOOM_MAX = 1.5;
 /** While the picture moves, changes of seats wait so long. */
@@ -99,13 +99,13 @@ export class Layers {
     }
     const { exact } = this;
     const wasCovered = exact.covers(view, size);
-    const isDone = exact.paint(view, size, budget);
+    // Tiles that a drag is about to reach come before changes of seats, or a slow machine would never get to them during a sale.
+    const ahead = this.lookAhead(view);
+    const isShort = isMoving && !(wasCovered && exact.covers(ahead, size));
+    const isDone = isShort ? exact.paint(wasCovered ? ahead : view, size, { ...budget, ageMs: Infinity }) : exact.paint(view, size, budget);
     if (wasCovered || isDone) this.former = null;
-    // One more tile of what a drag shows next: ahead of a picture that moves, all around one that rests.
-    if (wasCovered && isDone && performance.now() < budget.until) {
-      const next: [View, Size] = isMoving ? [this.lookAhead(view), size] : exact.widenView(view, size);
-      exact.paint(...next, { until: 0, ageMs: isMoving ? Infinity : 0 });
-    }
+    // One more tile around a picture that rests, for the next drag.
+    if (!isMoving && wasCovered && isDone && performance.now() < budget.until) exact.paint(...exact.widenView(view, size), { ...budget, until: 0 });
     exact.trim(view, size);
     return isDone;
   }
