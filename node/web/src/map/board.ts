@@ -1,6 +1,6 @@
-// A layer of one canvas, as large as the map. Its tiles cost a third of a mosaic's, since the browser has no element and no memory to make for each.
+// A layer of one canvas, as large as the map. Its tiles cost less than a mosaic's, since the browser has no element and no memory to make for each.
 
-import { keyOf, Layer, LAYER_STYLE, STEP_PX, type Tile } from "./layer";
+import { keyOf, Layer, LAYER_STYLE, TILE_STRIDE_PX, type Tile } from "./layer";
 import type { Painter } from "./painter";
 import type { Size, View } from "./view";
 
@@ -19,8 +19,8 @@ export class Board extends Layer {
     const [width, height] = [size.width, size.height].map(length => Math.ceil(length * density) + 2 * MARGIN_PX);
     this.canvas = new OffscreenCanvas(width, height);
     this.context = this.canvas.getContext("2d", { alpha: false })!;
-    for (let line = 0; line * STEP_PX < height; line++) {
-      for (let column = 0; column * STEP_PX < width; column++) this.tiles.set(keyOf(column, line), { column, line, paintedAt: 0, isStale: false });
+    for (let line = 0; line * TILE_STRIDE_PX < height; line++) {
+      for (let column = 0; column * TILE_STRIDE_PX < width; column++) this.tiles.set(keyOf(column, line), { column, line, paintedAt: 0, isStale: false });
     }
   }
 
@@ -35,7 +35,7 @@ export class Board extends Layer {
   }
 
   protected paintTile({ column, line }: Tile) {
-    const [x, y] = [column * STEP_PX, line * STEP_PX];
+    const [x, y] = [column * TILE_STRIDE_PX, line * TILE_STRIDE_PX];
     this.painter.paint(this.context, x, y, { left: this.left + x, top: this.top + y, scale: this.resolution }, this.holes, this.density);
     this.version++;
   }

@@ -6,7 +6,7 @@ import type { Holes } from "./raster";
 import type { Size, View } from "./view";
 
 /** From one tile to the next. They share a line of pixels, or a seam would show between enlarged ones. */
-export const STEP_PX = TILE_PX - 1;
+export const TILE_STRIDE_PX = TILE_PX - 1;
 /** What a seat and its line reach from its middle, in parts of the distance of neighbours. */
 const SEAT_REACH = 0.62;
 
@@ -107,8 +107,8 @@ export abstract class Layer {
 
   private markRect(x0: number, y0: number, x1: number, y1: number) {
     const { left, top } = this;
-    for (let column = Math.floor((x0 - left - 1) / STEP_PX); column * STEP_PX <= x1 - left; column++) {
-      for (let line = Math.floor((y0 - top - 1) / STEP_PX); line * STEP_PX <= y1 - top; line++) {
+    for (let column = Math.floor((x0 - left - 1) / TILE_STRIDE_PX); column * TILE_STRIDE_PX <= x1 - left; column++) {
+      for (let line = Math.floor((y0 - top - 1) / TILE_STRIDE_PX); line * TILE_STRIDE_PX <= y1 - top; line++) {
         const tile = this.tiles.get(keyOf(column, line));
         if (tile) tile.isStale = true;
       }

@@ -5,7 +5,7 @@
 //   steps   a board for each doubling of the scale, painted ahead of a zoom; dropped once it rests
 
 import { Board, Easel } from "./board";
-import { isSameScale, STEP_PX, type Budget } from "./layer";
+import { isSameScale, TILE_STRIDE_PX, type Budget } from "./layer";
 import { Mosaic } from "./mosaic";
 import type { Painter } from "./painter";
 import { findPivot, zoomAround, type Size, type View } from "./view";
@@ -19,7 +19,7 @@ const CHANGE_DELAY_MS = { dragged: 300, zoomed: 1_000 };
 /** A step with more pixels would be finished when the zoom has passed it. */
 const STEP_PIXELS_MAX = 2_000_000;
 
-type Layer = Board | Mosaic;
+type AnyLayer = Board | Mosaic;
 
 interface Zoom {
   /** The pixel that stays where it is. */
@@ -54,7 +54,7 @@ export class Layers {
     this.whole.paint(home, size, { until: Infinity, ageMs: 0 });
   }
 
-  private get all(): Layer[] {
+  private get all(): AnyLayer[] {
     return [this.whole, ...this.steps.values(), this.former, this.exact].filter(layer => layer !== null);
   }
 
@@ -99,10 +99,10 @@ export class Layers {
     }
     const { exact } = this;
     const wasCovered = exact.covers(view, size);
-    // Tiles that a drag is about to reach come before changes of seats, or a slow machine would never get to them during a sale.
+    // Missing tiles come first in a drag: during a sale, stale ones would take all the time of a slow machine.
     const ahead = this.lookAhead(view);
-    const isShort = isMoving && !(wasCovered && exact.covers(ahead, size));
-    const isDone = isShort ? exact.paint(wasCovered ? ahead : view, size, { ...budget, ageMs: Infinity }) : exact.paint(view, size, budget);
+    const lacksTiles = isMoving && !(wasCovered && exact.covers(ahead, size));
+    const isDone = lacksTiles ? exact.paint(wasCovered ? ahead : view, size, { ...budget, ageMs: Infinity }) : exact.paint(view, size, budget);
     if (wasCovered || isDone) this.former = null;
     // One more tile around a picture that rests, for the next drag.
     if (!isMoving && wasCovered && isDone && performance.now() < budget.until) exact.paint(...exact.widenView(view, size), { ...budget, until: 0 });
@@ -111,7 +111,7 @@ export class Layers {
   }
 
   private lookAhead({ scale, x, y }: View): View {
-    const most = STEP_PX / scale / this.density;
+    const most = TILE_STRIDE_PX / scale / this.density;
     const ahead = (at: number, before: number) => at + Math.max(-most, Math.min(most, (at - before) * FRAMES_AHEAD));
     return { scale, x: ahead(x, this.before.x), y: ahead(y, this.before.y) };
   }
@@ -139,16 +139,16 @@ export class Layers {
   }
 
   /** What is shown, from the bottom: the best layer that covers the view, and better ones that cover a part of it. */
-  private stackLayers(view: View): Layer[] {
+  private stackLayers(view: View): AnyLayer[] {
     // The layer that is kept up to date lies over all others.
-    const rank = (layer: Layer) => (!this.zoom && layer === (this.exact ?? this.whole) ? Infinity : layer.scale);
+    const rank = (layer: AnyLayer) => (!this.zoom && layer === (this.exact ?? this.whole) ? Infinity : layer.scale);
     const usable = this.all.filter(layer => layer === this.whole || layer.scale < view.scale * 2).sort((a, b) => rank(a) - rank(b));
     const [base, ...better] = usable.slice(usable.findLastIndex(layer => layer === this.whole || layer.covers(view, this.size)));
     // Without a graphics card, a board over another one takes long to draw. It is worth that only over a coarse one.
     return [base, ...better.filter(layer => layer instanceof Mosaic || base.scale * 2 < view.scale)];
   }
 
-  private showStack(stack: Layer[], view: View) {
+  private showStack(stack: AnyLayer[], view: View) {
     let boards = 0;
     const elements = stack.map(layer => (layer instanceof Board ? (this.easels[boards++] ??= new Easel()).show(layer) : layer.element));
     for (const shown of [...this.element.children]) if (!elements.includes(shown as HTMLElement)) shown.remove();

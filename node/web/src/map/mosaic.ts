@@ -1,6 +1,6 @@
 // A layer with a canvas for each tile, so it grows to wherever it is dragged.
 
-import { keyOf, Layer, LAYER_STYLE, STEP_PX, type Tile } from "./layer";
+import { keyOf, Layer, LAYER_STYLE, TILE_STRIDE_PX, type Tile } from "./layer";
 import { TILE_PX, type Painter } from "./painter";
 import type { Size, View } from "./view";
 
@@ -23,7 +23,7 @@ export class Mosaic extends Layer {
 
   /** Calls `take` with the place of each tile of a view, until it returns false. */
   private visit(view: View, size: Size, take: (column: number, line: number) => boolean | void): boolean {
-    const [left, top, right, bottom] = this.locateView(view, size).map(at => Math.floor(at / STEP_PX));
+    const [left, top, right, bottom] = this.locateView(view, size).map(at => Math.floor(at / TILE_STRIDE_PX));
     for (let line = top; line <= bottom; line++) {
       for (let column = left; column <= right; column++) if (take(column, line) === false) return false;
     }
@@ -43,12 +43,12 @@ export class Mosaic extends Layer {
       tiles.push(this.tiles.get(key)!);
     });
     const [left, top, right, bottom] = this.locateView(view, size);
-    const away = ({ column, line }: Tile) => ((2 * column + 1) * STEP_PX - left - right) ** 2 + ((2 * line + 1) * STEP_PX - top - bottom) ** 2;
+    const away = ({ column, line }: Tile) => ((2 * column + 1) * TILE_STRIDE_PX - left - right) ** 2 + ((2 * line + 1) * TILE_STRIDE_PX - top - bottom) ** 2;
     return tiles.sort((a, b) => away(a) - away(b));
   }
 
   protected paintTile(tile: Tile) {
-    const [left, top] = [tile.column * STEP_PX, tile.line * STEP_PX];
+    const [left, top] = [tile.column * TILE_STRIDE_PX, tile.line * TILE_STRIDE_PX];
     let canvas = this.canvases.get(tile);
     if (!canvas) {
       canvas = this.spare.pop() ?? Object.assign(document.createElement("canvas"), { width: TILE_PX, height: TILE_PX });
@@ -62,7 +62,7 @@ export class Mosaic extends Layer {
 
   /** A view with one more tile on each side. */
   widenView({ scale, x, y }: View, { width, height }: Size): [View, Size] {
-    const more = STEP_PX / this.density;
+    const more = TILE_STRIDE_PX / this.density;
     return [{ scale, x: x - more / scale, y: y - more / scale }, { width: width + 2 * more, height: height + 2 * more }];
   }
 

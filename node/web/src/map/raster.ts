@@ -34,11 +34,11 @@ export function paintSeats(pixels: Pixels, hall: Hall, looks: Uint8Array, styles
   const unit = hall.pitch * scale;
   const height = data.length / width;
   for (const seats of hall.grid.find((left - unit) / scale, (top - unit) / scale, (left + width + unit) / scale, (top + height + unit) / scale)) {
-    paintRun(seats, pixels, hall, looks, styles, holes);
+    paintListedSeats(seats, pixels, hall, looks, styles, holes);
   }
 }
 
-function paintRun(seats: Uint32Array, { data, width, scale, left, top }: Pixels, hall: Hall, looks: Uint8Array, styles: SeatStyle[], holes: Holes) {
+function paintListedSeats(seats: Uint32Array, { data, width, scale, left, top }: Pixels, hall: Hall, looks: Uint8Array, styles: SeatStyle[], holes: Holes) {
   const unit = hall.pitch * scale;
   const height = (data.length / width) | 0;
   for (let at = 0; at < seats.length; at++) {
@@ -67,7 +67,7 @@ function isInHole(holes: Float32Array, block: number, x: number, y: number): boo
   return x > holes[at] && y > holes[at + 1] && x < holes[at + 2] && y < holes[at + 3];
 }
 
-/** Its edges are in fine steps, as whole numbers: with fractions it takes three times as long. */
+/** Its edges are in fine steps, as whole numbers: fractions are much slower. */
 function paintBox(data: Int32Array, width: number, left: number, top: number, right: number, bottom: number, { far, pixel }: SeatStyle) {
   for (let y = top; y < bottom; ) {
     const below = Math.min(bottom, (y | (FINE - 1)) + 1);
