@@ -35,11 +35,15 @@ pub(crate) fn give_back(
     seats: &[SeatIndex],
     former: BuyerSlot,
 ) -> Events {
+    let has_rests = state.settings().returns.rest_ms_max > Millis(0) && state.next_form() >= Form::V4;
+    // Of a cancelled performance, nothing is to be had any more.
+    let lets_rest = has_rests && state.cancelled_at.is_none() && !seats.is_empty();
+    if !lets_rest && state.waitlists.waiters() == 0 {
+        return Events::from_buf([cause]);
+    }
     let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
     promotion.former = Some((former, seats.len() as u32));
-    let lets_rest = state.settings().returns.rest_ms_max > Millis(0) && state.next_form() >= Form::V4;
-    // Of a cancelled performance, nothing is to be had any more.
-    if lets_rest && state.cancelled_at.is_none() && !seats.is_empty() {
+    if lets_rest {
         promotion.let_rest(seats);
     } else {
         promotion.offer_freed(seats);

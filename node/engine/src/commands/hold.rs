@@ -3,8 +3,6 @@
 //! The list of seats has passed `shape.rs` before: it is neither empty nor too long, and its seats exist and differ.
 //! Whether the sale is open was asked in `mod.rs`.
 
-use smallvec::smallvec;
-
 use super::over_time::Past;
 use crate::event::Events;
 use crate::state::seats::Claim;
@@ -19,9 +17,9 @@ pub(super) fn decide(
     require_free(state, seats)?;
     require_buyer_quota(state, buyer, seats.len() as u32)?;
     let past = Past::of(state, now, buyer);
-    past.require_moderation()?;
+    past.require_within_limits()?;
     past.require_none_barred(seats)?;
-    Ok(smallvec![held(state, now, buyer, Seats::from_slice(seats), None)])
+    Ok(Events::from_buf([held(state, now, buyer, Seats::from_slice(seats), None)]))
 }
 
 /// The event of a new hold of free seats. `together` tells whether best available found seats side by side; it is none if the
@@ -69,6 +67,8 @@ fn require_free(state: &State, seats: &[SeatIndex]) -> Result<(), Rejection> {
 
 #[cfg(test)]
 mod tests {
+    use smallvec::smallvec;
+
     use super::*;
     use crate::testing::{OPENS, Stage, hold, layout, seats, settings};
     use crate::{

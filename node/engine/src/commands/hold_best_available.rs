@@ -21,7 +21,7 @@ pub(super) fn decide(
     // Before the search, which is the expensive part. Enough free seats always make a choice, so the order does not show.
     require_buyer_quota(state, buyer, wish.count)?;
     let past = Past::of(state, now, buyer);
-    past.require_moderation()?;
+    past.require_within_limits()?;
     let barred = past.barred(|seat| state.seats.is_free(seat) && wish.admits(state, seat));
     if free - (barred.seats.len() as u32) < wish.count {
         return Err(barred.into_rejection());

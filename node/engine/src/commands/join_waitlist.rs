@@ -38,7 +38,7 @@ pub(super) fn decide(
     }
     check_limits(limits, buyer.map_or(0, |buyer| buyer.waits.len()), state.waiter_count(seat))?;
     let past = Past::of(state, now, name);
-    past.require_moderation()?;
+    past.require_within_limits()?;
     past.require_none_barred(&[seat])?;
     Ok(smallvec![Event::WaitlistJoined { seat, buyer: name.clone() }])
 }

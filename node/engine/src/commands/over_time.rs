@@ -28,7 +28,7 @@ impl<'s> Past<'s> {
     }
 
     /// Rejects a buyer who has sent too many commands within a minute, or let too much go unpaid within a day.
-    pub(super) fn require_moderation(&self) -> Result<(), Rejection> {
+    pub(super) fn require_within_limits(&self) -> Result<(), Rejection> {
         let Some(record) = self.record else { return Ok(()) };
         let (commands, next_minute) = record.commands(self.now);
         let next_day = record.since.plus(DAY);

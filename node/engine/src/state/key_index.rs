@@ -5,6 +5,7 @@
 //! W. Litwin, VLDB 1980).
 
 use std::hash::{BuildHasher, Hash};
+use std::hint::select_unpredictable;
 
 use foldhash::fast::FixedState;
 use hashbrown::HashTable;
@@ -24,6 +25,8 @@ const KEYS_PER_TABLE: usize = 16_384;
 pub(crate) struct KeyIndex {
     /// At least one.
     tables: Vec<Shareable<HashTable<Indexed>>>,
+    /// The bits that the numbers of the tables need.
+    mask: usize,
     keys: usize,
     hasher: FixedState,
 }
@@ -49,8 +52,15 @@ pub(crate) trait Key: Hash {
     }
 }
 
-impl Key for BuyerId {}
 impl Key for RequestId {}
+
+impl Key for BuyerId {
+    /// The same hash as that of the id itself, without a call into another crate.
+    #[inline]
+    fn hash_by(&self, hasher: &FixedState) -> u32 {
+        hasher.hash_one(self.0.as_str()) as u32
+    }
+}
 
 impl Key for HoldId {
     /// Holds are made in the order of their numbers, and mostly end so. So eight that follow each other stand side by side, in one line of the
@@ -63,7 +73,7 @@ impl Key for HoldId {
 
 impl KeyIndex {
     pub(crate) fn new(seed: u64) -> Self {
-        Self { tables: vec![Shareable::default()], keys: 0, hasher: FixedState::with_seed(seed) }
+        Self { tables: vec![Shareable::default()], mask: 0, keys: 0, hasher: FixedState::with_seed(seed) }
     }
 
     fn indexed<K: Key>(&self, key: &K, slot: u32) -> Indexed {
@@ -71,39 +81,48 @@ impl KeyIndex {
     }
 
     /// The slot of `key`; `has_key` tells whether a slot's value has it.
+    #[inline]
     pub(crate) fn find<K: Key>(&self, key: &K, has_key: impl Fn(u32) -> bool) -> Option<u32> {
+        // In the burst of an on-sale nobody has paid yet, or given anything back.
+        if self.keys == 0 {
+            return None;
+        }
         let wanted = self.indexed(key, 0);
-        let table = &self.tables[table_of(wanted.hash, self.tables.len())];
+        let table = &self.tables[table_of(wanted.hash, self.tables.len(), self.mask)];
         let found = table.find(wanted.wide_hash(), |other| other.hash == wanted.hash && has_key(other.slot));
         found.map(|found| found.slot)
     }
 
     /// Adds a key that is not there.
+    #[inline]
     pub(crate) fn insert<K: Key>(&mut self, key: &K, slot: u32) {
         if self.keys == self.tables.len() * KEYS_PER_TABLE {
             self.add_table();
         }
         let added = self.indexed(key, slot);
-        let table = table_of(added.hash, self.tables.len());
+        let table = table_of(added.hash, self.tables.len(), self.mask);
         self.tables[table].get_mut().insert_unique(added.wide_hash(), added, Indexed::wide_hash);
         self.keys += 1;
     }
 
     /// Adds a table, and moves the keys into it that belong there now: all of them are in one other table.
+    #[cold]
     fn add_table(&mut self) {
         let (added, count) = (self.tables.len(), self.tables.len() + 1);
+        self.mask = count.next_power_of_two() - 1;
         let source = self.tables[added - (1 << added.ilog2())].get_mut();
         let mut table = HashTable::with_capacity(source.len() / 2);
-        for moved in source.extract_if(|indexed| table_of(indexed.hash, count) == added) {
+        for moved in source.extract_if(|indexed| table_of(indexed.hash, count, self.mask) == added) {
             table.insert_unique(moved.wide_hash(), moved, Indexed::wide_hash);
         }
         self.tables.push(Shareable::Own(table));
     }
 
     /// Removes a key that is there.
+    #[inline]
     pub(crate) fn remove<K: Key>(&mut self, key: &K, slot: u32) {
         let removed = self.indexed(key, slot);
-        let table = table_of(removed.hash, self.tables.len());
+        let table = table_of(removed.hash, self.tables.len(), self.mask);
         let found = self.tables[table].get_mut().find_entry(removed.wide_hash(), |other| other.slot == slot);
         found.expect("a key is indexed as long as its slot lives").remove();
         self.keys -= 1;
@@ -121,13 +140,9 @@ impl KeyIndex {
 
 /// The table of a hash while there are `count` of them: by its bits as if their number were the next power of two, and by one
 /// bit less where that table is yet to come. Within a table the bits below count.
-fn table_of(hash: u32, count: usize) -> usize {
-    if count == 1 {
-        return 0;
-    }
-    let mask = count.next_power_of_two() - 1;
+fn table_of(hash: u32, count: usize, mask: usize) -> usize {
     let table = (hash >> 16) as usize & mask;
-    if table < count { table } else { table & (mask >> 1) }
+    select_unpredictable(table < count, table, table & (mask >> 1))
 }
 
 #[cfg(test)]

@@ -145,10 +145,6 @@ impl TrackRecords {
 
     /// The slot of a buyer's record. Use it before the next record begins, which may take that slot.
     pub(crate) fn slot_of(&self, buyer: &BuyerId) -> Option<u32> {
-        // Most sales are over before anybody gives anything back.
-        if self.queue.is_empty() {
-            return None;
-        }
         self.index.find(buyer, |slot| self.records.get(slot).buyer == *buyer)
     }
 
@@ -176,9 +172,9 @@ impl TrackRecords {
     }
 
     /// Changes the record of a slot. None if an earlier change has exceeded the limit of items, and the record was forgotten for that.
+    #[inline]
     pub(crate) fn change<T>(&mut self, slot: u32, change: impl FnOnce(&mut TrackRecord) -> T) -> Option<T> {
-        self.records.find(slot)?;
-        let record = self.records.get_mut(slot);
+        let record = self.records.find_mut(slot)?;
         let items = record.items();
         let outcome = change(record);
         self.items = self.items + record.items() - items;
@@ -198,6 +194,7 @@ impl TrackRecords {
     }
 
     /// Forgets what was done too long ago, oldest first. Deterministic, since it is part of `evolve`.
+    #[inline]
     pub(crate) fn forget_outdated(&mut self, now: Timestamp) {
         for _ in 0..FORGOTTEN_PER_ENTRY_MAX {
             if self.iter().next().is_none_or(|oldest| now.since(oldest.since) < DAY) {

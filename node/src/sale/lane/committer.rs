@@ -129,8 +129,8 @@ impl Committer {
         let mut backoff = Backoff::new(BACKOFF_MIN, BACKOFF_MAX);
         loop {
             // Repeated answers have no entry of their own: they only wait behind the entries before them.
-            let asks = batches.iter().any(|batch| batch.commands.is_empty());
-            if append.entries.is_empty() && !asks {
+            let probes_store = batches.iter().any(|batch| batch.commands.is_empty());
+            if append.entries.is_empty() && !probes_store {
                 return AppendOutcome::Committed;
             }
             crash_here_in_tests("lane-decided");
