@@ -22,11 +22,13 @@ use super::house::{Client, reason};
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// One hold of so many is kept; the others are released at once, so that the seats last.
 const KEPT_EVERY: usize = 16;
+/// The same while a test waits for holds that are kept.
+const KEPT_EVERY_WHILE_WANTED: usize = 3;
 /// A pause after a call that failed, as a client makes.
 const PAUSE: Duration = Duration::from_millis(20);
 /// For how long a crowd stays fast after it was last waited for, and its pause between two holds from then on.
 const HURRY: Duration = Duration::from_millis(500);
-const SLOW_PAUSE: Duration = Duration::from_millis(50);
+const SLOW_PAUSE: Duration = Duration::from_millis(150);
 
 /// A hold that was acknowledged, and never given back.
 #[derive(Clone, Debug)]
@@ -70,6 +72,7 @@ impl Done {
 struct Shared {
     stop: AtomicBool,
     kept: AtomicUsize,
+    wanted: AtomicUsize,
     waited_for_at: Mutex<Option<Instant>>,
 }
 
@@ -99,6 +102,7 @@ impl Crowd {
 
     /// Waits until so many holds are kept, for as long as further ones come: hundreds of them take thousands of calls.
     pub(crate) async fn until_acknowledged(&self, wanted: usize) {
+        self.shared.wanted.store(wanted, Ordering::Relaxed);
         loop {
             let kept = self.acknowledged();
             let has_more = async || {
@@ -154,9 +158,12 @@ impl CrowdBuyer {
             let name = format!("{}-{turn}", self.name);
             let held = self.client.hold(&self.performance, &name, &[seat], TIMEOUT).await;
             holds += usize::from(held.is_ok());
+            let is_wanted =
+                self.shared.kept.load(Ordering::Relaxed) < self.shared.wanted.load(Ordering::Relaxed);
+            let kept_every = if is_wanted { KEPT_EVERY_WHILE_WANTED } else { KEPT_EVERY };
             match held {
                 // By the holds and not by the turns: those may meet the same seats each time around.
-                Ok(hold) if holds % KEPT_EVERY == 1 => {
+                Ok(hold) if holds % kept_every == 1 => {
                     seats.pop();
                     self.keep(hold, seat);
                 }
