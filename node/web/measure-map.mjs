@@ -98,7 +98,7 @@ async function measure(browser, house, slowness) {
   await page.addInitScript(noteUsable);
   const session = await page.context().newCDPSession(page);
   await session.send("Emulation.setCPUThrottlingRate", { rate: slowness });
-  await page.goto(house.page());
+  await page.goto(house.page({ hasToken: true }));
   const [usableMs, completeMs] = await page.evaluate(() => window.usable);
   await sleep(1000);
   await page.evaluate(countChanges);

@@ -70,13 +70,14 @@ export function performances(visit, rows) {
   return layout(visit, { title: words.shows, body: html`<h1>${words.shows}</h1>${rows.length ? html`<ul class="shows">${rows.map(describe)}</ul>` : html`<p>${words.none}</p>`}` });
 }
 
-export const seats = (visit, { performance, buyer, server }) =>
+export const seats = (visit, { performance, buyer, server, token, lastsS }) =>
   layout(visit, {
     title: performance.displayName,
     isWide: true,
     script: html`<script type="module" src="/seats.js"></script><script type="module" src="/earlybird-seat-map.js"></script>`,
     body: html`<main class="seats"><h1 class="spoken">${performance.displayName}</h1>
-      <earlybird-seat-map server="${server}" performance="${performance.name}" buyer="${buyer}" time-zone="${visit.words.timeZone}">${head(visit.words)}</earlybird-seat-map></main>`,
+      <earlybird-seat-map server="${server}" performance="${performance.name}" buyer="${buyer}" token="${token}" token-lasts="${lastsS}"
+        time-zone="${visit.words.timeZone}">${head(visit.words)}</earlybird-seat-map></main>`,
   });
 
 const money = (words, { performance }, amount) => formatMoney(amount, performance.currencyCode, words.language);

@@ -196,15 +196,20 @@ async function listPerformances({ shop, words }) {
   return { body: pages.performances({ words }, [...rows.values()]) };
 }
 
+/** The first token comes with the page, so that the seat map need not ask for it. */
 async function showSeats({ shop, words, buyer }, name) {
   const performance = await shop.api.catalog.getPerformance({ name });
-  return { body: pages.seats({ words }, { performance, buyer, server: shop.browsers }) };
+  return { body: pages.seats({ words }, { performance, buyer, server: shop.browsers, ...(await createToken({ shop, buyer }, name)) }) };
+}
+
+async function openSession(visit, performance) {
+  return { type: "application/json", body: JSON.stringify(await createToken(visit, performance)) };
 }
 
 /** With this token the page acts for its buyer, in this performance, for some minutes. */
-async function openSession({ shop, buyer }, performance) {
+async function createToken({ shop, buyer }, performance) {
   const session = await shop.api.browsers.createBrowserSession({ performance, buyerId: buyer, origin: shop.url });
-  return { type: "application/json", body: JSON.stringify({ token: session.token, lastsS: Number(session.remaining.seconds) }) };
+  return { token: session.token, lastsS: Number(session.remaining.seconds) };
 }
 
 async function showPayment({ shop, words, buyer, form }, name) {

@@ -113,7 +113,8 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
     catalog: client(Catalog),
     orders: client(Orders),
     readMetrics: async () => (await fetch(`http://${node.http}/metrics`)).text(),
-    page: (attributes = {}) => `${shop.url}/?${new URLSearchParams({ performance, buyer: "ann", server: shop.node, ...attributes })}`,
+    /** With `hasToken` the page comes with its first token, as that of the shop does. */
+    page: ({ hasToken, ...attributes } = {}) => `${shop.url}/${hasToken ? "with-token" : ""}?${new URLSearchParams({ performance, buyer: "ann", server: shop.node, ...attributes })}`,
     /** Serves a page of the test's own. It has to come from a server: Chromium lets no other page call a node on this machine. */
     serve(html) {
       shop.ownPage = html;
@@ -140,6 +141,7 @@ async function openShop() {
     const { pathname, searchParams } = new URL(incoming.url, "http://localhost");
     const send = (type, body) => response.writeHead(200, { "content-type": type, "content-security-policy": POLICY(shop.node) }).end(body);
     if (pathname === "/") return send("text/html", PAGE(Object.fromEntries(searchParams)));
+    if (pathname === "/with-token") return send("text/html", PAGE({ ...Object.fromEntries(searchParams), token: await shop.openSession(searchParams.get("buyer")) }));
     if (pathname === "/session") return send("text/plain", await shop.openSession(searchParams.get("buyer")).catch(() => ""));
     if (pathname === "/own") return response.writeHead(200, { "content-type": "text/html" }).end(shop.ownPage);
     if (scripts[pathname]) return send("text/javascript", await scripts[pathname]());

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, open, page, readPicture, rest, shows } from "./seat-map.mjs";
+import { element, open, openBlockOf, page, readPicture, rest, shows } from "./seat-map.mjs";
 
 test("the map is painted anew when the browser has lost its pixels, or has more of them", async () => {
   await open();
@@ -53,8 +53,34 @@ test("tiles of a hall far from the origin of its plan lie side by side", async (
   await open({ change: ({ zones }) => zones.forEach(zone => (zone.position.x += 900_000)) });
   const overlaps = await element().evaluate(({ map: { layers }, state: { sale: { hall } } }) => {
     layers.draw({ scale: 50, x: hall.x[0], y: hall.y[0] }, false, Infinity);
-    const places = [...layers.exact.element.children].map(tile => `${tile.offsetLeft} ${tile.offsetTop}`);
+    const places = [...layers.exact.element.children].map(tile => JSON.stringify(tile.getBoundingClientRect()));
     return places.length - new Set(places).size;
   });
   assert.equal(overlaps, 0);
+});
+
+test("a long drag takes no more canvases than a short one, and leaves the picture that is painted anew", async () => {
+  await open({ plan: "arena" });
+  await openBlockOf(400);
+  await rest();
+  const canvases = await element().evaluate(({ map: { layers, view } }) => {
+    for (let turn = 0; turn < 2 * Math.PI; turn += 0.02) layers.draw({ ...view, x: view.x + 1_500 * Math.sin(turn), y: view.y + 900 * Math.sin(2 * turn) }, true, Infinity);
+    return layers.exact.element.children.length;
+  });
+  assert.ok(canvases <= 30, `${canvases} canvases`);
+  await element().evaluate(({ map }) => map.redraw());
+  await rest();
+  const dragged = await readPicture();
+  await element().evaluate(each => each.restyle());
+  await rest();
+  assert.ok(dragged.equals(await readPicture()));
+});
+
+test("there is a way back to the whole hall while its blocks are still shown", async () => {
+  await open({ plan: "arena" });
+  await element().evaluate(({ map }) => map.zoomBy(1.3));
+  await rest();
+  assert.ok(await element().evaluate(({ map }) => map.showsBlocks));
+  await element().getByRole("button", { name: "Whole hall" }).click();
+  await eventually("whole hall", () => element().evaluate(({ map }) => map.showsHall));
 });

@@ -39,9 +39,9 @@ beforeEach(() => {
   seatsRead = 0;
 });
 
-/** Loads the sale from a node that has these rows as a resource, or none. */
-async function open(rows) {
-  mock.method(globalThis, "fetch", async url => (rows && url === "https://node/v1/venues/club" ? Response.json({ rows }) : new Response("", { status: 404 })));
+/** Loads the sale from a node that has these bytes as a resource, or none. */
+async function open(places) {
+  mock.method(globalThis, "fetch", async url => (places && url === "https://node/v1/venues/club/places" ? new Response(places) : new Response("", { status: 404 })));
   return Sale.load(api, performance.name, "https://node/", new AbortController().signal);
 }
 
@@ -53,17 +53,18 @@ test("the states of a seat have the numbers of the API", async () => {
   assert.deepEqual({ ...states }, { ...SeatState });
 });
 
+const NAMES = JSON.stringify({ numberings: [["7"], ["1", "2"]], rows: [["Floor", "A", 1], ["Floor", "B", 0]] }).padEnd(100);
+const PLACES = new Blob([Uint32Array.of(NAMES.length), NAMES, Int32Array.of(100, 100, 500), Int32Array.of(0, 0, 100), Uint16Array.of(0, 0, 1)]);
+
 test("the hall is read as a plain resource", async () => {
-  const rows = [["A", ["1", "2"]], ["B", ["7"]]].map(([row, numbers], y) =>
-    ({ zone: "Floor", row, seats: numbers, categories: numbers.map(() => y), x: numbers.map(Number), y: numbers.map(() => y) }));
-  const { hall } = await open(rows);
+  const { hall } = await open(PLACES);
   assert.deepEqual([hall.row, hall.number, [...hall.category], [...hall.x]], [["A", "A", "B"], ["1", "2", "7"], [0, 0, 1], [1, 2, 7]]);
   assert.deepEqual(hall.blocks[0].rows, [{ label: "A", first: 0, end: 2 }, { label: "B", first: 2, end: 3 }]);
   assert.equal(seatsRead, 0);
 });
 
-test("without it the seats are listed", async () => {
-  assert.deepEqual(nameFirstSeat(await open()), firstSeat);
+test("without it, or with a broken one, the seats are listed", async () => {
+  for (const places of [null, "<html>", PLACES.slice(0, -2)]) assert.deepEqual(nameFirstSeat(await open(places)), firstSeat);
 });
 
 test("an open map follows pauses, new prices and the end of the sale", async () => {
@@ -88,4 +89,12 @@ test("an open map follows pauses, new prices and the end of the sale", async () 
   assert.ok(sale.isCancelled);
   assert.equal(sale.prices[0].amount, 2_000);
   assert.deepEqual([sale.amountOf(0), sale.amountOf(1)], [70, sale.prices[sale.hall.category[1]].amount]);
+});
+
+test("won are written as `Intl` writes them", async () => {
+  const { formatMoney } = await load("element/words.ts");
+  for (const amount of [0, 999, 1_000, 132_000, -132_000, Number.MAX_SAFE_INTEGER]) {
+    assert.equal(formatMoney(amount, "KRW", "en"), amount.toLocaleString("en", { style: "currency", currency: "KRW" }));
+    assert.equal(formatMoney(amount, "KRW", "ko"), `${amount.toLocaleString("ko")}원`);
+  }
 });

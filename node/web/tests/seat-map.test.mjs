@@ -185,10 +185,16 @@ test("a taken seat is waited for from the list as well, and given up", async () 
   await eventually("empty waitlist", async () => !(await house.waitlist.listWaitlistEntries({ parent: house.performance, buyerId: "ann" })).entries.length);
 });
 
-test("the hall comes as a plain resource", async () => {
-  await open();
+test("the hall comes as a plain resource, and is the one that the list of seats gives", async () => {
+  await open({ plan: "arena", change: ({ zones }) => (zones[1].position.x -= 5_000.25) });
   const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(entry => new URL(entry.name).pathname));
-  assert.ok(loaded.includes("/v1/venues/club") && !loaded.some(path => path.endsWith("/ListSeats")), loaded.join());
+  assert.ok(loaded.includes("/v1/venues/arena/places") && !loaded.some(path => path.endsWith("/ListSeats")), loaded.join());
+  const readHall = () => eventually("hall", () => element().evaluate(({ state }) =>
+    state && JSON.stringify(["x", "y", "category", "row", "number", "blocks"].map(list => [...state.sale.hall[list]]))));
+  const packed = await readHall();
+  await page.route("**/places", route => route.abort());
+  await page.reload();
+  assert.ok(packed === (await readHall()));
 });
 
 test("a seat that was given back a moment ago is left to others, and the page says for how long", async () => {

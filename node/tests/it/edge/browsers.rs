@@ -215,8 +215,13 @@ async fn seat_maps_and_venues_are_resources_for_caches() {
     let seats: usize = rows.flatten().map(|row| row["seats"].as_array().map_or(0, Vec::len)).sum();
     assert_eq!((status, count), (StatusCode::OK, seats));
     assert_eq!(read("/v1/venues/club", &format!("W/{tag}, \"x\"")).await.0, StatusCode::NOT_MODIFIED);
+    let (status, tag, places) = read("/v1/venues/club/places", "").await;
+    assert!(status == StatusCode::OK && places.contains("numberings"), "the two forms are kept apart");
+    assert_eq!(read("/v1/venues/club/places", &tag).await.0, StatusCode::NOT_MODIFIED);
 
-    for path in ["/v1/performances/none/seats", "/v1/venues/none", "/v1/venues/club/rows"] {
+    for path in
+        ["/v1/performances/none/seats", "/v1/venues/none", "/v1/venues/none/places", "/v1/venues/club/rows"]
+    {
         let answer = ask(&server, Method::GET, path, &[]).await;
         assert_eq!(
             (answer.status(), &answer.headers()["cache-control"]),

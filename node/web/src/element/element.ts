@@ -6,7 +6,7 @@
 import { SeatMap } from "../map/seat-map";
 import { SeatState } from "../seat-state";
 import { readTheme, spreadPrices, THEMES } from "../tokens";
-import { connect, createTransport, type Failure } from "./api";
+import { connect, createTransport, sleep, type Failure } from "./api";
 import { describeBar, describeZoom } from "./bar";
 import { Buyer } from "./buyer";
 import { money, nameSeat, nameState, type PanelState } from "./describe";
@@ -162,6 +162,9 @@ export class EarlybirdSeatMap extends HTMLElement {
       this.open(this.state);
       const clocks = setInterval(() => this.tick(), PANEL_MS);
       signal.addEventListener("abort", () => clearInterval(clocks));
+      // After the first picture, which their calls would delay.
+      await sleep(0);
+      if (signal.aborted) return;
       this.streams = new Streams(sale, buyer, { seats: seats => this.follow(seats), fail: failure => this.fail(failure) });
     } catch (error) {
       if (!signal.aborted) this.fail(error as Failure);
@@ -296,7 +299,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     const part = [this.panel, this.bar, this.list].find(each => each.contains(focused));
     update(this.panel, describePanel(state));
     if (!this.tip.hidden) showTip(this.tip, map, state, this.pointed);
-    update(this.bar, describeBar(state, map.showsBlocks || map.showsHall ? -1 : this.openBlock, map.showsBlocks, this.isList));
+    update(this.bar, describeBar(state, map, this.openBlock, this.isList));
     update(this.zoom, describeZoom(words));
     map.surface.setAttribute("aria-label", words.map);
     this.host.hidden = this.isList;

@@ -53,13 +53,13 @@ export class Overview {
       this.frameSize = { width, height };
       Object.assign(style, { width: `${width}px`, height: `${height}px` });
     }
-    style.transform = `translate(${(view.x - left) * scale}px, ${(view.y - top) * scale}px) scale(${width / this.frameSize.width}, ${height / this.frameSize.height})`;
+    style.transform = `translate(${Math.round((view.x - left) * scale)}px, ${Math.round((view.y - top) * scale)}px) scale(${width / this.frameSize.width}, ${height / this.frameSize.height})`;
   }
 
-  /** Paints the seats as they are now, if the picture is so old. */
+  /** Paints the seats as they are now, if the picture is so old. The first one is painted while it is hidden, or it would hold up the first zoom. */
   refresh(ageMs: number) {
     const now = performance.now();
-    if ((this.element.hidden && ageMs > 0) || now - this.paintedAt < ageMs) return;
+    if ((this.element.hidden && ageMs > 0 && this.paintedAt > 0) || now - this.paintedAt < ageMs) return;
     this.paintedAt = now;
     const { canvas, hall, looks, map: { skin }, part, scale } = this;
     const context = new OffscreenCanvas(1, 1).getContext("2d")!;

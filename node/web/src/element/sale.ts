@@ -4,9 +4,9 @@ import type { SeatMap as SeatMapMessage, SeatMapDelta } from "../api/earlybird/v
 import type { Performance, SalePause, Venue, VenueArea } from "../api/earlybird/v1/catalog_pb";
 import { boxAround } from "../hall/geometry";
 import { buildHall, type Area, type Hall, type RowPlaces } from "../hall/hall";
+import { unpackPlaces } from "../hall/places";
 import { SeatState } from "../seat-state";
 import { explain, readPages, sleep, type Api, type Failure } from "./api";
-import { formatMoney } from "./words";
 
 export interface Price {
   category: string;
@@ -24,6 +24,8 @@ const PAGE = 10_000;
 const PAGE_MS_MAX = 60_000;
 /** The seats are listed, if their rows take longer. */
 const ROWS_MS_MAX = 20_000;
+/** A hall that has not come by then is on a slow network. */
+const IDLE_MS = 200;
 const RETRY_MS = { first: 200, max: 5_000 };
 /** A page that has given no better token by then has none. */
 const REFUSALS_MAX = 6;
@@ -96,9 +98,9 @@ export class Sale {
         // With the states of the seats, or the first picture would show all of them as free.
         const [performance, seats] = await Promise.all([api.catalog.getPerformance({ name }), api.seating.getSeatMap({ performance: name })]);
         const coming = Promise.all([api.catalog.getVenue({ name: performance.venue }), server === null ? null : fetchRows(server, performance.venue)]);
-        // A browser takes long for the first number that it formats. Now it has nothing else to do.
-        setTimeout(formatMoney, 0, 0, "KRW", "en");
-        const [venue, rows] = await coming;
+        // A browser takes long to load its languages. If it has to wait anyway, it does so now, and not after the first picture.
+        const idle = setTimeout(() => new Intl.DateTimeFormat().format(), IDLE_MS);
+        const [venue, rows] = await coming.finally(() => clearTimeout(idle));
         const hall = buildHall(rows ?? (await listRows(api, venue)), venue.categories, venue.areas.map(readArea));
         return new Sale(api, performance, seats, venue, hall);
       } catch (error) {
@@ -213,8 +215,8 @@ export class Sale {
 /** Reads the rows of a venue as the plain resource that caches keep; null if it cannot be read. */
 async function fetchRows(server: string, venue: string): Promise<RowPlaces[] | null> {
   try {
-    const response = await fetch(`${server.replace(/\/$/, "")}/v1/${venue}`, { signal: AbortSignal.timeout(ROWS_MS_MAX) });
-    return response.ok ? ((await response.json()) as { rows: RowPlaces[] }).rows : null;
+    const response = await fetch(`${server.replace(/\/$/, "")}/v1/${venue}/places`, { signal: AbortSignal.timeout(ROWS_MS_MAX) });
+    return response.ok ? unpackPlaces(await response.arrayBuffer()) : null;
   } catch {
     return null;
   }

@@ -83,8 +83,8 @@ const en: Words = {
   opens: time => `The sale opens on ${time}.`,
   saleOver: "The sale is over.",
   offline: "There is no connection. You see the seats as they were.",
-  left: count => `${count.toLocaleString("en")} left`,
-  leftOf: (count, all) => `${count.toLocaleString("en")} of ${all.toLocaleString("en")} places left`,
+  left: count => `${groupDigits(count)} left`,
+  leftOf: (count, all) => `${groupDigits(count)} of ${groupDigits(all)} places left`,
   block: "Block",
   row: "Row",
   seat: "Seat",
@@ -176,8 +176,8 @@ const ko: Words = {
   opens: time => `${time}에 예매가 시작됩니다.`,
   saleOver: "예매가 끝났습니다.",
   offline: "연결이 끊겼습니다. 마지막으로 확인한 좌석 상태입니다.",
-  left: count => `${count.toLocaleString("ko")}석`,
-  leftOf: (count, all) => `전체 ${all.toLocaleString("ko")}석 중 ${count.toLocaleString("ko")}석 남음`,
+  left: count => `${groupDigits(count)}석`,
+  leftOf: (count, all) => `전체 ${groupDigits(all)}석 중 ${groupDigits(count)}석 남음`,
   block: "구역",
   row: "열",
   seat: "번호",
@@ -269,9 +269,13 @@ export function cacheFormat<Format>(key: string, make: () => Format): Format {
   return formats.get(key) as Format;
 }
 
+/** A whole number as both languages write it. Without `Intl`, whose first use would delay the first picture. */
+const groupDigits = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ",");
+
 /** An amount in minor units, as people write it: "₩132,000", "132,000원". */
 export function formatMoney(amount: number, currency: string, language: Language): string {
-  if (language === "ko" && currency === "KRW") return `${amount.toLocaleString("ko")}원`;
+  if (currency === "KRW" && language === "ko") return `${groupDigits(amount)}원`;
+  if (currency === "KRW" && amount >= 0) return `₩${groupDigits(amount)}`;
   const format = cacheFormat(`${language} ${currency}`, () => new Intl.NumberFormat(language, { style: "currency", currency }));
   return format.format(amount / 10 ** (format.resolvedOptions().maximumFractionDigits ?? 0));
 }

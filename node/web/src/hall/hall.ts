@@ -10,9 +10,9 @@ export interface RowPlaces {
   /** Their numbers. */
   seats: string[];
   /** Indexes into the categories of the hall. */
-  categories: number[];
-  x: number[];
-  y: number[];
+  categories: ArrayLike<number>;
+  x: ArrayLike<number>;
+  y: ArrayLike<number>;
 }
 
 /** A shape that is drawn beside the seats, such as the stage. */
@@ -81,13 +81,14 @@ export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[]
   const row = new Array<string>(count);
   const number = new Array<string>(count);
   let first = 0;
-  for (const places of rows) {
+  rows.forEach(places => {
     x.set(places.x, first);
     y.set(places.y, first);
     category.set(places.categories, first);
     row.fill(places.row, first, first + places.seats.length);
-    for (const label of places.seats) number[first++] = label;
-  }
+    for (let at = 0; at < places.seats.length; at++) number[first + at] = places.seats[at];
+    first += places.seats.length;
+  });
   const runs = splitIntoBlocks(rows);
   const { cos, sin, pitch } = lineUp(runs.flatMap(run => run.rows), x, y);
   const blocks = runs.map(run => ({ ...run, ...measureBlock(run, x, y, pitch) }));

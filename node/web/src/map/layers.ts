@@ -11,11 +11,11 @@ import type { Painter } from "./painter";
 import { findPivot, zoomAround, type Size, type View } from "./view";
 
 /** A drag finds the tiles painted that it reaches within so many frames. */
-const FRAMES_AHEAD = 10;
+const FRAMES_AHEAD = 7;
 /** Two fingers that drag also zoom. The same mosaic serves them until it is enlarged or reduced so many times. */
 const DRAGGED_ZOOM_MAX = 1.5;
 /** While the picture moves, changes of seats wait so long. */
-const CHANGE_DELAY_MS = { dragged: 300, zoomed: 1_000 };
+const CHANGE_DELAY_MS = 1_000;
 /** A step with more pixels would be finished when the zoom has passed it. */
 const STEP_PIXELS_MAX = 2_000_000;
 
@@ -76,10 +76,10 @@ export class Layers {
     }
     const isWhole = isSameScale(view.scale, this.whole.scale);
     // Mosaics that are not kept up to date must not be seen again.
-    if (isWhole || (this.zoom && now - this.zoom.since > CHANGE_DELAY_MS.zoomed)) this.exact = this.former = null;
+    if (isWhole || (this.zoom && now - this.zoom.since > CHANGE_DELAY_MS)) this.exact = this.former = null;
 
     let isDone = false;
-    const budget = { until, ageMs: isMoving ? CHANGE_DELAY_MS[this.zoom ? "zoomed" : "dragged"] : 0 };
+    const budget = { until, ageMs: isMoving ? CHANGE_DELAY_MS : 0 };
     if (isWhole) isDone = this.whole.paint(view, size, budget);
     else if (this.zoom) this.paintSteps(view, this.zoom, budget);
     else isDone = this.paintExact(view, isMoving, budget);
@@ -99,21 +99,24 @@ export class Layers {
     }
     const { exact } = this;
     const wasCovered = exact.covers(view, size);
+    const ahead = this.lookAhead(view, isMoving);
+    exact.keep(...ahead);
     // Missing tiles come first in a drag: during a sale, stale ones would take all the time of a slow machine.
-    const ahead = this.lookAhead(view);
-    const lacksTiles = isMoving && !(wasCovered && exact.covers(ahead, size));
-    const isDone = lacksTiles ? exact.paint(wasCovered ? ahead : view, size, { ...budget, ageMs: Infinity }) : exact.paint(view, size, budget);
+    const lacksTilesAhead = isMoving && wasCovered && !exact.covers(...ahead);
+    const isDone = lacksTilesAhead ? exact.paint(...ahead, { ...budget, ageMs: Infinity }) : exact.paint(view, size, budget);
     if (wasCovered || isDone) this.former = null;
     // One more tile around a picture that rests, for the next drag.
-    if (!isMoving && wasCovered && isDone && performance.now() < budget.until) exact.paint(...exact.widenView(view, size), { ...budget, until: 0 });
-    exact.trim(view, size);
+    if (!isMoving && wasCovered && isDone && performance.now() < budget.until) exact.paint(...ahead, { ...budget, until: 0 });
     return isDone;
   }
 
-  private lookAhead({ scale, x, y }: View): View {
-    const most = TILE_STRIDE_PX / scale / this.density;
-    const ahead = (at: number, before: number) => at + Math.max(-most, Math.min(most, (at - before) * FRAMES_AHEAD));
-    return { scale, x: ahead(x, this.before.x), y: ahead(y, this.before.y) };
+  /** The view, and what a drag comes to next. While the picture rests, that may be on any side. */
+  private lookAhead({ scale, x, y }: View, isMoving: boolean): [View, Size] {
+    const most = TILE_STRIDE_PX / this.density;
+    const reach = (moved: number) => (isMoving ? Math.max(0, Math.min(most, moved * scale * FRAMES_AHEAD)) : most / 2);
+    const [dx, dy] = [x - this.before.x, y - this.before.y];
+    const [left, top, right, bottom] = [-dx, -dy, dx, dy].map(reach);
+    return [{ scale, x: x - left / scale, y: y - top / scale }, { width: this.size.width + left + right, height: this.size.height + top + bottom }];
   }
 
   /** Paints the step of the view, or else the one that the zoom comes to next, or else what has changed in the picture. */

@@ -35,6 +35,8 @@ export class Painter {
   private readonly edge = new Path2D(`M0 0H${TILE_PX}V${TILE_PX}H0z`);
   private readonly plates: Shape[];
   private readonly areas: Shape[];
+  /** Of the names of areas, in parts of their size. */
+  private readonly textWidths = new Map<string, number>();
   /** None for a hall whose blocks have no names. */
   readonly names: BlockNames | null;
 
@@ -70,13 +72,18 @@ export class Painter {
     if (!text) return;
     const { hall, skin } = this;
     const size = Math.min(AREA_TEXT_MAX, Math.max(text.size, 13 / scale));
-    context.font = `600 ${size * scale}px ${skin.font}`;
-    const width = context.measureText(text.text).width / scale;
+    // Measured once: a browser is slow to make a font of a new size, and most names have no room at most scales.
+    if (!this.textWidths.has(text.text)) {
+      context.font = `600 ${AREA_TEXT_MAX}px ${skin.font}`;
+      this.textWidths.set(text.text, context.measureText(text.text).width / AREA_TEXT_MAX);
+    }
+    const width = this.textWidths.get(text.text)! * size;
     let hidesSeat = false;
     hall.grid.visit(text.x - width / 2, text.y - size / 2, text.x + width / 2, text.y + size / 2, seat => {
       hidesSeat ||= Math.abs(hall.x[seat] - text.x) < width / 2 && Math.abs(hall.y[seat] - text.y) < size / 2;
     });
     if (hidesSeat || width > box[2] - box[0]) return;
+    context.font = `600 ${Math.max(1, Math.floor(size * scale))}px ${skin.font}`;
     context.fillStyle = skin.stageInk;
     context.fillText(text.text, text.x * scale - left, (text.y + size * 0.04) * scale - top);
   }

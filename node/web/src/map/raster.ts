@@ -92,24 +92,31 @@ function paintRounded(
   const stroke = style.line * unit;
   // A turned square reaches further than half of its side.
   const reach = core * (Math.abs(cos) + Math.abs(sin)) + radius + 0.5;
+  const firstColumn = Math.max(0, Math.floor(x - reach));
   const lastColumn = Math.min(width - 1, Math.floor(x + reach));
   const lastLine = Math.min(height - 1, Math.floor(y + reach));
   for (let line = Math.max(0, Math.floor(y - reach)); line <= lastLine; line++) {
-    for (let column = Math.max(0, Math.floor(x - reach)); column <= lastColumn; column++) {
+    const dy = line + 0.5 - y;
+    // From the left until the inside begins, and then from the right. The pixels between those two need not ask.
+    let left = firstColumn;
+    let right = lastColumn;
+    for (let isLeft = true; left <= right; ) {
+      const column = isLeft ? left++ : right--;
       const dx = column + 0.5 - x;
-      const dy = line + 0.5 - y;
       const along = Math.abs(dx * cos + dy * sin) - core;
       const across = Math.abs(dy * cos - dx * sin) - core;
       const outside = along > 0 && across > 0 ? Math.sqrt(along * along + across * across) : along > across ? along : across;
       const away = outside - radius;
       if (away >= 0.5) continue;
+      const inner = away + stroke;
       let cover = away > -0.5 ? 0.5 - away : 1;
-      if (stroke > 0) {
-        const inner = away + stroke;
-        if (inner < 0.5) cover -= inner > -0.5 ? 0.5 - inner : 1;
-      }
+      if (stroke > 0 && inner < 0.5) cover -= inner > -0.5 ? 0.5 - inner : 1;
       if (cover > 0) blend(data, line * width + column, style.pixel, (cover * 255) | 0);
+      if (inner > -0.5) continue;
+      if (!isLeft) break;
+      isLeft = false;
     }
+    if (stroke === 0) for (let at = line * width + left, last = line * width + right, pixel = 0xff000000 | style.pixel; at <= last; at++) data[at] = pixel;
   }
 }
 

@@ -8,6 +8,7 @@
 //! ```
 
 mod entrance;
+mod places;
 mod resources;
 
 use std::sync::Arc;

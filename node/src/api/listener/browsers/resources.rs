@@ -3,6 +3,7 @@
 //! ```text
 //!  GET /v1/performances/{performance}/seats    the state of all seats
 //!  GET /v1/venues/{venue}                      the rows of a venue, with the places of their seats
+//!  GET /v1/venues/{venue}/places               the same, packed
 //! ```
 //!
 //! They need no session. So each is written once for all who read it, and names that the node does not know are looked up a few at a time:
@@ -26,13 +27,14 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 use tonic::{Code, Status};
 
+use super::places::{RowSeats, pack_places};
 use crate::api::auth::{BrowserSessions, Caller};
 use crate::api::errors::{Problem, Reason};
 use crate::api::listener::memory::ResourceMemory;
 use crate::api::listener::pipeline::Calls;
 use crate::api::listener::refusals::out_of_memory;
 use crate::api::wire::names;
-use crate::catalog::{Catalog, SeatView, Venue};
+use crate::catalog::{Catalog, Venue};
 
 /// How long a cache may keep what it was given.
 const CACHED: HeaderValue = HeaderValue::from_static("public, max-age=1");
@@ -51,7 +53,7 @@ const CALL_MAX: Duration = Duration::from_secs(60);
 pub(super) struct Resources {
     catalog: Arc<Catalog>,
     sessions: Arc<BrowserSessions>,
-    venues: Cache<String, Found>,
+    venues: Cache<(String, Packing), Found>,
     /// The newest that was read of each performance.
     seat_maps: Cache<String, Found>,
     memory: Arc<ResourceMemory>,
@@ -63,7 +65,14 @@ pub(super) struct Resources {
 #[derive(Clone)]
 struct Found {
     tag: String,
+    packing: Packing,
     body: Bytes,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Packing {
+    Json,
+    Binary,
 }
 
 #[derive(Serialize)]
@@ -120,7 +129,8 @@ impl Resources {
         let path: Vec<&str> = request.uri().path().split('/').skip(1).collect();
         let found = match path[..] {
             ["v1", "performances", performance, "seats"] => self.read_seat_map(performance, calls).await,
-            ["v1", "venues", venue] => self.read_venue(venue, calls).await,
+            ["v1", "venues", venue] => self.read_venue(venue, Packing::Json, calls).await,
+            ["v1", "venues", venue, "places"] => self.read_venue(venue, Packing::Binary, calls).await,
             _ => Err(Status::not_found("there is no such resource")),
         };
         found.map_or_else(|status| refuse(&status), |found| send(found, request.headers()))
@@ -168,27 +178,34 @@ impl Resources {
             generation: map.generation.to_string(),
             states: map.states.iter().map(|state| char::from(b'0' + state)).collect(),
         };
-        Ok(Found { tag, body: self.write_body(&body)? })
+        Ok(Found { tag, packing: Packing::Json, body: self.write_body(&body)? })
     }
 
-    async fn read_venue(&self, venue: &str, calls: Calls) -> Result<Found, Status> {
-        let Some(known) = self.venues.get(venue) else {
+    async fn read_venue(&self, venue: &str, packing: Packing, calls: Calls) -> Result<Found, Status> {
+        let key = (venue.to_owned(), packing);
+        let Some(known) = self.venues.get(&key) else {
             let _place = self.begin_waiting(self.catalog.knows_venue(&venue.into()))?;
             let write = async {
                 self.require_venue(&venue.into()).await?;
-                self.write_venue(venue, calls, None).await
+                self.write_venue(venue, packing, calls, None).await
             };
-            return self.venues.get_or_insert_async(venue, write).await;
+            return self.venues.get_or_insert_async(&key, write).await;
         };
-        let found = self.write_venue(venue, calls, Some(&known)).await?;
+        let found = self.write_venue(venue, packing, calls, Some(&known)).await?;
         if found.tag != known.tag {
-            self.venues.insert(venue.to_owned(), found.clone());
+            self.venues.insert(key, found.clone());
         }
         Ok(found)
     }
 
     /// Writes the venue, unless it is the `known` one. Only its name may change.
-    async fn write_venue(&self, venue: &str, calls: Calls, known: Option<&Found>) -> Result<Found, Status> {
+    async fn write_venue(
+        &self,
+        venue: &str,
+        packing: Packing,
+        calls: Calls,
+        known: Option<&Found>,
+    ) -> Result<Found, Status> {
         let request = self.ask(v1::GetVenueRequest { name: names::of_venue(venue) });
         let summary = CatalogClient::new(calls).get_venue(request).await?.into_inner();
         let created = summary.create_time.unwrap_or_default();
@@ -198,20 +215,27 @@ impl Resources {
         }
         let found = self.catalog.venue(&VenueId::from(venue)).await.map_err(Problem::from)?;
         let found = found.ok_or_else(|| Problem::new(Reason::VenueNotFound, "the venue is gone"))?;
-        Ok(Found { tag, body: self.write_body(&describe_venue(&summary, &found.venue))? })
+        let body = match packing {
+            Packing::Json => self.write_body(&describe_venue(&summary, &found.venue))?,
+            Packing::Binary => self.count_body(pack_places(&list_rows(&found.venue)))?,
+        };
+        Ok(Found { tag, packing, body })
     }
 
-    /// Writes a resource into the memory that there is for them.
+    fn write_body(&self, body: &impl Serialize) -> Result<Bytes, Status> {
+        self.count_body(serde_json::to_vec(body).map_err(|error| Status::internal(error.to_string()))?)
+    }
+
+    /// Counts a resource against the memory that there is for them.
     ///
     /// # Errors
     /// `OVERLOADED` when those that are being read have taken all of it.
-    fn write_body(&self, body: &impl Serialize) -> Result<Bytes, Status> {
-        let json = serde_json::to_vec(body).map_err(|error| Status::internal(error.to_string()))?;
-        self.memory.count_resource(json.into_boxed_slice()).or_else(|json| {
+    fn count_body(&self, body: Vec<u8>) -> Result<Bytes, Status> {
+        self.memory.count_resource(body.into_boxed_slice()).or_else(|body| {
             // What is only kept for the next reader makes room.
             self.venues.retain(|_, _| false);
             self.seat_maps.retain(|_, _| false);
-            self.memory.count_resource(json).map_err(|_| out_of_memory())
+            self.memory.count_resource(body).map_err(|_| out_of_memory())
         })
     }
 
@@ -252,34 +276,33 @@ impl Resources {
     }
 }
 
-fn describe_venue<'a>(summary: &'a v1::Venue, venue: &'a Venue) -> VenueBody<'a> {
-    let layout = &venue.layout.0;
-    let mut rows: Vec<RowBody<'_>> = Vec::new();
-    let mut last = None;
-    for (seat, place) in (0..).map(SeatIndex).zip(&layout.seats) {
-        let Some(SeatView { label, zone, row, .. }) = venue.seat(seat) else { continue };
-        if last.replace(place.row) != Some(place.row) {
-            rows.push(RowBody {
-                zone,
-                row,
-                seats: Vec::new(),
-                categories: Vec::new(),
-                x: Vec::new(),
-                y: Vec::new(),
-            });
-        }
-        if let Some(row) = rows.last_mut() {
-            row.seats.push(&label.number);
-            row.categories.push(place.category.0);
-            row.x.push(f64::from(label.x_hundredths) / 100.0);
-            row.y.push(f64::from(label.y_hundredths) / 100.0);
-        }
-    }
-    let v1::Venue { name, display_name, .. } = summary;
-    VenueBody { name, display_name, categories: &layout.categories, rows }
+/// In the order of the seats' numbers in the API.
+fn list_rows(venue: &Venue) -> Vec<RowSeats<'_>> {
+    let mut seats = (0..).map_while(|seat| venue.seat(SeatIndex(seat)));
+    let rows = venue.layout.0.seats.chunk_by(|place, next| place.row == next.row);
+    rows.map(|row| row.iter().zip(&mut seats).map(|(place, seat)| (seat, place.category.0)).collect())
+        .collect()
 }
 
-fn send(Found { tag, body }: Found, request: &HeaderMap) -> Response<Bytes> {
+fn describe_venue<'a>(summary: &'a v1::Venue, venue: &'a Venue) -> VenueBody<'a> {
+    let describe_row = |seats: RowSeats<'a>| {
+        let (first, _) = seats.first()?;
+        let labels = || seats.iter().map(|(seat, _)| seat.label);
+        Some(RowBody {
+            zone: first.zone,
+            row: first.row,
+            seats: labels().map(|label| &*label.number).collect(),
+            categories: seats.iter().map(|(_, category)| *category).collect(),
+            x: labels().map(|label| f64::from(label.x_hundredths) / 100.0).collect(),
+            y: labels().map(|label| f64::from(label.y_hundredths) / 100.0).collect(),
+        })
+    };
+    let rows = list_rows(venue).into_iter().filter_map(describe_row).collect();
+    let v1::Venue { name, display_name, .. } = summary;
+    VenueBody { name, display_name, categories: &venue.layout.0.categories, rows }
+}
+
+fn send(Found { tag, packing, body }: Found, request: &HeaderMap) -> Response<Bytes> {
     let known = request.get(IF_NONE_MATCH).and_then(|known| known.to_str().ok()).unwrap_or_default();
     let is_known = known.split(',').any(|known| known.trim().trim_start_matches("W/") == tag);
     let mut response = if is_known {
@@ -288,7 +311,11 @@ fn send(Found { tag, body }: Found, request: &HeaderMap) -> Response<Bytes> {
         response
     } else {
         let mut response = Response::new(body);
-        response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        let media_type = match packing {
+            Packing::Json => "application/json",
+            Packing::Binary => "application/octet-stream",
+        };
+        response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(media_type));
         response
     };
     response.headers_mut().insert(CACHE_CONTROL, CACHED);
@@ -366,7 +393,7 @@ mod tests {
         let resources = open(&node, 400);
         // Of the hundred bytes for resources, each takes fifty with its quotation marks.
         let write = || resources.write_body(&"1".repeat(48)).map_err(|refusal| refuse(&refusal).status());
-        let kept = Found { tag: String::new(), body: write().unwrap() };
+        let kept = Found { tag: String::new(), packing: Packing::Json, body: write().unwrap() };
         resources.seat_maps.insert("carmen".to_owned(), kept);
         let first = write().unwrap();
         let _second = write().unwrap();

@@ -1,0 +1,35 @@
+// Reads `/v1/venues/{venue}/places`, which `proto/README.md` describes.
+
+import type { RowPlaces } from "./hall";
+
+interface Names {
+  numberings: string[][];
+  rows: [zone: string, row: string, numbering: number][];
+}
+
+/** Throws when the bytes are something else, or too few. */
+export function unpackPlaces(packed: ArrayBuffer): RowPlaces[] {
+  const [nameBytes] = new Uint32Array(packed, 0, 1);
+  const { numberings, rows } = JSON.parse(new TextDecoder().decode(new Uint8Array(packed, 4, nameBytes))) as Names;
+  const count = rows.reduce((sum, row) => sum + numberings[row[2]].length, 0);
+  const begin = 4 + nameBytes;
+  const x = sumSteps(new Int32Array(packed, begin, count));
+  const y = sumSteps(new Int32Array(packed, begin + 4 * count, count));
+  const categories = new Uint16Array(packed, begin + 8 * count, count);
+  let end = 0;
+  return rows.map(({ 0: zone, 1: row, 2: numbering }) => {
+    const first = end;
+    const seats = numberings[numbering];
+    end += seats.length;
+    return { zone, row, seats, categories: categories.subarray(first, end), x: x.subarray(first, end), y: y.subarray(first, end) };
+  });
+}
+
+function sumSteps(steps: Int32Array): Float32Array {
+  const places = new Float32Array(steps.length);
+  for (let seat = 0, hundredths = 0; seat < steps.length; seat++) {
+    hundredths = (hundredths + steps[seat]) | 0;
+    places[seat] = hundredths / 100;
+  }
+  return places;
+}
