@@ -106,7 +106,7 @@ impl Crowd {
         loop {
             let kept = self.acknowledged();
             let has_more = async || {
-                *self.shared.waited_for_at.lock() = Some(Instant::now());
+                self.keep_fast();
                 (kept >= wanted || self.acknowledged() > kept).then_some(())
             };
             eventually(&format!("another hold is acknowledged, after {kept} of {wanted}"), has_more).await;
@@ -114,6 +114,11 @@ impl Crowd {
                 return;
             }
         }
+    }
+
+    /// Keeps the buyers from slowing down for another moment.
+    pub(crate) fn keep_fast(&self) {
+        *self.shared.waited_for_at.lock() = Some(Instant::now());
     }
 
     /// Holds kept so far.

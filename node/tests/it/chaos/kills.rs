@@ -7,7 +7,7 @@ use rand::rngs::StdRng;
 
 use super::sale::{self, Marks};
 use super::server::{ChaosServer, Site};
-use super::{chance, crowd, house};
+use super::{chance, crowd, eventually, house};
 
 /// Kills of one on-sale.
 const KILLS: u64 = 12;
@@ -101,6 +101,9 @@ async fn a_file_is_readable_after_every_kill() {
         client.create(&performance, Duration::from_secs(600)).await;
         let crowd = crowd::Crowd::gather(&site.endpoint(), &performance, 1_000, 8);
         let wanted = rng.random_range(50..400);
+        if round == ROUNDS - 1 {
+            until_checkpoint(&site, &crowd).await;
+        }
         crowd.until_acknowledged(wanted).await;
         server.kill().await;
         let done = crowd.disperse().await;
@@ -116,4 +119,19 @@ async fn a_file_is_readable_after_every_kill() {
     let server = site.start().await;
     crowd::assert_held(&site.endpoint(), &acknowledged).await;
     assert!(server.terminate().await.0.success());
+}
+
+/// Waits until SQLite copies its log into the file. After that it writes over the log from its beginning.
+async fn until_checkpoint(site: &Site, crowd: &crowd::Crowd) {
+    let file = site.store().trim_start_matches("sqlite://");
+    let changed_at = || std::fs::metadata(file).and_then(|file| file.modified()).expect("the file is there");
+    let before = changed_at();
+    while changed_at() == before {
+        let kept = crowd.acknowledged();
+        let goes_on = async || {
+            crowd.keep_fast();
+            (crowd.acknowledged() > kept).then_some(())
+        };
+        eventually("a checkpoint, before all seats are held", goes_on).await;
+    }
 }

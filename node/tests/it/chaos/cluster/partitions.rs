@@ -111,7 +111,7 @@ async fn nodes_that_cannot_reach_each_other_go_on_with_what_they_own() {
     for (wish, hold) in wishes {
         cluster.client(wish.asked).get_hold(&hold, "ann").await.expect("it is there");
     }
-    let done = disperse(crowds).await;
+    let mut done = disperse(crowds).await;
     for done in &done {
         assert!(
             done.cut.is_empty() && done.refused(Reason::OwnerLost) == 0,
@@ -121,7 +121,7 @@ async fn nodes_that_cannot_reach_each_other_go_on_with_what_they_own() {
     }
     let everywhere = cluster.crowds("", &[0, 1, 2]);
     cluster.recovers(&everywhere).await;
-    let done = disperse(everywhere).await;
+    done.extend(disperse(everywhere).await);
     cluster.judge(servers, done).await;
 }
 
