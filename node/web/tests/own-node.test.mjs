@@ -88,6 +88,8 @@ test("the shop sells what a node of one's own has", async () => {
   // Browsers write a comma behind the day of the week, or none.
   await page.getByText(time.split(/day,? /).at(-1)).first().waitFor();
   assert.ok(Math.abs((await page.locator("earlybird-seat-map").getAttribute("token-lasts")) - 120) < 2);
+  // The first token came with the page. The next one has to be asked for.
+  await page.locator("earlybird-seat-map").evaluate(map => map.setAttribute("token", "over"));
   await page.getByRole("button", { name: "Find the best 2 together" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);

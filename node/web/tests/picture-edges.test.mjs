@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, open, openBlockOf, page, readPicture, rest, shows } from "./seat-map.mjs";
+import { element, locate, open, openBlockOf, page, readPicture, rest, shows } from "./seat-map.mjs";
 
 test("the map is painted anew when the browser has lost its pixels, or has more of them", async () => {
   await open();
@@ -59,7 +59,7 @@ test("tiles of a hall far from the origin of its plan lie side by side", async (
   assert.equal(overlaps, 0);
 });
 
-test("a long drag takes no more canvases than a short one, and leaves the picture that is painted anew", async () => {
+test("a long drag uses the same few canvases, and leaves the picture that is painted anew", async () => {
   await open({ plan: "arena" });
   await openBlockOf(400);
   await rest();
@@ -83,4 +83,14 @@ test("there is a way back to the whole hall while its blocks are still shown", a
   assert.ok(await element().evaluate(({ map }) => map.showsBlocks));
   await element().getByRole("button", { name: "Whole hall" }).click();
   await eventually("whole hall", () => element().evaluate(({ map }) => map.showsHall));
+});
+
+test("the bar names the block that the wheel has led to", async () => {
+  await open({ plan: "arena" });
+  const name = await element().evaluate(({ state: { sale: { hall } } }) => hall.blocks[hall.block[6_000]].name);
+  await page.mouse.move(...(await locate(6_000)));
+  for (let notch = 0; notch < 8; notch++) await page.mouse.wheel(0, -300);
+  await rest();
+  await element().evaluate(({ map, state: { sale: { hall } } }) => map.lookAt(...hall.blocks[hall.block[6_000]].middle));
+  await element().locator(".bar").getByText(name).waitFor();
 });

@@ -162,7 +162,7 @@ export class EarlybirdSeatMap extends HTMLElement {
       this.open(this.state);
       const clocks = setInterval(() => this.tick(), PANEL_MS);
       signal.addEventListener("abort", () => clearInterval(clocks));
-      // After the first picture, which their calls would delay.
+      // Lets the browser paint first. Not by waiting for a frame: a hidden page gets none.
       await sleep(0);
       if (signal.aborted) return;
       this.streams = new Streams(sale, buyer, { seats: seats => this.follow(seats), fail: failure => this.fail(failure) });
@@ -295,6 +295,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (!state || !map) return;
     this.isStale = false;
     const { words } = state;
+    if (!map.isMoving && !this.isList && this.reached.seat < 0) this.openBlock = map.findBlockInSight(this.openBlock);
     const focused = this.root.activeElement;
     const part = [this.panel, this.bar, this.list].find(each => each.contains(focused));
     update(this.panel, describePanel(state));

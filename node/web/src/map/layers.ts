@@ -105,7 +105,7 @@ export class Layers {
     const lacksTilesAhead = isMoving && wasCovered && !exact.covers(...ahead);
     const isDone = lacksTilesAhead ? exact.paint(...ahead, { ...budget, ageMs: Infinity }) : exact.paint(view, size, budget);
     if (wasCovered || isDone) this.former = null;
-    // One more tile around a picture that rests, for the next drag.
+    // Around a picture that rests, for the next drag: one tile in each frame.
     if (!isMoving && wasCovered && isDone && performance.now() < budget.until) exact.paint(...ahead, { ...budget, until: 0 });
     return isDone;
   }

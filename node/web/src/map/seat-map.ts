@@ -131,6 +131,16 @@ export class SeatMap {
     return x <= left && y <= top && x + this.size.width / scale >= right && y + this.size.height / scale >= bottom;
   }
 
+  /** The block that is looked at from near: `known` while its middle is in the view, else that of the seat nearest to the middle of the view. */
+  findBlockInSight(known: number): number {
+    const { options: { hall }, size: { width, height }, view } = this;
+    const { middle } = hall.blocks[known];
+    const [x, y] = [(middle[0] - view.x) * view.scale, (middle[1] - view.y) * view.scale];
+    if (this.showsBlocks || (x > 0 && y > 0 && x < width && y < height)) return known;
+    const seat = this.seatAt(width / 2, height / 2, Math.max(width, height) / 2 / view.scale);
+    return seat < 0 ? known : hall.block[seat];
+  }
+
   /** Where a seat is in the element, in CSS pixels. */
   locate(seat: number): [number, number] {
     const { hall } = this.options;
