@@ -140,7 +140,7 @@ async function readSeats({ catalog }, parent) {
   const seats = await readPages(pageToken => catalog.listSeats({ parent, pageSize: 10_000, pageToken }), page => page.seats);
   // "Lower 106" is "106" on a ticket, if no other block is.
   const blocks = [...new Set(seats.map(seat => seat.zone))];
-  const short = blocks.map(block => block.split(" ").at(-1));
+  const short = blocks.map(block => block.match(/ (\S*\d\S*|[A-Z]{1,2})$/)?.[1] ?? block);
   const names = new Map(blocks.map((block, index) => [block, short.indexOf(short[index]) === short.lastIndexOf(short[index]) ? short[index] : block]));
   return seats.map(({ zone, row, number, category }) => ({ block: names.get(zone), row, number, category }));
 }

@@ -54,3 +54,9 @@ test("the nearest seat of the row is found", () => {
   assert.equal(findInRow(hall, 4, seat => seat === 0), 0);
   assert.equal(findInRow(hall, 4, () => false), -1);
 });
+
+test("only a number or a letter stands for the name of a block", async () => {
+  const { shortNames } = await load("map/labels.ts");
+  const names = ["Lower 106", "Floor A", "Left box", "East 1", "West 1"];
+  assert.deepEqual(shortNames(names.map(name => ({ name }))), ["106", "A", ...names.slice(2)]);
+});

@@ -23,6 +23,7 @@ const ROOT = new URL("../../../", import.meta.url);
 export const PROGRAMS = process.env.PROGRAMS ?? new URL("target/debug", ROOT).pathname;
 /** The folder of the example venues. */
 export const PLANS = new URL("venues/", ROOT).pathname;
+const MATINEE = "performances/matinee";
 const PATIENCE_MS = 30_000;
 
 const POLICY = node => `default-src 'none'; script-src 'self'; connect-src 'self' ${node}; base-uri 'none'`;
@@ -35,7 +36,7 @@ const SCRIPT = `document.body.style.margin = 0; document.querySelector("h1").sty
 const element = document.querySelector("earlybird-seat-map"); element.style.height = "100dvh"; window.told = [];
 for (const name of ["change", "pay", "error"]) element.addEventListener("earlybird-" + name, event => window.told.push([name, event.detail]));
 element.addEventListener("earlybird-token", async () => {
-  const response = await fetch("/session?buyer=" + element.getAttribute("buyer"));
+  const response = await fetch("/session?buyer=" + element.getAttribute("buyer") + "&performance=" + element.getAttribute("performance"));
   element.setAttribute("token", await response.text());
 });`;
 
@@ -104,7 +105,7 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
   const client = service => createClient(service, transport);
   const performance = await sell({ catalog: client(Catalog) }, planFile, "tonight", "Haeun: First Light", { limits, returnPolicy });
   shop.node = `http://${node.browsers}`;
-  shop.openSession = async buyerId => (await client(Browsers).createBrowserSession({ performance, buyerId, origin: shop.url })).token;
+  shop.openSession = async (buyerId, wanted) => (await client(Browsers).createBrowserSession({ performance: wanted === MATINEE ? wanted : performance, buyerId, origin: shop.url })).token;
   return {
     performance,
     seating: client(Seating),
@@ -112,6 +113,8 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
     admin: client(Admin),
     catalog: client(Catalog),
     orders: client(Orders),
+    /** Sells a second performance, in the club. Returns its name. */
+    sellMatinee: () => sell({ catalog: client(Catalog) }, join(PLANS, "club.json"), "matinee", "Matinee", {}),
     readMetrics: async () => (await fetch(`http://${node.http}/metrics`)).text(),
     /** With `hasToken` the page comes with its first token, as that of the shop does. */
     page: ({ hasToken, ...attributes } = {}) => `${shop.url}/${hasToken ? "with-token" : ""}?${new URLSearchParams({ performance, buyer: "ann", server: shop.node, ...attributes })}`,
@@ -142,7 +145,7 @@ async function openShop() {
     const send = (type, body) => response.writeHead(200, { "content-type": type, "content-security-policy": POLICY(shop.node) }).end(body);
     if (pathname === "/") return send("text/html", PAGE(Object.fromEntries(searchParams)));
     if (pathname === "/with-token") return send("text/html", PAGE({ ...Object.fromEntries(searchParams), token: await shop.openSession(searchParams.get("buyer")) }));
-    if (pathname === "/session") return send("text/plain", await shop.openSession(searchParams.get("buyer")).catch(() => ""));
+    if (pathname === "/session") return send("text/plain", await shop.openSession(searchParams.get("buyer"), searchParams.get("performance")).catch(() => ""));
     if (pathname === "/own") return response.writeHead(200, { "content-type": "text/html" }).end(shop.ownPage);
     if (scripts[pathname]) return send("text/javascript", await scripts[pathname]());
     response.writeHead(404).end();

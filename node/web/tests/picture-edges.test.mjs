@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, locate, open, openBlockOf, page, readPicture, rest, shows } from "./seat-map.mjs";
+import { element, hears, locate, open, openBlockOf, page, readPicture, rest, shows } from "./seat-map.mjs";
 
 test("the map is painted anew when the browser has lost its pixels, or has more of them", async () => {
   await open();
@@ -77,10 +77,12 @@ test("a long drag uses the same few canvases, and leaves the picture that is pai
 });
 
 test("there is a way back to the whole hall while its blocks are still shown", async () => {
-  await open({ plan: "arena" });
+  await open({ plan: "arena", browser: { viewport: { width: 360, height: 740 } } });
   await element().evaluate(({ map }) => map.zoomBy(1.3));
   await rest();
   assert.ok(await element().evaluate(({ map }) => map.showsBlocks));
+  await shows("Whole hall");
+  assert.ok(await element().locator(".bar").evaluate(bar => bar.scrollWidth <= bar.clientWidth));
   await element().getByRole("button", { name: "Whole hall" }).click();
   await eventually("whole hall", () => element().evaluate(({ map }) => map.showsHall));
 });
@@ -93,4 +95,7 @@ test("the bar names the block that the wheel has led to", async () => {
   await rest();
   await element().evaluate(({ map, state: { sale: { hall } } }) => map.lookAt(...hall.blocks[hall.block[6_000]].middle));
   await element().locator(".bar").getByText(name).waitFor();
+  await element().getByRole("button", { name: "List" }).focus();
+  await page.keyboard.press("Tab");
+  await hears(new RegExp(name));
 });

@@ -15,7 +15,7 @@ test("the plain page holds seats and pays for them", async () => {
   const html = example("html")
     .replace("https://seats.example", shop.searchParams.get("server"))
     .replace("performances/carmen", house.performance);
-  await page.route("**/seat-session", async route => route.fulfill({ body: await (await fetch(`${shop.origin}/session?buyer=ann`)).text() }));
+  await page.route("**/seat-session/**", async route => route.fulfill({ body: await (await fetch(`${shop.origin}/session?buyer=ann`)).text() }));
   await page.exposeFunction("pay", async (hold, amountMinor) => {
     await house.orders.payHold({ hold, buyerId: "ann", amountMinor: BigInt(amountMinor), paymentKey: randomUUID(), requestId: randomUUID() });
   });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, holdFor, house, open, page, panel, press, setHidden, shows } from "./seat-map.mjs";
+import { element, holdFor, house, open, openBlockOf, page, panel, press, setHidden, shows } from "./seat-map.mjs";
 
 const ask = () => page.evaluate(() => document.querySelector("earlybird-seat-map").refresh());
 
@@ -123,4 +123,34 @@ test("the next token is there before the present one is over", async () => {
   await press("Find the best 2 together");
   await shows("to pay");
   assert.deepEqual(await countRefusals(), before);
+});
+
+test("a page may change its performance and its buyer", async () => {
+  await open({ plan: "arena" });
+  await openBlockOf(6_000);
+  const parent = await house.sellMatinee();
+  for (const [name, value, buyerId] of [["performance", parent, "ann"], ["buyer", "ben", "ben"]]) {
+    const before = await element().getAttribute("token");
+    await element().evaluate((map, change) => map.setAttribute(...change), [name, value]);
+    await eventually("token", async () => (await element().getAttribute("token")) !== before);
+    await press("Find the best 2 together");
+    await shows("to pay");
+    assert.equal((await house.seating.listHolds({ parent, buyerId })).holds.length, 1);
+  }
+  assert.deepEqual([page.faults, await page.evaluate(() => window.told.filter(([name]) => name === "error"))], [[], []]);
+});
+
+test("a page whose tokens are all for somebody else is told so", async () => {
+  await open();
+  await page.route(/\/session/, route => route.continue({ url: route.request().url().replace("ben", "cat") }));
+  await element().evaluate(map => map.setAttribute("buyer", "ben"));
+  await eventually("error", () => page.evaluate(() => window.told.some(([, { reason }]) => reason === "PERMISSION_DENIED")));
+});
+
+test("a hall that does not come is told of", async () => {
+  await open();
+  await page.clock.install();
+  await element().evaluate(map => map.setAttribute("server", "http://127.0.0.1:9"));
+  await page.clock.runFor(6_000);
+  await element().getByText("Still trying").waitFor();
 });

@@ -49,6 +49,7 @@ export class Terms {
     }
     this.render();
     if (isOpen !== (this.before !== null)) this.element.querySelector<HTMLElement>("input, button")!.focus();
+    if (!isOpen) this.element.scrollIntoView({ block: "nearest" });
   }
 
   private async save(before: Performance) {

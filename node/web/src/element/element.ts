@@ -40,6 +40,9 @@ const TOKEN_LASTS_S = 600;
 /** The part of that time after which the page is asked for the next one. */
 const RENEWED_AT = 0.8;
 
+/** A hall that is not there by then may never come, and the author of the page is told what to look at. */
+const LOADING_MS = 5_000;
+
 const NOWHERE: Spot = { seat: -1, block: -1 };
 
 export class EarlybirdSeatMap extends HTMLElement {
@@ -66,10 +69,14 @@ export class EarlybirdSeatMap extends HTMLElement {
   private isList = false;
   private openBlock = 0;
   private isStale = false;
-  /** Whether nothing could be shown. */
+  /** Whether the map has moved since `openBlock` was chosen. */
+  private hasMoved = false;
+  /** Whether it has to begin anew with the next token. */
   private hasFailed = false;
   /** Not `theme`: frameworks would set a property of that name instead of the attribute. */
   private palette = THEMES.light;
+  /** The first token that was for another buyer or performance than the present ones. */
+  private foreignToken: string | null = null;
   private tokenAt = 0;
   private askedForToken: { token: string | null; at: number } | null = null;
 
@@ -97,6 +104,7 @@ export class EarlybirdSeatMap extends HTMLElement {
   attributeChangedCallback(name: string, before: string | null, after: string | null) {
     if (before === after) return;
     if (name === "token") this.tokenAt = performance.now();
+    if (name === "buyer" || name === "performance") this.foreignToken = null;
     if (!this.isConnected) return;
     if (name === "theme" || name === "lang") this.restyle();
     // The first token does not wait for the next try.
@@ -138,7 +146,10 @@ export class EarlybirdSeatMap extends HTMLElement {
     this.map?.close();
     this.map = this.overview = this.state = this.streams = null;
     this.pointed = this.reached = NOWHERE;
-    update(this.panel, []);
+    this.openBlock = 0;
+    this.speech.clear();
+    for (const part of [this.panel, this.bar, this.list]) update(part, []);
+    [this.host.hidden, this.list.hidden] = [false, true];
   }
 
   private async start(signal: AbortSignal) {
@@ -153,6 +164,12 @@ export class EarlybirdSeatMap extends HTMLElement {
       read: () => this.getAttribute("token"),
       refused: token => this.askForToken(token),
     }, CALL_MS_MAX));
+    const slow = setTimeout(() => {
+      if (this.message.textContent !== words.loading || this.map) return;
+      this.message.textContent = words.stillLoading;
+      console.warn(`earlybird-seat-map: no hall yet. Does ${server} answer, is ${location.origin} in its browsers.origins, and does the page set "token" to a session's token on "earlybird-token"?`);
+    }, LOADING_MS);
+    signal.addEventListener("abort", () => clearTimeout(slow));
     try {
       const sale = await Sale.load(api, performance, server, signal);
       if (signal.aborted) return;
@@ -165,7 +182,7 @@ export class EarlybirdSeatMap extends HTMLElement {
       // Lets the browser paint first. Not by waiting for a frame: a hidden page gets none.
       await sleep(0);
       if (signal.aborted) return;
-      this.streams = new Streams(sale, buyer, { seats: seats => this.follow(seats), fail: failure => this.fail(failure) });
+      this.streams = new Streams(sale, buyer, { seats: seats => this.follow(seats), fail: failure => signal.aborted || this.fail(failure) });
     } catch (error) {
       if (!signal.aborted) this.fail(error as Failure);
     }
@@ -187,7 +204,11 @@ export class EarlybirdSeatMap extends HTMLElement {
   }
 
   private fail({ reason, message }: Failure) {
-    this.hasFailed = !this.map;
+    const isDenied = reason === "PERMISSION_DENIED";
+    this.hasFailed ||= isDenied || !this.map;
+    // After a change of buyer or performance the token is still the old one. It is an error only if the next one is no better.
+    const token = this.getAttribute("token");
+    if (isDenied && token && (this.foreignToken ??= token) === token) return this.askForToken(token);
     if (!this.map) this.message.textContent = WORDS[this.language].failures[reason] ?? WORDS[this.language].failed;
     this.tell("error", { reason, message });
   }
@@ -217,7 +238,7 @@ export class EarlybirdSeatMap extends HTMLElement {
         move: () => {
           this.tip.hidden ||= true;
           this.overview?.follow();
-          this.isStale = true;
+          this.isStale = this.hasMoved = true;
         },
       },
     });
@@ -227,7 +248,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     surface.tabIndex = 0;
     surface.setAttribute("role", "application");
     surface.addEventListener("keydown", event => this.pressKey(event));
-    surface.addEventListener("focus", () => surface.matches(":focus-visible") && this.reach({ seat: -1, block: Math.max(0, this.reached.block) }));
+    surface.addEventListener("focus", () => surface.matches(":focus-visible") && this.reach({ seat: -1, block: this.openBlock }));
     surface.addEventListener("blur", () => this.reach(NOWHERE));
     this.render();
     requestAnimationFrame(() => setTimeout(() => {
@@ -293,9 +314,12 @@ export class EarlybirdSeatMap extends HTMLElement {
   private render() {
     const { state, map } = this;
     if (!state || !map) return;
-    this.isStale = false;
+    this.isStale = map.isMoving;
     const { words } = state;
-    if (!map.isMoving && !this.isList && this.reached.seat < 0) this.openBlock = map.findBlockInSight(this.openBlock);
+    if (this.hasMoved && !map.isMoving) {
+      this.hasMoved = false;
+      if (this.reached.seat < 0 || !map.showsSeat(this.reached.seat)) this.openBlock = map.findBlockInSight(this.openBlock);
+    }
     const focused = this.root.activeElement;
     const part = [this.panel, this.bar, this.list].find(each => each.contains(focused));
     update(this.panel, describePanel(state));

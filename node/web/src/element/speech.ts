@@ -24,6 +24,11 @@ export class Speech {
     used.textContent = used.textContent === text ? `${text}\u00a0` : text;
   }
 
+  /** Forgets what was said to another buyer, or of another performance. */
+  clear() {
+    this.polite.textContent = this.urgent.textContent = this.sale = "";
+  }
+
   /** Says what is new since the last call. */
   tell(state: PanelState) {
     const { buyer, words, language } = state;

@@ -21,8 +21,9 @@ button.main { display: block; width: 100%; height: 52px; border-radius: 12px; bo
 :focus-visible { outline: 2px solid var(--ink); outline-offset: 2px; }
 .frame { display: grid; grid-template: 56px minmax(0, 1fr) / minmax(0, 1fr) 392px; height: 100%; }
 .bar { grid-area: 1 / 1; display: flex; align-items: center; gap: 12px; padding: 0 24px; border-bottom: 1px solid var(--line); font-size: 14px; color: var(--ink2); white-space: nowrap; overflow: hidden; }
+.bar > b, .bar > span { overflow: hidden; text-overflow: ellipsis; }
 .bar b { color: var(--ink); font-weight: 700; }
-.bar button { height: 32px; border: 0; padding: 0 8px; margin-left: -8px; color: var(--ink); }
+.bar button { flex: none; height: 32px; border: 0; padding: 0 8px; margin-left: -8px; color: var(--ink); }
 .keys { display: flex; gap: 20px; margin: 0 8px 0 auto; font-size: 13px; }
 .keys li { display: flex; align-items: center; gap: 7px; }
 .keys li::before { content: ""; width: 13px; height: 13px; border-radius: 4px; }
@@ -126,7 +127,8 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
   header p, header.small p { font-size: 12px; line-height: 16px; margin: 0; }
   header .place { display: none; }
   .prices { margin: 0; display: flex; flex-wrap: wrap; gap: 6px; max-height: 180px; overflow: auto; }
-  .price b { white-space: normal; }
+  .fee { margin-top: -6px; }
+  .price b { font-size: 14px; white-space: normal; }
   .price { outline-offset: -2px; flex: 1 1 76px; width: auto; grid-template-columns: 12px 1fr; column-gap: 6px; padding: 9px 2px 9px 8px; background: var(--soft); height: auto; }
   .price[aria-pressed=true] { box-shadow: inset 0 0 0 2px var(--ink); }
   .price span, .price strong { grid-column: 1 / -1; font-size: 12px; line-height: 18px; }

@@ -3,6 +3,7 @@
 export interface Words {
   map: string;
   loading: string;
+  stillLoading: string;
   choose: string;
   wholeHall: string;
   asMap: string;
@@ -74,6 +75,7 @@ export interface Words {
 const en: Words = {
   map: "Seat map. Arrow keys move, Enter opens a block or chooses a seat, Escape goes back.",
   loading: "Loading the hall",
+  stillLoading: "The hall is slow to come. Still trying.",
   choose: "Choose a block to see its seats",
   wholeHall: "Whole hall",
   asMap: "Map",
@@ -167,6 +169,7 @@ const en: Words = {
 const ko: Words = {
   map: "좌석 배치도. 화살표 키로 이동하고, Enter로 구역을 열거나 좌석을 선택하고, Escape로 돌아갑니다.",
   loading: "공연장을 불러오는 중",
+  stillLoading: "공연장을 불러오는 데 시간이 걸리고 있습니다. 계속 시도합니다.",
   choose: "구역을 누르면 좌석이 보입니다",
   wholeHall: "전체 보기",
   asMap: "배치도",

@@ -19,9 +19,9 @@ const HALL_PX = 560;
 /** Whether blocks are shown by their names, and a press opens one. */
 export const showsBlocks = (hall: Hall, scale: number): boolean => hall.pitch * scale < SEATS_FROM_PX;
 
-/** The last word of each name, where that tells the blocks apart: "106" for "Lower 106". */
+/** The number or letter at the end of each name, where that tells the blocks apart: "106" for "Lower 106". */
 export function shortNames(blocks: Block[]): string[] {
-  const last = blocks.map(({ name }) => name.split(" ").at(-1) ?? name);
+  const last = blocks.map(({ name }) => name.match(/ (\S*\d\S*|[A-Z]{1,2})$/)?.[1] ?? name);
   return last.map((name, index) => (last.indexOf(name) === last.lastIndexOf(name) ? name : blocks[index].name));
 }
 

@@ -107,7 +107,7 @@ export class Layers {
     if (wasCovered || isDone) this.former = null;
     // Around a picture that rests, for the next drag: one tile in each frame.
     if (!isMoving && wasCovered && isDone && performance.now() < budget.until) exact.paint(...ahead, { ...budget, until: 0 });
-    return isDone;
+    return isDone && exact.covers(...ahead);
   }
 
   /** The view, and what a drag comes to next. While the picture rests, that may be on any side. */

@@ -131,12 +131,12 @@ export class SeatMap {
     return x <= left && y <= top && x + this.size.width / scale >= right && y + this.size.height / scale >= bottom;
   }
 
-  /** The block that is looked at from near: `known` while its middle is in the view, else that of the seat nearest to the middle of the view. */
+  /** The block that is looked at from near: `known` while it is near the middle of the view, else that of the seat nearest to there. */
   findBlockInSight(known: number): number {
     const { options: { hall }, size: { width, height }, view } = this;
     const { middle } = hall.blocks[known];
     const [x, y] = [(middle[0] - view.x) * view.scale, (middle[1] - view.y) * view.scale];
-    if (this.showsBlocks || (x > 0 && y > 0 && x < width && y < height)) return known;
+    if (this.showsBlocks || (Math.abs(x / width - 0.5) < 0.2 && Math.abs(y / height - 0.5) < 0.2)) return known;
     const seat = this.seatAt(width / 2, height / 2, Math.max(width, height) / 2 / view.scale);
     return seat < 0 ? known : hall.block[seat];
   }
@@ -170,13 +170,17 @@ export class SeatMap {
     this.go(least ? centerOn(...hall.blocks[block].middle, least, this.size) : view);
   }
 
+  /** Whether a seat is well inside the view, and near enough to choose it. */
+  showsSeat(seat: number): boolean {
+    const [x, y] = this.locate(seat);
+    const margin = SEAT_PX.comfortable;
+    return !this.showsBlocks && x > margin && y > margin && x < this.size.width - margin && y < this.size.height - margin;
+  }
+
   /** Moves as little as is needed for a seat to be seen, near enough to choose it. */
   showSeat(seat: number) {
     const { hall } = this.options;
-    const [x, y] = this.locate(seat);
-    const margin = SEAT_PX.comfortable;
-    const isInside = x > margin && y > margin && x < this.size.width - margin && y < this.size.height - margin;
-    if (isInside && !this.showsBlocks) return;
+    if (this.showsSeat(seat)) return;
     const scale = Math.max(this.view.scale, SEAT_PX.comfortable / hall.pitch);
     this.go(centerOn(hall.x[seat], hall.y[seat], this.showsBlocks ? scale : this.view.scale, this.size));
   }
