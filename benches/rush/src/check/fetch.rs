@@ -7,7 +7,7 @@ use anyhow::Context;
 use earlybird_proto::v1::order::State;
 use earlybird_proto::v1::{
     GetHoldRequest, GetSeatMapRequest, ListOrdersRequest, ListWaitlistEntriesRequest, Order, Refund, SeatMap,
-    refund,
+    SeatState, refund,
 };
 use futures::StreamExt;
 use futures::stream;
@@ -25,6 +25,8 @@ use crate::onsale::view::Counts;
 
 /// How often orders and seat map are read until both are as of one moment.
 const MOMENTS_MAX: u32 = 10;
+/// Between two of those. All of them together are longer than the second by which a seat map may be behind.
+const MOMENTS_APART: Duration = Duration::from_millis(150);
 /// Largest page of orders.
 const PAGE_SIZE: i32 = 1_000;
 
@@ -131,7 +133,7 @@ impl Reader<'_> {
         Ok(PlacesView { buyer, places })
     }
 
-    /// Both as of one moment: money that comes late can sell seats between the two.
+    /// Both as of one moment: money that comes late can sell seats between the two, and the map may not have the last refund yet.
     async fn read_orders_and_map(&self) -> anyhow::Result<(Vec<OrderView>, SeatMap)> {
         let mut tries = 0;
         let mut before = self.settled_orders().await.context("orders cannot be read")?;
@@ -139,11 +141,13 @@ impl Reader<'_> {
             let map = seat_map_now(self.wire, self.names, self.patience).await?;
             let orders = self.settled_orders().await.context("orders cannot be read")?;
             tries += 1;
-            // Somebody else may buy all the time.
-            if orders == before || tries == MOMENTS_MAX {
+            let is_map_behind = self.before.is_empty() && !shows_paid_seats(&map, &orders);
+            // Somebody else may buy all the time. A map that stays wrong is for the check to report.
+            if (orders == before && !is_map_behind) || tries == MOMENTS_MAX {
                 return Ok((orders, map));
             }
             before = orders;
+            tokio::time::sleep(MOMENTS_APART).await;
         }
     }
 
@@ -161,6 +165,15 @@ impl Reader<'_> {
             tokio::time::sleep(Duration::from_millis(250)).await;
         }
     }
+}
+
+/// Whether the seats of paid orders are sold on the map, and no others.
+fn shows_paid_seats(map: &SeatMap, orders: &[OrderView]) -> bool {
+    let paid = orders.iter().filter(|order| order.state == OrderState::Paid);
+    let owned: HashSet<u32> = paid.flat_map(|order| order.seats_left.iter().copied()).collect();
+    (0..)
+        .zip(map.states.iter())
+        .all(|(seat, state)| (*state == SeatState::Sold as u8) == owned.contains(&seat))
 }
 
 /// The seat map of the performance.
