@@ -133,13 +133,9 @@ async fn check_cut_off(
     crowds: &[Crowd],
     cut: Cut,
 ) {
-    let own = {
-        let mut own = None;
-        for performance in PERFORMANCES {
-            own = own.or((cluster.owner(performance).await == 1).then_some(performance));
-        }
-        own.expect("it owns something")
-    };
+    // Its share of the buckets may have none of the performances.
+    let own = PERFORMANCES[0];
+    eventually("it owns a performance", async || cluster.move_to(0, own, 1).await.ok()).await;
     network.cut(1, Others::Database, cut);
     let began = Instant::now();
     let client = cluster.client(1);
