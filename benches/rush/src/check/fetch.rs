@@ -25,7 +25,7 @@ use crate::onsale::view::Counts;
 
 /// How often orders and seat map are read until both are as of one moment.
 const MOMENTS_MAX: u32 = 10;
-/// Between two of those. All of them together are longer than the second by which a seat map may be behind.
+/// The pause between two readings. Together the pauses outlast the second by which a seat map may be behind.
 const MOMENTS_APART: Duration = Duration::from_millis(150);
 /// Largest page of orders.
 const PAGE_SIZE: i32 = 1_000;

@@ -35,7 +35,7 @@ export class Painter {
   private readonly edge = new Path2D(`M0 0H${TILE_PX}V${TILE_PX}H0z`);
   private readonly plates: Shape[];
   private readonly areas: Shape[];
-  /** Of the names of areas, in parts of their size. */
+  /** The width of the name of each area, at a font size of 1. */
   private readonly textWidths = new Map<string, number>();
   /** None for a hall whose blocks have no names. */
   readonly names: BlockNames | null;

@@ -97,7 +97,7 @@ function paintRounded(
   const lastLine = Math.min(height - 1, Math.floor(y + reach));
   for (let line = Math.max(0, Math.floor(y - reach)); line <= lastLine; line++) {
     const dy = line + 0.5 - y;
-    // From the left until the inside begins, and then from the right. The pixels between those two need not ask.
+    // From the left until the inside begins, and then from the right. The pixels in between are all inside, and need no distance.
     let left = firstColumn;
     let right = lastColumn;
     for (let isLeft = true; left <= right; ) {
