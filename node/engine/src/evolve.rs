@@ -5,8 +5,7 @@ mod track;
 
 use std::sync::Arc;
 
-use smallvec::smallvec;
-
+use self::track::{Found, track_buyers};
 use crate::state::holds::Hold;
 use crate::state::orders::Refund;
 use crate::state::requests::Answered;
@@ -28,14 +27,12 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     assert_eq!(entry.sequence.0, state.sequence.0 + 1, "I12: entries are evolved in order and once each");
     state.sequence = entry.sequence;
     state.form = entry.form;
-    if entry.form >= Form::V4 {
-        track::track_buyers(state, entry);
-    }
-    let mut apply = |event| Application { state, at: entry.at, changed }.apply_event(event);
+    let found = if entry.form >= Form::V4 { track_buyers(state, entry) } else { Found::default() };
+    let mut apply = |event, found| Application { state, at: entry.at, changed }.apply_event(event, found);
     let (asked_for, others) = entry.events.split_first().expect("an entry has the event that was asked for");
-    let answer = apply(asked_for);
+    let answer = apply(asked_for, found);
     for other in others {
-        apply(other);
+        apply(other, Found::default());
     }
     let limits = state.settings().limits;
     // From form 4 on requests are forgotten only at a later request, at the end of the sale, and with orders that their answers may name.
@@ -58,9 +55,10 @@ struct Application<'s> {
 }
 
 impl Application<'_> {
-    fn apply_event(&mut self, event: &Event) -> Answer {
+    fn apply_event(&mut self, event: &Event, found: Found) -> Answer {
         match event {
             Event::Held { hold, buyer, seats, deadline, together } => {
+                let buyer = found.sender.unwrap_or_else(|| self.state.buyers.intern(buyer));
                 self.create_hold(*hold, buyer, seats, *deadline, false);
                 Answer::Held {
                     hold: *hold,
@@ -72,20 +70,21 @@ impl Application<'_> {
             Event::Offered { hold, buyer, seat, deadline, draw } => {
                 let slot = self.state.buyers.slot_of(buyer).expect("a waiter has a record");
                 self.state.leave_waitlist(draw.map_or(*seat, |draw| draw.waited_for), slot);
-                self.create_hold(*hold, buyer, &smallvec![*seat], *deadline, true);
+                self.create_hold(*hold, slot, &[*seat], *deadline, true);
                 Answer::Done
             }
             Event::Rested { hold, seats, deadline } => {
-                self.create_hold(*hold, &BuyerId::nobody(), seats, *deadline, false);
+                let nobody = self.state.buyers.intern(&BuyerId::nobody());
+                self.create_hold(*hold, nobody, seats, *deadline, false);
                 Answer::Done
             }
             Event::Extended { hold, deadline } => self.extend_hold(*hold, *deadline),
             Event::Released { hold } => {
-                self.free_hold(*hold);
+                self.free_hold(found.ended.unwrap_or_else(|| self.hold_slot(*hold)));
                 Answer::Released { hold: *hold }
             }
             Event::Expired { hold } | Event::RestEnded { hold } => {
-                self.free_hold(*hold);
+                self.free_hold(found.ended.unwrap_or_else(|| self.hold_slot(*hold)));
                 Answer::Done
             }
             Event::PaymentBegun { order, hold, amount_minor, payment_key, coupon, charges } => {
@@ -166,12 +165,11 @@ impl Application<'_> {
     fn create_hold(
         &mut self,
         id: HoldId,
-        name: &BuyerId,
-        seats: &Seats,
+        buyer: BuyerSlot,
+        seats: &[SeatIndex],
         deadline: Timestamp,
         is_offer: bool,
     ) {
-        let buyer = self.state.buyers.intern(name);
         let count = seats.len() as u32;
         let (created_at, extensions, paying) = (self.at, 0, None);
         let slot = self.state.holds.accept(Hold {
@@ -198,8 +196,7 @@ impl Application<'_> {
     }
 
     /// HELD → FREE.
-    fn free_hold(&mut self, id: HoldId) {
-        let slot = self.hold_slot(id);
+    fn free_hold(&mut self, slot: HoldSlot) {
         let hold = self.consume_hold(slot);
         self.claim_all(&hold.seats, Claim::Held(slot), Claim::Free);
         self.give_up_claims(hold.buyer, hold.seats.len() as u32);
@@ -223,7 +220,7 @@ impl Application<'_> {
             self.state.buyers.forget_unused(slot);
         }
         let holds = self.state.holds.iter().filter(|(_, hold)| hold.paying.is_none());
-        let holds: Vec<_> = holds.map(|(_, hold)| hold.id).collect();
+        let holds: Vec<_> = holds.map(|(slot, _)| slot).collect();
         for hold in holds {
             self.free_hold(hold);
         }

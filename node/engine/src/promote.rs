@@ -214,7 +214,7 @@ impl<'s> Promotion<'s> {
     /// Whether the buyer gives the seat back now, or did so a moment ago, and so leaves it to others.
     fn gave_back(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
         let limits = self.state.settings().limits_over_time();
-        let record = self.state.track_records.find(&self.state.buyers.get(slot).name);
+        let record = self.state.track_records.find(self.state.buyers.get(slot));
         self.former.is_some_and(|(former, _)| former == slot)
             || record
                 .is_some_and(|record| record.barred_seats(self.now, &limits).any(|(other, _)| other == seat))

@@ -144,10 +144,9 @@ impl State {
         let waitlists = waitlists
             .map(|(seat, list)| (seat, list.iter().map(|slot| buyers.number_of(slot)).collect()))
             .collect();
-        let track_records = self.track_records.iter();
-        let track_records = track_records
-            .map(|record| (buyers.number_of_name(record.buyer()), record.clone().of_buyer(BuyerId::nobody())))
-            .collect();
+        let track_records = self.track_records.iter(&self.buyers);
+        let track_records =
+            track_records.map(|(slot, record)| (buyers.number_of(slot), record.clone())).collect();
         let blocked = self.seats.iter().filter(|(_, claim)| *claim == Claim::Blocked);
         Snapshot {
             form: self.form,
@@ -342,22 +341,15 @@ impl Restoration {
         Ok(())
     }
 
-    /// Only buyers with a track record and nothing else are left when this is called.
+    /// Comes last: every buyer of the snapshot has been mentioned after it.
     fn add_track_records(&mut self, records: Vec<(BuyerNumber, TrackRecord)>) -> Result<(), CorruptSnapshot> {
-        let mut mentioned = self.buyers.len();
         for (number, record) in records {
-            let place = number.0 as usize;
-            if place == mentioned {
-                mentioned += 1;
-            }
-            let name = self.names.get(place).filter(|_| place < mentioned);
-            let name = name.ok_or_else(|| CorruptSnapshot("a track record has no buyer".into()))?;
-            let is_known = self.state.buyers.slot_of(name).is_some();
-            ensure(is_known == (place < self.buyers.len()), "a buyer has two numbers")?;
-            ensure(self.state.track_records.find(name).is_none(), "a buyer has two track records")?;
-            self.state.track_records.push(record.of_buyer(name.clone()));
+            let buyer = self.buyer(number)?;
+            let State { track_records, buyers, .. } = &mut self.state;
+            ensure(buyers.get(buyer).track_record.is_none(), "a buyer has two track records")?;
+            track_records.push(buyers, buyer, record);
         }
-        ensure(mentioned == self.names.len(), "nothing refers to a buyer")
+        ensure(self.buyers.len() == self.names.len(), "nothing refers to a buyer")
     }
 
     /// The record of a buyer. A number that was not mentioned before must be the next one.
@@ -406,15 +398,6 @@ impl<'s> BuyerNumbers<'s> {
             names.push(state.buyers.get(slot).name.clone());
             BuyerNumber(names.len() as u32 - 1)
         })
-    }
-
-    /// The same for a buyer who may have no record, but has a track record.
-    fn number_of_name(&mut self, name: &BuyerId) -> BuyerNumber {
-        if let Some(slot) = self.state.buyers.slot_of(name) {
-            return self.number_of(slot);
-        }
-        self.names.push(name.clone());
-        BuyerNumber(self.names.len() as u32 - 1)
     }
 }
 

@@ -173,7 +173,6 @@ impl State {
     /// [`crate::rename_buyer`].
     pub fn rename_buyer(&mut self, buyer: &BuyerId, name: &BuyerId) {
         self.buyers.rename(buyer, name);
-        self.track_records.rename(buyer, name);
     }
 
     /// The time that deadlines of holds are compared with: `now`, unless the sale is paused and holds wait.
@@ -219,7 +218,7 @@ impl State {
             orders: Orders::new(seed),
             waitlists: Waitlists::new(&layout),
             requests: Requests::new(seed),
-            track_records: TrackRecords::new(seed),
+            track_records: TrackRecords::new(),
             cancelled_at: None,
             is_deleted: false,
             pause: None,

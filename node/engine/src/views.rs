@@ -215,7 +215,7 @@ impl State {
     /// Seats that the buyer has held, being paid or bought.
     #[must_use]
     pub fn claims_of(&self, buyer: &BuyerId) -> u32 {
-        self.buyers.claims_of(buyer)
+        self.buyers.find(buyer).map_or(0, |buyer| buyer.claims)
     }
 
     /// Whether the buyer has something here for which they need their name: a hold, or a refund under way, and a ticket or a place in line
@@ -356,7 +356,7 @@ impl State {
     pub fn records(&self) -> usize {
         let (requests, _) = self.requests.lengths();
         let (holds, _) = self.holds.lengths();
-        let track_records = self.track_records.iter().len();
+        let track_records = self.track_records.len();
         requests + holds + self.orders.len() + self.waitlists.waiters() as usize + track_records
     }
 

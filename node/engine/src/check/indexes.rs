@@ -59,11 +59,15 @@ fn check_buyers(state: &State, findings: &mut Findings) {
         findings.require(state.buyers.slot_of(&buyer.name) == Some(slot), "index", || {
             format!("{name} is not found")
         });
-        let used = claims > 0 || !buyer.waits.is_empty() || buyer.orders > 0;
+        let used = claims > 0 || !buyer.waits.is_empty() || buyer.orders > 0 || buyer.track_record.is_some();
         findings.require(used, "index", || format!("{name} is remembered for nothing"));
     }
     let (buyers, keys) = state.buyers.lengths();
     findings.require(buyers == keys, "index", || format!("{buyers} buyers and {keys} keys"));
+    let tracked = state.buyers.iter().filter(|(_, buyer)| buyer.track_record.is_some()).count();
+    findings.require(tracked == state.track_records.len(), "index", || {
+        format!("{tracked} buyers have a track record, and there are {}", state.track_records.len())
+    });
     let listed: usize = state.buyers.iter().map(|(_, buyer)| buyer.holds.len()).sum();
     findings.require(listed + rests().count() == state.holds.lengths().0, "index", || {
         format!("buyers list {listed} holds")

@@ -5,6 +5,7 @@
 
 use super::over_time::Past;
 use crate::event::Events;
+use crate::state::buyers::Buyer;
 use crate::state::seats::Claim;
 use crate::{BuyerId, Event, LimitKind, Rejection, SeatIndex, SeatList, Seats, State, Timestamp};
 
@@ -15,8 +16,9 @@ pub(super) fn decide(
     seats: &Seats,
 ) -> Result<Events, Rejection> {
     require_free(state, seats)?;
-    require_buyer_quota(state, buyer, seats.len() as u32)?;
-    let past = Past::of(state, now, buyer);
+    let known = state.buyers.find(buyer);
+    require_buyer_quota(state, known, seats.len() as u32)?;
+    let past = Past::of(state, now, known);
     past.require_within_limits()?;
     past.require_none_barred(seats)?;
     Ok(Events::from_buf([held(state, now, buyer, Seats::from_slice(seats), None)]))
@@ -37,9 +39,9 @@ pub(super) fn held(
 }
 
 /// Rejects a request for `more` seats if the buyer would then have more than `seats_per_buyer_max`: held, being paid or bought.
-pub(super) fn require_buyer_quota(state: &State, buyer: &BuyerId, more: u32) -> Result<(), Rejection> {
+pub(super) fn require_buyer_quota(state: &State, buyer: Option<&Buyer>, more: u32) -> Result<(), Rejection> {
     let max = state.settings().limits.seats_per_buyer_max;
-    if state.buyers.claims_of(buyer).saturating_add(more) > max {
+    if buyer.map_or(0, |buyer| buyer.claims).saturating_add(more) > max {
         return Err(Rejection::LimitReached { limit: LimitKind::SeatsPerBuyer, max: u64::from(max) });
     }
     Ok(())

@@ -19,8 +19,9 @@ pub(super) fn decide(
         return Err(Rejection::NotEnoughSeats { free });
     }
     // Before the search, which is the expensive part. Enough free seats always make a choice, so the order does not show.
-    require_buyer_quota(state, buyer, wish.count)?;
-    let past = Past::of(state, now, buyer);
+    let known = state.buyers.find(buyer);
+    require_buyer_quota(state, known, wish.count)?;
+    let past = Past::of(state, now, known);
     past.require_within_limits()?;
     let barred = past.barred(|seat| state.seats.is_free(seat) && wish.admits(state, seat));
     if free - (barred.seats.len() as u32) < wish.count {

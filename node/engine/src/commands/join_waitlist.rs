@@ -37,7 +37,7 @@ pub(super) fn decide(
         return Err(Rejection::AlreadyWaiting);
     }
     check_limits(limits, buyer.map_or(0, |buyer| buyer.waits.len()), state.waiter_count(seat))?;
-    let past = Past::of(state, now, name);
+    let past = Past::of(state, now, buyer);
     past.require_within_limits()?;
     past.require_none_barred(&[seat])?;
     Ok(smallvec![Event::WaitlistJoined { seat, buyer: name.clone() }])

@@ -3,10 +3,9 @@
 //! Only what takes something is refused. Giving back, extending and paying are always possible, and are limited by what the buyer
 //! has. Offers are made regardless: nobody can join the waitlist of a seat that they may not hold yet, or is drawn for it.
 
+use crate::state::buyers::Buyer;
 use crate::state::track_records::{DAY, TrackRecord};
-use crate::{
-    BuyerId, LimitOverTimeKind, LimitsOverTime, Millis, Rejection, SeatIndex, SeatList, State, Timestamp,
-};
+use crate::{LimitOverTimeKind, LimitsOverTime, Millis, Rejection, SeatIndex, SeatList, State, Timestamp};
 
 /// What a buyer did lately, looked at now.
 pub(super) struct Past<'s> {
@@ -23,8 +22,9 @@ pub(super) struct Barred {
 }
 
 impl<'s> Past<'s> {
-    pub(super) fn of(state: &'s State, now: Timestamp, buyer: &BuyerId) -> Self {
-        Self { record: state.track_records.find(buyer), now, limits: state.settings().limits_over_time() }
+    pub(super) fn of(state: &'s State, now: Timestamp, buyer: Option<&Buyer>) -> Self {
+        let record = buyer.and_then(|buyer| state.track_records.find(buyer));
+        Self { record, now, limits: state.settings().limits_over_time() }
     }
 
     /// Rejects a buyer who has sent too many commands within a minute, or let too much go unpaid within a day.

@@ -129,7 +129,7 @@ impl Application<'_> {
         let seats = hold.seats.clone();
         self.claim_all(&seats, Claim::Paying(slot), Claim::Held(slot));
         if freed {
-            self.free_hold(hold_id);
+            self.free_hold(slot);
         }
         Answer::Done
     }
@@ -167,9 +167,9 @@ impl Application<'_> {
         self.give_up_claims(buyer, seats.len() as u32);
         if gives_back {
             let (at, limits) = (self.at, self.state.settings().limits_over_time());
-            let buyer = &self.state.buyers.get(buyer).name;
-            let slot = self.state.track_records.find_or_begin(buyer, at);
-            self.state.track_records.change(slot, |record| record.bar_seats(at, &seats, &limits));
+            let State { track_records, buyers, .. } = self.state;
+            track_records.begin_if_missing(buyers, buyer, at);
+            track_records.change(buyers, buyer, |record| record.bar_seats(at, &seats, &limits));
         }
         Answer::Done
     }

@@ -2,51 +2,63 @@
 
 use crate::state::holds::Hold;
 use crate::state::orders::{NOT_SETTLED, Order, Orders};
+use crate::state::slots::{BuyerSlot, HoldSlot};
 use crate::state::track_records::TrackRecord;
 use crate::{Entry, Event, Form, Millis, OrderStateName, State, Timestamp};
 
+/// What was looked up for the first event of an entry, so that applying the event need not look again.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Found {
+    /// Who sent the command, if they have a record.
+    pub(super) sender: Option<BuyerSlot>,
+    /// The hold that ends.
+    pub(super) ended: Option<HoldSlot>,
+}
+
 /// Counts the command of an entry, and the hold that it ends unpaid. Called before the entry is applied, while its hold is there.
-pub(super) fn track_buyers(state: &mut State, entry: &Entry) {
+pub(super) fn track_buyers(state: &mut State, entry: &Entry) -> Found {
     let asked_for = entry.events.first();
     let (limits, hold_time) = (state.settings().limits_over_time(), state.hold_time(entry.at));
     let State { track_records, holds, buyers, orders, requests, pause, last_paused_hold, .. } = state;
     let ended = match asked_for {
-        Some(Event::Released { hold } | Event::Expired { hold }) => holds.find(*hold),
+        Some(Event::Released { hold } | Event::Expired { hold }) => holds.slot_of(*hold),
         Some(Event::PaymentDeclined { order, freed: true, .. }) => {
-            orders.find(*order).and_then(|order| holds.find(order.hold))
+            orders.find(*order).and_then(|order| holds.slot_of(order.hold))
         }
         _ => None,
     };
-    let holders_record = ended.map(|hold| {
+    let ended_hold = ended.map(|slot| holds.get(slot));
+    if let Some(hold) = ended_hold {
         let kept = time_to_pay(orders, hold, entry, hold_time);
         // A pause is the house's doing, and buyers who see one wait for its end.
         let has_met_pause = entry.form >= Form::V6 && (pause.is_some() || hold.id <= *last_paused_hold);
-        let slot = track_records.find_or_begin(&buyers.get(hold.buyer).name, entry.at);
-        track_records.change(slot, |record| {
+        track_records.begin_if_missing(buyers, hold.buyer, entry.at);
+        track_records.change(buyers, hold.buyer, |record| {
             if !has_met_pause {
                 record.count_unpaid_hold(hold.seats.len(), kept);
             }
             record.bar_seats(entry.at, &hold.seats, &limits);
         });
-        slot
-    });
-    let senders_record = match asked_for {
-        Some(Event::Held { buyer, .. } | Event::WaitlistJoined { buyer, .. }) => track_records.slot_of(buyer),
-        Some(Event::WaitlistLeft { buyer, .. }) => Some(track_records.find_or_begin(buyer, entry.at)),
-        Some(Event::Released { .. }) => holders_record,
+    }
+    let sender = match asked_for {
+        Some(Event::Held { buyer, .. } | Event::WaitlistJoined { buyer, .. }) => buyers.slot_of(buyer),
+        Some(Event::WaitlistLeft { buyer, .. }) => {
+            buyers.slot_of(buyer).inspect(|&waiter| track_records.begin_if_missing(buyers, waiter, entry.at))
+        }
+        Some(Event::Released { .. }) => ended_hold.map(|hold| hold.buyer),
         // The node itself gives an offer its time again, after an outage of the store.
         Some(Event::Extended { .. }) if entry.store_away_since.is_some() => None,
-        Some(Event::Extended { hold, .. }) => {
-            holds.find(*hold).and_then(|hold| track_records.slot_of(&buyers.get(hold.buyer).name))
-        }
+        Some(Event::Extended { hold, .. }) => holds.find(*hold).map(|hold| hold.buyer),
         _ => None,
     };
     let request = entry.request.map(|stamp| stamp.id);
     let count = |record: &mut TrackRecord| record.count_command(entry.at, request, &limits);
-    if let Some(oldest) = senders_record.and_then(|slot| track_records.change(slot, count)).flatten() {
+    if let Some(oldest) = sender.and_then(|sender| track_records.change(buyers, sender, count)).flatten() {
         requests.forget(oldest);
     }
-    track_records.forget_outdated(entry.at);
+    track_records.forget_outdated(buyers, entry.at);
+    // A sender who had nothing but a track record may have been forgotten with it.
+    Found { sender: sender.filter(|&slot| buyers.find_slot(slot).is_some()), ended }
 }
 
 /// For how long the buyer could have paid a hold that this entry ends. The time of a payment does not count, nor that in which the store took

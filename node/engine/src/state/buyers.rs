@@ -1,10 +1,10 @@
-//! Buyers as the engine knows them: a record for whoever has a hold, an order or a place in a waitlist, and no longer.
+//! Buyers as the engine knows them: a record for whoever has a hold, an order, a place in a waitlist or a track record, and no longer.
 
 use smallvec::SmallVec;
 
 use super::key_index::KeyIndex;
 use super::slab::Slab;
-use super::slots::{BuyerSlot, HoldSlot, OrderSlot};
+use super::slots::{BuyerSlot, HoldSlot, OrderSlot, TrackRecordSlot};
 use crate::{BuyerId, OrderId, SeatIndex};
 
 /// What the engine remembers of a buyer.
@@ -23,6 +23,7 @@ pub(crate) struct Buyer {
     pub(crate) holds: SmallVec<[HoldSlot; 4]>,
     /// At most `waitlist_entries_per_buyer_max`, so it is searched by a scan.
     pub(crate) waits: Vec<Wait>,
+    pub(crate) track_record: Option<TrackRecordSlot>,
 }
 
 /// A buyer's place in the waitlist of a seat.
@@ -74,11 +75,6 @@ impl Buyers {
         self.slot_of(name).map(|slot| self.get(slot))
     }
 
-    /// Seats that the buyer has held, being paid or bought.
-    pub(crate) fn claims_of(&self, name: &BuyerId) -> u32 {
-        self.find(name).map_or(0, |buyer| buyer.claims)
-    }
-
     /// The record of `name`, made if there is none.
     pub(crate) fn intern(&mut self, name: &BuyerId) -> BuyerSlot {
         if let Some(slot) = self.slot_of(name) {
@@ -93,6 +89,7 @@ impl Buyers {
             unpaid_deposits: 0,
             holds: SmallVec::new(),
             waits: Vec::new(),
+            track_record: None,
         });
         self.index.insert(&self.records.get(slot).name, slot);
         BuyerSlot(slot)
@@ -110,7 +107,7 @@ impl Buyers {
     /// Forgets the buyer if nothing refers to them any more.
     pub(crate) fn forget_unused(&mut self, slot: BuyerSlot) {
         let buyer = self.get(slot);
-        if buyer.claims == 0 && buyer.orders == 0 && buyer.waits.is_empty() {
+        if buyer.claims == 0 && buyer.orders == 0 && buyer.waits.is_empty() && buyer.track_record.is_none() {
             assert!(buyer.holds.is_empty(), "each hold has seats, and there are none");
             let forgotten = self.records.remove(slot.0);
             self.index.remove(&forgotten.name, slot.0);
@@ -141,7 +138,7 @@ impl Buyers {
         (self.records.len(), self.index.len())
     }
 
-    /// The record of a slot that may be vacant: for checks.
+    /// The record of a slot that may be vacant.
     pub(crate) fn find_slot(&self, slot: BuyerSlot) -> Option<&Buyer> {
         self.records.find(slot.0)
     }

@@ -12,6 +12,10 @@ pub(crate) struct BuyerSlot(pub(crate) u32);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct HoldSlot(pub(crate) u32);
 
+/// Where the track record of a buyer is stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct TrackRecordSlot(pub(crate) u32);
+
 /// An order in four bytes, also when there may be none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct OrderSlot(NonZeroU32);

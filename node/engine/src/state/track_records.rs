@@ -8,9 +8,10 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::key_index::KeyIndex;
+use super::buyers::{Buyer, Buyers};
 use super::slab::Slab;
-use crate::{BuyerId, LimitsOverTime, Millis, RequestId, SeatIndex, Timestamp};
+use super::slots::{BuyerSlot, TrackRecordSlot};
+use crate::{LimitsOverTime, Millis, RequestId, SeatIndex, Timestamp};
 
 /// For how long holds are counted.
 pub(crate) const DAY: Millis = Millis(24 * 3_600_000);
@@ -28,9 +29,6 @@ const FORGOTTEN_PER_ENTRY_MAX: usize = 8;
 /// What one buyer did lately.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct TrackRecord {
-    /// A snapshot has it by number.
-    #[serde(skip, default = "BuyerId::nobody")]
-    buyer: BuyerId,
     /// When the record began.
     pub(crate) since: Timestamp,
     /// Holds that ended unpaid since then.
@@ -47,9 +45,8 @@ pub(crate) struct TrackRecord {
 }
 
 impl TrackRecord {
-    fn new(buyer: BuyerId, since: Timestamp) -> Self {
+    fn new(since: Timestamp) -> Self {
         Self {
-            buyer,
             since,
             unpaid_holds: 0,
             commands: 0,
@@ -58,14 +55,6 @@ impl TrackRecord {
             given_back: SmallVec::new(),
             requests: VecDeque::new(),
         }
-    }
-
-    pub(crate) fn buyer(&self) -> &BuyerId {
-        &self.buyer
-    }
-
-    pub(crate) fn of_buyer(self, buyer: BuyerId) -> Self {
-        Self { buyer, ..self }
     }
 
     /// Counts a hold of so many seats that has ended unpaid after `kept`.
@@ -127,98 +116,97 @@ impl TrackRecord {
     }
 }
 
-/// The records of all buyers who have one.
+/// The records of all buyers who have one. A record is found through its [`Buyer`], who is kept as long as it is: so one look-up of a name
+/// serves for both.
 #[derive(Clone, Debug)]
 pub(crate) struct TrackRecords {
     records: Slab<TrackRecord>,
-    index: KeyIndex,
-    /// Slots, the oldest record first.
-    queue: VecDeque<u32>,
+    /// The buyers with a record, the oldest record first.
+    queue: VecDeque<BuyerSlot>,
+    /// When the oldest record began. Every entry asks for it.
+    oldest_since: Option<Timestamp>,
     /// Seats and requests in all records.
     items: usize,
 }
 
 impl TrackRecords {
-    pub(crate) fn new(seed: u64) -> Self {
-        Self { records: Slab::new(), index: KeyIndex::new(seed), queue: VecDeque::new(), items: 0 }
+    pub(crate) fn new() -> Self {
+        Self { records: Slab::new(), queue: VecDeque::new(), oldest_since: None, items: 0 }
     }
 
-    /// The slot of a buyer's record. Use it before the next record begins, which may take that slot.
-    pub(crate) fn slot_of(&self, buyer: &BuyerId) -> Option<u32> {
-        self.index.find(buyer, |slot| self.records.get(slot).buyer == *buyer)
+    pub(crate) fn find(&self, buyer: &Buyer) -> Option<&TrackRecord> {
+        buyer.track_record.map(|slot| self.records.get(slot.0))
     }
 
-    pub(crate) fn find(&self, buyer: &BuyerId) -> Option<&TrackRecord> {
-        self.slot_of(buyer).map(|slot| self.records.get(slot))
-    }
-
-    /// Gives a buyer another name, which nobody has yet.
-    pub(crate) fn rename(&mut self, buyer: &BuyerId, other: &BuyerId) {
-        if let Some(slot) = self.slot_of(buyer) {
-            self.index.remove(buyer, slot);
-            self.records.get_mut(slot).buyer = other.clone();
-            self.index.insert(other, slot);
+    /// Begins a record for a buyer who has none.
+    pub(crate) fn begin_if_missing(&mut self, buyers: &mut Buyers, buyer: BuyerSlot, now: Timestamp) {
+        if buyers.get(buyer).track_record.is_none() {
+            if self.queue.len() >= RECORDS_MAX {
+                self.forget_oldest(buyers);
+            }
+            self.push(buyers, buyer, TrackRecord::new(now));
         }
     }
 
-    /// The slot of a buyer's record, which begins now if there is none.
-    pub(crate) fn find_or_begin(&mut self, buyer: &BuyerId, now: Timestamp) -> u32 {
-        self.slot_of(buyer).unwrap_or_else(|| {
-            if self.queue.len() >= RECORDS_MAX {
-                self.forget_oldest();
-            }
-            self.push(TrackRecord::new(buyer.clone(), now))
-        })
-    }
-
-    /// Changes the record of a slot. None if an earlier change has exceeded the limit of items, and the record was forgotten for that.
+    /// Changes the record of a buyer, if they have one. Beyond the limit of items the oldest records are forgotten, which may include this
+    /// one, and with them buyers who have nothing else.
     #[inline]
-    pub(crate) fn change<T>(&mut self, slot: u32, change: impl FnOnce(&mut TrackRecord) -> T) -> Option<T> {
-        let record = self.records.find_mut(slot)?;
+    pub(crate) fn change<T>(
+        &mut self,
+        buyers: &mut Buyers,
+        buyer: BuyerSlot,
+        change: impl FnOnce(&mut TrackRecord) -> T,
+    ) -> Option<T> {
+        let record = self.records.get_mut(buyers.get(buyer).track_record?.0);
         let items = record.items();
         let outcome = change(record);
         self.items = self.items + record.items() - items;
         while self.items > ITEMS_MAX {
-            self.forget_oldest();
+            self.forget_oldest(buyers);
         }
         Some(outcome)
     }
 
-    /// Adds the newest record, of a buyer who has none. Returns its slot.
-    pub(crate) fn push(&mut self, record: TrackRecord) -> u32 {
+    /// Adds the newest record, of a buyer who has none.
+    pub(crate) fn push(&mut self, buyers: &mut Buyers, buyer: BuyerSlot, record: TrackRecord) {
         self.items += record.items();
-        let slot = self.records.insert(record);
-        self.index.insert(&self.records.get(slot).buyer, slot);
-        self.queue.push_back(slot);
-        slot
+        self.oldest_since.get_or_insert(record.since);
+        buyers.get_mut(buyer).track_record = Some(TrackRecordSlot(self.records.insert(record)));
+        self.queue.push_back(buyer);
     }
 
     /// Forgets what was done too long ago, oldest first. Deterministic, since it is part of `evolve`.
     #[inline]
-    pub(crate) fn forget_outdated(&mut self, now: Timestamp) {
+    pub(crate) fn forget_outdated(&mut self, buyers: &mut Buyers, now: Timestamp) {
         for _ in 0..FORGOTTEN_PER_ENTRY_MAX {
-            if self.iter().next().is_none_or(|oldest| now.since(oldest.since) < DAY) {
+            if self.oldest_since.is_none_or(|since| now.since(since) < DAY) {
                 return;
             }
-            self.forget_oldest();
+            self.forget_oldest(buyers);
         }
     }
 
-    fn forget_oldest(&mut self) {
-        let Some(slot) = self.queue.pop_front() else { return };
-        let forgotten = self.records.remove(slot);
-        self.index.remove(&forgotten.buyer, slot);
-        self.items -= forgotten.items();
+    fn forget_oldest(&mut self, buyers: &mut Buyers) {
+        let Some(buyer) = self.queue.pop_front() else { return };
+        let slot = buyers.get_mut(buyer).track_record.take().expect("who is in the queue has a record");
+        self.items -= self.records.remove(slot.0).items();
+        buyers.forget_unused(buyer);
+        let oldest_since = self.iter(buyers).next().map(|(_, oldest)| oldest.since);
+        self.oldest_since = oldest_since;
     }
 
     /// Lets the next clone share all that is large.
     pub(crate) fn share(&mut self) {
         self.records.share();
-        self.index.share();
     }
 
-    /// All records, oldest first.
-    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = &TrackRecord> {
-        self.queue.iter().map(|&slot| self.records.get(slot))
+    pub(crate) fn len(&self) -> usize {
+        self.queue.len()
+    }
+
+    /// All records with their buyers, oldest first.
+    pub(crate) fn iter(&self, buyers: &Buyers) -> impl Iterator<Item = (BuyerSlot, &TrackRecord)> {
+        let record_of = |buyer| self.find(buyers.get(buyer)).expect("who is in the queue has a record");
+        self.queue.iter().map(move |&buyer| (buyer, record_of(buyer)))
     }
 }

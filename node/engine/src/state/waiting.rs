@@ -127,7 +127,14 @@ impl State {
     }
 
     /// Puts a buyer's lots among those who may have another seat, or behind them. Called whenever their seats become more or fewer.
+    #[inline]
     pub(crate) fn sort_lots_of(&mut self, slot: BuyerSlot) {
+        if self.waitlists.waiters > 0 {
+            self.move_lots_of(slot);
+        }
+    }
+
+    fn move_lots_of(&mut self, slot: BuyerSlot) {
         let buyer = self.buyers.get(slot);
         let is_eligible = buyer.claims < self.settings().limits.seats_per_buyer_max;
         for place in 0..buyer.waits.len() {
