@@ -253,7 +253,7 @@ impl ChangeReader {
         }
         let place = self.cursor.place();
         let Some(until) = self.until else {
-            self.rows = self.changes.follow(&place, &mut self.is_behind).await?;
+            self.rows = self.changes.follow_rows(&place, &mut self.is_behind).await?;
             // Others may have been behind this reader.
             self.next_row = self.rows.partition_point(|row| row.place <= place);
             return Ok(true);

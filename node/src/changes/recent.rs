@@ -62,7 +62,7 @@ enum ReaderPlace {
 }
 
 impl Recent {
-    fn find(&self, place: &CommitPlace) -> ReaderPlace {
+    fn locate_reader(&self, place: &CommitPlace) -> ReaderPlace {
         let kept = self.kept.lock();
         let Some(kept) = kept.as_ref().filter(|kept| !kept.is_forgotten() && *place >= kept.start) else {
             return ReaderPlace::Alone;
@@ -72,7 +72,7 @@ impl Recent {
     }
 
     /// Lets a reader join behind which there is no row. Returns false if there are some by now.
-    fn join(&self, place: &CommitPlace) -> bool {
+    fn join_at_end(&self, place: &CommitPlace) -> bool {
         let mut kept = self.kept.lock();
         match &mut *kept {
             Some(kept) if !kept.is_forgotten() => {
@@ -95,7 +95,7 @@ impl Recent {
     }
 
     /// Adds the rows that were read behind `end`, unless the end is elsewhere by now.
-    fn add(&self, end: &CommitPlace, rows: Rows) {
+    fn add_rows(&self, end: &CommitPlace, rows: Rows) {
         let mut kept = self.kept.lock();
         let Some(kept) = kept.as_mut().filter(|kept| kept.end() == end) else { return };
         let pause = if rows.len() < LONG_PAGE_ROWS { READ_EVERY } else { Duration::ZERO };
@@ -112,7 +112,7 @@ impl Recent {
         }
     }
 
-    fn forget(&self) {
+    fn forget_rows(&self) {
         *self.kept.lock() = None;
     }
 }
@@ -122,7 +122,7 @@ impl Changes {
     ///
     /// # Errors
     /// The store does not answer, or has lost the row at the place.
-    pub(super) async fn follow(
+    pub(super) async fn follow_rows(
         &self,
         place: &CommitPlace,
         is_behind: &mut bool,
@@ -130,7 +130,7 @@ impl Changes {
         let mut checked_at = Instant::now();
         loop {
             // 1. Take what others have read, or catch up with them.
-            match self.recent.find(place) {
+            match self.recent.locate_reader(place) {
                 ReaderPlace::Within(rows) => {
                     *is_behind = false;
                     return Ok(rows);
@@ -142,7 +142,7 @@ impl Changes {
                         return Ok(rows);
                     }
                     *is_behind = false;
-                    if !self.recent.join(place) {
+                    if !self.recent.join_at_end(place) {
                         // Others have rows behind this place: it is gone, or they came a moment ago.
                         self.require_known(place).await?;
                         sleep(READ_EVERY).await;
@@ -153,7 +153,7 @@ impl Changes {
             }
             // 2. Wait for the turn. Somebody may have read on meanwhile.
             let _turn = self.recent.turn.lock().await;
-            if !matches!(self.recent.find(place), ReaderPlace::AtEnd) {
+            if !matches!(self.recent.locate_reader(place), ReaderPlace::AtEnd) {
                 continue;
             }
             // 3. Read for all.
@@ -161,11 +161,11 @@ impl Changes {
             sleep_until(read_at).await;
             let rows = self.read_commits(&end, self.store.next_commit().await?).await?;
             let is_nothing_new = rows.is_empty();
-            self.recent.add(&end, rows);
+            self.recent.add_rows(&end, rows);
             if is_nothing_new && checked_at.elapsed() >= CHECK_AFTER {
                 checked_at = Instant::now();
                 if self.is_lost(&end).await? {
-                    self.recent.forget();
+                    self.recent.forget_rows();
                     self.require_known(place).await?;
                 }
             }
@@ -201,13 +201,16 @@ mod tests {
     fn a_page_is_forgotten_while_others_follow() {
         let (recent, start) = (Recent::default(), CommitPlace::before(1));
         let place = CommitPlace { commit: 1, performance: "a".into(), first: Sequence(1) };
-        assert!(recent.join(&start));
-        recent.add(&start, vec![ChangeRow { place: place.clone(), mark: 0, changes: Ok(Vec::new()) }].into());
+        assert!(recent.join_at_end(&start));
+        recent.add_rows(
+            &start,
+            vec![ChangeRow { place: place.clone(), mark: 0, changes: Ok(Vec::new()) }].into(),
+        );
         for is_kept in [true, false] {
             recent.kept.lock().as_mut().expect("somebody follows").pages[0].1 -= FORGET_AFTER / 2;
-            recent.add(&place, Rows::default());
-            assert_eq!(matches!(recent.find(&start), ReaderPlace::Within(_)), is_kept);
-            assert!(matches!(recent.find(&place), ReaderPlace::AtEnd));
+            recent.add_rows(&place, Rows::default());
+            assert_eq!(matches!(recent.locate_reader(&start), ReaderPlace::Within(_)), is_kept);
+            assert!(matches!(recent.locate_reader(&place), ReaderPlace::AtEnd));
         }
     }
 }

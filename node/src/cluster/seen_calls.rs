@@ -38,7 +38,7 @@ impl SeenCalls {
         if !runs.contains_key(&run) {
             runs.retain(|_, run| now.duration_since(run.seen_at) < self.forget_after);
         }
-        let run = runs.entry(run).or_insert_with(|| Run::before(number, now));
+        let run = runs.entry(run).or_insert_with(|| Run::from_first_call(number, now));
         run.seen_at = now;
         run.record_call(number)
     }
@@ -46,7 +46,7 @@ impl SeenCalls {
 
 impl Run {
     /// A run whose first call here has this number.
-    fn before(number: u64, now: Instant) -> Self {
+    fn from_first_call(number: u64, now: Instant) -> Self {
         let has_come = vec![u64::MAX; (LATE_MAX / 64) as usize].into();
         Self { last: number.saturating_sub(FIRST_LATE_MAX), has_come, seen_at: now }
     }

@@ -97,7 +97,7 @@ impl Courier {
             .header(USER_AGENT, concat!("earlybird/", env!("CARGO_PKG_VERSION")))
             .header("webhook-id", id)
             .header("webhook-timestamp", now_s)
-            .header("webhook-signature", sign(&self.key, id, now_s, &body))
+            .header("webhook-signature", sign_message(&self.key, id, now_s, &body))
             .body(Full::new(Bytes::from(body)));
         let request = match request {
             Ok(request) => request,
@@ -115,7 +115,7 @@ impl Courier {
     }
 }
 
-fn sign(key: &hmac::Key, id: &str, now_s: u64, body: &str) -> String {
+fn sign_message(key: &hmac::Key, id: &str, now_s: u64, body: &str) -> String {
     let signature = hmac::sign(key, format!("{id}.{now_s}.{body}").as_bytes());
     format!("v1,{}", STANDARD.encode(signature))
 }
@@ -129,7 +129,8 @@ mod tests {
     fn a_signature_is_as_others_make_it() {
         let secret = parse_secret("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").expect("a secret");
         let key = hmac::Key::new(hmac::HMAC_SHA256, &secret);
-        let signature = sign(&key, "msg_p5jXN8AQM9LWM0D4loKWxJek", 1_614_265_330, r#"{"test": 2432232314}"#);
+        let signature =
+            sign_message(&key, "msg_p5jXN8AQM9LWM0D4loKWxJek", 1_614_265_330, r#"{"test": 2432232314}"#);
         assert_eq!(signature, "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
     }
 

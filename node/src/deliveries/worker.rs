@@ -202,7 +202,7 @@ impl Worker {
                 let answer = self.courier.send(&change.id, &write_message(&change), sent_at).await;
                 line.count_try(answer.is_refused(), self.clock.now());
                 let is_indigestible = line.is_indigestible(accepted_at_ms);
-                let row = self.judge(&performance, &line, is_indigestible, answer, sent_at);
+                let row = self.judge_answer(&performance, &line, is_indigestible, answer, sent_at);
                 let is_settled = row.state != DeliveryState::Failed;
                 deliveries.push(row);
                 if !is_settled {
@@ -219,7 +219,7 @@ impl Worker {
     }
 
     /// What became of the first change of a line.
-    fn judge(
+    fn judge_answer(
         &self,
         performance: &PerformanceId,
         line: &Line,

@@ -210,18 +210,20 @@ impl PaymentRecord {
     pub(super) fn report_mismatch(&self, charge: &Charge) -> GatewayError {
         metrics::counter!("earlybird_payments_mismatched_total").increment(1);
         tracing::error!(?charge, record = ?self, "the provider has another payment than the one that was asked for");
-        GatewayError::indefinite("the provider answered about another payment, amount or currency")
+        GatewayError::from_indefinite_answer(
+            "the provider answered about another payment, amount or currency",
+        )
     }
 }
 
 impl GatewayError {
     /// The provider did not answer.
-    pub fn silence(why: impl Into<String>) -> Self {
+    pub fn from_silence(why: impl Into<String>) -> Self {
         Self::Unknown { why: why.into(), is_answered: false, code: String::new() }
     }
 
     /// The provider answered, but not definitely.
-    pub fn indefinite(why: impl Into<String>) -> Self {
+    pub fn from_indefinite_answer(why: impl Into<String>) -> Self {
         Self::Unknown { why: why.into(), is_answered: true, code: String::new() }
     }
 }

@@ -78,7 +78,9 @@ impl MerchantAccounts {
 
     async fn list_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, GatewayError> {
         let listed = self.store.organiser_accounts(first, limit).await;
-        listed.map_err(|error| GatewayError::silence(format!("whose account it is cannot be read: {error}")))
+        listed.map_err(|error| {
+            GatewayError::from_silence(format!("whose account it is cannot be read: {error}"))
+        })
     }
 
     /// The organiser whose account is listed after this one's.

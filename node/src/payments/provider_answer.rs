@@ -35,7 +35,7 @@ pub(super) fn interpret_record(
     // A payment can be confirmed only for the order and the amount that the buyer's payment window was opened with. So with
     // this key the order can never be charged.
     if record.payment.order_reference != charge.payment.order_reference {
-        return Ok(declined("PAYMENT_OF_ANOTHER_ORDER"));
+        return Ok(answer_declined("PAYMENT_OF_ANOTHER_ORDER"));
     }
     if record.payment != charge.payment {
         return Err(record.report_mismatch(charge));
@@ -43,9 +43,9 @@ pub(super) fn interpret_record(
     let is_same_sum = record.amount_minor == charge.amount_minor && record.currency == charge.currency;
     Ok(match record.state {
         // None of the money is ours, whatever the amount was.
-        PaymentState::Cancelled => declined("CANCELED"),
-        PaymentState::Dead(reason) => declined(&reason),
-        PaymentState::Open if !is_same_sum => declined(ANOTHER_AMOUNT),
+        PaymentState::Cancelled => answer_declined("CANCELED"),
+        PaymentState::Dead(reason) => answer_declined(&reason),
+        PaymentState::Open if !is_same_sum => answer_declined(ANOTHER_AMOUNT),
         PaymentState::Open => ProviderAnswer::Open,
         PaymentState::Captured if record.has_whole_sum(charge.amount_minor, &charge.currency) => {
             ProviderAnswer::Definite(ChargeAnswer::Captured(record.receipt))
@@ -59,7 +59,7 @@ pub(super) fn interpret_record(
     })
 }
 
-fn declined(reason: &str) -> ProviderAnswer {
+fn answer_declined(reason: &str) -> ProviderAnswer {
     ProviderAnswer::Definite(ChargeAnswer::Declined(reason.to_owned()))
 }
 
@@ -99,8 +99,8 @@ mod tests {
         let captured = ChargeAnswer::Captured(Receipt::default());
         check(record(PaymentState::Captured), Some(&ProviderAnswer::Definite(captured)));
         check(record(PaymentState::Open), Some(&ProviderAnswer::Open));
-        check(record(PaymentState::Cancelled), Some(&declined("CANCELED")));
-        check(record(PaymentState::Dead("EXPIRED".into())), Some(&declined("EXPIRED")));
+        check(record(PaymentState::Cancelled), Some(&answer_declined("CANCELED")));
+        check(record(PaymentState::Dead("EXPIRED".into())), Some(&answer_declined("EXPIRED")));
     }
 
     #[test]
@@ -120,11 +120,11 @@ mod tests {
         check(other_key, None);
         let mut other_order = captured();
         other_order.payment.order_reference = "order-2".into();
-        check(other_order, Some(&declined("PAYMENT_OF_ANOTHER_ORDER")));
+        check(other_order, Some(&answer_declined("PAYMENT_OF_ANOTHER_ORDER")));
         let cheap = |state| PaymentRecord { amount_minor: 10, ..record(state) };
-        check(cheap(PaymentState::Open), Some(&declined("PAYMENT_OF_ANOTHER_AMOUNT")));
+        check(cheap(PaymentState::Open), Some(&answer_declined("PAYMENT_OF_ANOTHER_AMOUNT")));
         // Nothing of it is here, whatever it was to cost.
-        check(cheap(PaymentState::Cancelled), Some(&declined("CANCELED")));
-        check(cheap(PaymentState::Dead("EXPIRED".into())), Some(&declined("EXPIRED")));
+        check(cheap(PaymentState::Cancelled), Some(&answer_declined("CANCELED")));
+        check(cheap(PaymentState::Dead("EXPIRED".into())), Some(&answer_declined("EXPIRED")));
     }
 }

@@ -60,7 +60,7 @@ mod tests {
     #[test]
     fn an_outage_begins_after_a_row_and_ends_with_an_answer() {
         let health = ProviderHealth::default();
-        let silence = Err::<(), _>(GatewayError::silence("time-out"));
+        let silence = Err::<(), _>(GatewayError::from_silence("time-out"));
         for _ in 1..CALLS_MIN {
             health.record_call(&silence);
         }
@@ -81,7 +81,7 @@ mod tests {
         let health = ProviderHealth { failed_in_row: AtomicU64::new(CALLS_MIN - 1), ..Default::default() };
         std::thread::scope(|scope| {
             let _since = health.since.lock();
-            scope.spawn(|| health.count_failure(&GatewayError::silence("time-out")));
+            scope.spawn(|| health.count_failure(&GatewayError::from_silence("time-out")));
             while health.failed_in_row.load(Ordering::Relaxed) < CALLS_MIN {
                 std::thread::yield_now();
             }

@@ -66,7 +66,7 @@ where
     let review_within_limit = move |item: I| {
         let reviewed = timeout(limit, review(item.clone()));
         async move {
-            let late = |_| Err(GatewayError::silence(format!("no outcome within {limit:?}")).into());
+            let late = |_| Err(GatewayError::from_silence(format!("no outcome within {limit:?}")).into());
             (item, reviewed.await.unwrap_or_else(late))
         }
     };

@@ -79,17 +79,17 @@ fn read_page(
     let path = request.uri().path();
     if path == "/metrics" {
         return match gate.require_operator(connection, request) {
-            Ok(()) => respond("text/plain; charset=utf-8", metrics.render()),
-            Err(status) => refuse(&status),
+            Ok(()) => send_content("text/plain; charset=utf-8", metrics.render()),
+            Err(status) => send_error(&status),
         };
     }
     match FILES.iter().find(|(name, ..)| *name == path) {
-        Some(&(_, kind, content)) => respond(kind, content),
-        None => refuse(&Status::not_found("there is no such page")),
+        Some(&(_, kind, content)) => send_content(kind, content),
+        None => send_error(&Status::not_found("there is no such page")),
     }
 }
 
-fn respond(kind: &'static str, content: impl Into<Bytes>) -> Response<Bytes> {
+fn send_content(kind: &'static str, content: impl Into<Bytes>) -> Response<Bytes> {
     let mut response = Response::new(content.into());
     for (name, value) in [
         (CONTENT_TYPE, kind),
@@ -102,8 +102,8 @@ fn respond(kind: &'static str, content: impl Into<Bytes>) -> Response<Bytes> {
     response
 }
 
-fn refuse(status: &Status) -> Response<Bytes> {
-    let mut response = respond("text/plain; charset=utf-8", format!("{}\n", status.message()));
+fn send_error(status: &Status) -> Response<Bytes> {
+    let mut response = send_content("text/plain; charset=utf-8", format!("{}\n", status.message()));
     *response.status_mut() = match status.code() {
         Code::NotFound => StatusCode::NOT_FOUND,
         Code::Unauthenticated => StatusCode::UNAUTHORIZED,

@@ -26,7 +26,7 @@ use super::open_call::{CallRefusals, OpenCall};
 use super::organisers::OrganiserShares;
 use super::oversize;
 use super::places::{Connection, Trust, Visitor};
-use super::refusals::{Refusals, out_of_memory, overloaded, refuse};
+use super::refusals::{Refusals, out_of_memory, overloaded, refuse_call};
 use super::request_body::RequestBody;
 use crate::api::auth::{Access, BrowserSessions, Caller, FailedChecks, Role, Verifier};
 use crate::api::errors::{Problem, Reason};
@@ -298,7 +298,7 @@ impl Gate {
             RequestInFlight { gate: Arc::clone(self), _on_connection: None, _of_organiser: None };
         if self.draining.load(Ordering::Acquire) {
             let message = "the node is shutting down; send it to another";
-            return Err(refuse(Problem::new(Reason::Draining, message)));
+            return Err(refuse_call(Problem::new(Reason::Draining, message)));
         }
         if before >= self.in_flight_max {
             return Err(overloaded("the node has too many calls under way"));
@@ -338,7 +338,7 @@ fn require_own_machine<B>(request: &Request<B>) -> Result<(), Status> {
         return Ok(());
     }
     let message = "without [auth] this node serves its own machine: call it as localhost or 127.0.0.1";
-    Err(refuse(Problem::new(Reason::PermissionDenied, message)))
+    Err(refuse_call(Problem::new(Reason::PermissionDenied, message)))
 }
 
 /// Whether a request from a browser is for a name of this machine. A page from elsewhere may have its own name lead here (DNS
@@ -365,7 +365,7 @@ fn admit_health_check(connection: &Arc<Connection>) -> Result<AdmittedCall, Stat
 fn admit_peer_call(connection: &Arc<Connection>, is_node: bool) -> Result<AdmittedCall, Status> {
     if !is_node {
         let message = "this is for nodes of the cluster, which prove its key";
-        return Err(refuse(Problem::new(Reason::PermissionDenied, message)));
+        return Err(refuse_call(Problem::new(Reason::PermissionDenied, message)));
     }
     let open = OpenCall {
         connection: Some(Arc::clone(connection)),

@@ -19,14 +19,14 @@ const MINUTE: Duration = Duration::from_secs(60);
 const PATH_CHARS_MAX: usize = 100;
 
 /// Counts a refusal, and returns its status.
-pub(super) fn refuse(problem: Problem) -> Status {
+pub(super) fn refuse_call(problem: Problem) -> Status {
     let reason = problem.reason.as_str_name();
     metrics::counter!("earlybird_requests_refused_total", "reason" => reason).increment(1);
     problem.into()
 }
 
 pub(super) fn overloaded(message: &'static str) -> Status {
-    refuse(Problem::new(Reason::Overloaded, message).retry_after(RETRY_AFTER))
+    refuse_call(Problem::new(Reason::Overloaded, message).retry_after(RETRY_AFTER))
 }
 
 pub(super) fn out_of_memory() -> Status {

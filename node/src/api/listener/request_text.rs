@@ -59,7 +59,10 @@ struct SaidValues {
 impl RequestText {
     pub(super) fn new(request: &DescriptorProto) -> Self {
         let written = request.field.iter().filter_map(|field| {
-            Some((field.number().unsigned_abs(), (field.name().to_owned(), shown(request, field)?)))
+            Some((
+                field.number().unsigned_abs(),
+                (field.name().to_owned(), choose_how_to_show(request, field)?),
+            ))
         });
         let choices = request
             .field
@@ -171,7 +174,7 @@ pub(super) fn find_message(body: &[u8]) -> Option<&[u8]> {
 }
 
 /// Other messages and bytes are left out: those are a buyer's bank account, members, or a seating plan.
-fn shown(message: &DescriptorProto, field: &FieldDescriptorProto) -> Option<Shown> {
+fn choose_how_to_show(message: &DescriptorProto, field: &FieldDescriptorProto) -> Option<Shown> {
     let is_list = field.label() == Label::Repeated;
     match (field.r#type(), field.type_name()) {
         (Type::Bytes, _) => None,

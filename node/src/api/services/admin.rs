@@ -113,16 +113,16 @@ impl Admin for Services {
         caller.may_see(id)?;
         let shard = self.0.find_shard(id).await?;
         let figures = shard.figures();
-        let answered = figures.answered().map(|(below, count)| v1::AnswerTimes {
+        let answered = figures.count_answered_by_time().map(|(below, count)| v1::AnswerTimes {
             below: prost_types::Duration::try_from(below).ok(),
             count,
         });
         Ok(Response::new(v1::SaleFigures {
             performance,
             generation: shard.seat_map().generation,
-            accepted: figures.accepted(),
+            accepted: figures.count_accepted(),
             refused: figures
-                .refused()
+                .count_refused_by_reason()
                 .map(|(reason, count)| (reason.as_str_name().to_owned(), count))
                 .collect(),
             answered: answered.collect(),

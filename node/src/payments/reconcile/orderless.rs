@@ -56,8 +56,8 @@ impl Payments {
         payment: &PaymentName,
     ) -> Result<Option<Difference>, GatewayError> {
         let record = self.call_provider(self.gateway.find_payment(payment)).await?;
-        let record =
-            record.ok_or_else(|| GatewayError::indefinite("the provider does not know the payment"))?;
+        let record = record
+            .ok_or_else(|| GatewayError::from_indefinite_answer("the provider does not know the payment"))?;
         let is_there = record.state == PaymentState::Captured && record.balance_minor > 0;
         Ok(is_there.then(|| Difference {
             kind: DifferenceKind::CapturedWithoutOrder,

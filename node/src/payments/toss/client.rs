@@ -80,7 +80,7 @@ impl Client {
         self.authorization == other.authorization
     }
 
-    pub(super) async fn get<T: DeserializeOwned>(
+    pub(super) async fn get_resource<T: DeserializeOwned>(
         &self,
         path: &[&str],
         query: &[(&str, &str)],

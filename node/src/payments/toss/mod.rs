@@ -59,7 +59,7 @@ impl TossGateway {
                 self.misconfigured.store(false, Ordering::Relaxed);
                 return Ok(done);
             }
-            CallOutcome::Silence(why) => return Err(GatewayError::silence(why)),
+            CallOutcome::Silence(why) => return Err(GatewayError::from_silence(why)),
             CallOutcome::Refused { refusal, is_kept } => (refusal, is_kept),
         };
         let Refusal { code, message } = refusal;
@@ -99,12 +99,12 @@ impl PaymentGateway for TossGateway {
         let outcome =
             self.client.post_request::<PaymentObject>(&path, &charge.idempotency_key, &request).await;
         let payment = self.check_outcome(outcome, Meaning::Declined)?;
-        let record = record::read_payment(payment).map_err(GatewayError::indefinite)?;
+        let record = record::read_payment(payment).map_err(GatewayError::from_indefinite_answer)?;
         record.check_charge(charge)?;
         match record.state {
             PaymentState::Captured => Ok(Confirmation::Captured(record.receipt)),
             PaymentState::AwaitingDeposit(deposit) => Ok(Confirmation::AwaitingDeposit(deposit)),
-            other => Err(GatewayError::indefinite(format!("confirmed, and yet {other:?}"))),
+            other => Err(GatewayError::from_indefinite_answer(format!("confirmed, and yet {other:?}"))),
         }
     }
 
@@ -113,9 +113,12 @@ impl PaymentGateway for TossGateway {
         if matches!(payment.payment_key.as_str(), "." | "..") {
             return Ok(None);
         }
-        let outcome = self.client.get::<PaymentObject>(&["payments", &payment.payment_key], &[]).await;
+        let outcome =
+            self.client.get_resource::<PaymentObject>(&["payments", &payment.payment_key], &[]).await;
         match self.check_outcome(outcome, Meaning::NotFound) {
-            Ok(payment) => record::read_payment(payment).map(Some).map_err(GatewayError::indefinite),
+            Ok(payment) => {
+                record::read_payment(payment).map(Some).map_err(GatewayError::from_indefinite_answer)
+            }
             Err(GatewayError::Declined(_)) => Ok(None),
             Err(error) => Err(error),
         }
@@ -140,13 +143,13 @@ impl PaymentGateway for TossGateway {
         let outcome =
             self.client.post_request::<PaymentObject>(&path, &cancellation.idempotency_key, &request).await;
         let payment = self.check_outcome(outcome, Meaning::NotCancelable)?;
-        let record = record::read_payment(payment).map_err(GatewayError::indefinite)?;
+        let record = record::read_payment(payment).map_err(GatewayError::from_indefinite_answer)?;
         if record.payment != cancellation.payment {
-            return Err(GatewayError::indefinite("the provider answered about another payment"));
+            return Err(GatewayError::from_indefinite_answer("the provider answered about another payment"));
         }
         let mut ours = record.cancels.iter().filter(|cancel| cancel.reason == *reason);
         if ours.any(|cancel| cancel.state != CancelState::Done) {
-            return Err(GatewayError::indefinite("the refund has not arrived yet"));
+            return Err(GatewayError::from_indefinite_answer("the refund has not arrived yet"));
         }
         Ok(())
     }
@@ -159,7 +162,8 @@ impl PaymentGateway for TossGateway {
         limit: usize,
     ) -> Result<TransactionPage, GatewayError> {
         let time = |at| {
-            wire::format_local_time(at).ok_or_else(|| GatewayError::indefinite("not a time of the calendar"))
+            wire::format_local_time(at)
+                .ok_or_else(|| GatewayError::from_indefinite_answer("not a time of the calendar"))
         };
         // The provider takes whole seconds. One more second, so that the end is not rounded down.
         let (from, to) = (time(window.from)?, time(earlybird_engine::Timestamp(window.to.0 + 1_000))?);
@@ -167,12 +171,12 @@ impl PaymentGateway for TossGateway {
         let limit_text = limit.to_string();
         let mut query = vec![("startDate", from.as_str()), ("endDate", &to), ("limit", &limit_text)];
         query.extend(after.map(|after| ("startingAfter", after)));
-        let outcome = self.client.get::<Vec<serde_json::Value>>(&["transactions"], &query).await;
+        let outcome = self.client.get_resource::<Vec<serde_json::Value>>(&["transactions"], &query).await;
         let listed = self.check_outcome(outcome, Meaning::NotFound)?;
         let page = record::read_transactions(&listed);
         // Without any key to go on from, the rest of the window would be left out unnoticed.
         if listed.len() >= limit && page.next_after.is_none() {
-            return Err(GatewayError::indefinite("a page of transactions without keys"));
+            return Err(GatewayError::from_indefinite_answer("a page of transactions without keys"));
         }
         Ok(TransactionPage { next_after: page.next_after.filter(|_| listed.len() >= limit), ..page })
     }

@@ -59,18 +59,18 @@ impl SaleFigures {
 
     /// The number of commands that were done.
     #[must_use]
-    pub fn accepted(&self) -> u64 {
+    pub fn count_accepted(&self) -> u64 {
         self.outcomes[0].load(Relaxed)
     }
 
     /// The reasons for which commands were refused, each with their number.
-    pub fn refused(&self) -> impl Iterator<Item = (Reason, u64)> {
+    pub fn count_refused_by_reason(&self) -> impl Iterator<Item = (Reason, u64)> {
         let counts = Reason::ALL.iter().zip(&self.outcomes).skip(1);
         counts.map(|(&reason, count)| (reason, count.load(Relaxed))).filter(|(_, count)| *count > 0)
     }
 
     /// How many commands were answered within a time, but not within the one before it.
-    pub fn answered(&self) -> impl Iterator<Item = (Duration, u64)> {
+    pub fn count_answered_by_time(&self) -> impl Iterator<Item = (Duration, u64)> {
         let counts = self.times.iter().enumerate().map(|(step, count)| (end_of(step), count.load(Relaxed)));
         counts.filter(|(_, count)| *count > 0)
     }
@@ -134,8 +134,8 @@ mod tests {
         figures.count_commands(Some(Reason::SeatTaken), 5);
         figures.count_answer(Duration::from_millis(1));
         assert_eq!(figures.requests(), [1, 0, 2]);
-        assert_eq!(figures.accepted(), 2);
-        assert_eq!(figures.refused().collect::<Vec<_>>(), [(Reason::SeatTaken, 5)]);
-        assert_eq!(figures.answered().collect::<Vec<_>>(), [(Duration::from_micros(1024), 1)]);
+        assert_eq!(figures.count_accepted(), 2);
+        assert_eq!(figures.count_refused_by_reason().collect::<Vec<_>>(), [(Reason::SeatTaken, 5)]);
+        assert_eq!(figures.count_answered_by_time().collect::<Vec<_>>(), [(Duration::from_micros(1024), 1)]);
     }
 }

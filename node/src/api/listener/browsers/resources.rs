@@ -133,7 +133,7 @@ impl Resources {
             ["v1", "venues", venue, "places"] => self.read_venue(venue, Packing::Binary, calls).await,
             _ => Err(Status::not_found("there is no such resource")),
         };
-        found.map_or_else(|status| refuse(&status), |found| send(found, request.headers()))
+        found.map_or_else(|status| send_error(&status), |found| send_resource(found, request.headers()))
     }
 
     async fn read_seat_map(&self, performance: &str, calls: Calls) -> Result<Found, Status> {
@@ -166,7 +166,7 @@ impl Resources {
         known: Option<&Found>,
     ) -> Result<Found, Status> {
         let name = names::of_performance(performance);
-        let request = self.ask(v1::GetSeatMapRequest { performance: name.clone() });
+        let request = self.build_own_request(v1::GetSeatMapRequest { performance: name.clone() });
         let map = SeatingClient::new(calls).get_seat_map(request).await?.into_inner();
         let tag = format!("\"{:x}-{:x}\"", map.generation, map.version);
         if let Some(known) = known.filter(|known| known.tag == tag) {
@@ -206,7 +206,7 @@ impl Resources {
         calls: Calls,
         known: Option<&Found>,
     ) -> Result<Found, Status> {
-        let request = self.ask(v1::GetVenueRequest { name: names::of_venue(venue) });
+        let request = self.build_own_request(v1::GetVenueRequest { name: names::of_venue(venue) });
         let summary = CatalogClient::new(calls).get_venue(request).await?.into_inner();
         let created = summary.create_time.unwrap_or_default();
         let tag = format!("\"{:x}-{:x}-{}\"", created.seconds, created.nanos, summary.etag);
@@ -265,7 +265,7 @@ impl Resources {
     }
 
     /// A request of the node's own. Where another node owns the performance, that one is shown a session without a buyer.
-    fn ask<T>(&self, message: T) -> tonic::Request<T> {
+    fn build_own_request<T>(&self, message: T) -> tonic::Request<T> {
         let mut request = tonic::Request::new(message);
         request.extensions_mut().insert(Caller::default());
         let (token, _) = self.sessions.open_session(String::new(), String::new(), String::new(), CALL_MAX);
@@ -302,7 +302,7 @@ fn describe_venue<'a>(summary: &'a v1::Venue, venue: &'a Venue) -> VenueBody<'a>
     VenueBody { name, display_name, categories: &venue.layout.0.categories, rows }
 }
 
-fn send(Found { tag, packing, body }: Found, request: &HeaderMap) -> Response<Bytes> {
+fn send_resource(Found { tag, packing, body }: Found, request: &HeaderMap) -> Response<Bytes> {
     let known = request.get(IF_NONE_MATCH).and_then(|known| known.to_str().ok()).unwrap_or_default();
     let is_known = known.split(',').any(|known| known.trim().trim_start_matches("W/") == tag);
     let mut response = if is_known {
@@ -326,7 +326,7 @@ fn send(Found { tag, packing, body }: Found, request: &HeaderMap) -> Response<By
 }
 
 /// An error, with its message as text.
-fn refuse(status: &Status) -> Response<Bytes> {
+fn send_error(status: &Status) -> Response<Bytes> {
     let code = match status.code() {
         Code::NotFound => StatusCode::NOT_FOUND,
         Code::InvalidArgument => StatusCode::BAD_REQUEST,
@@ -392,7 +392,7 @@ mod tests {
         let (node, _) = house.start(&Config::default()).await;
         let resources = open(&node, 400);
         // Of the hundred bytes for resources, each takes fifty with its quotation marks.
-        let write = || resources.write_body(&"1".repeat(48)).map_err(|refusal| refuse(&refusal).status());
+        let write = || resources.write_body(&"1".repeat(48)).map_err(|refusal| send_error(&refusal).status());
         let kept = Found { tag: String::new(), packing: Packing::Json, body: write().unwrap() };
         resources.seat_maps.insert("carmen".to_owned(), kept);
         let first = write().unwrap();
