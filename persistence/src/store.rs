@@ -269,12 +269,6 @@ pub trait Store:
         limit: usize,
     ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError>;
 
-    /// Whether the database answers.
-    ///
-    /// # Errors
-    /// [`StoreError::Unavailable`].
-    async fn ping(&self) -> Result<(), StoreError>;
-
     /// Closes the connections, after the calls that are under way. Calls after it are refused.
     async fn close(&self);
 }

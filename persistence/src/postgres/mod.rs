@@ -326,10 +326,6 @@ impl Store for PostgresStore {
         on!(self.readers, |connection| queries::list_orders(connection, filter, after, limit))
     }
 
-    async fn ping(&self) -> Result<(), StoreError> {
-        self.now().await.map(drop)
-    }
-
     async fn close(&self) {
         self.writers.close(self.options.lanes).await;
         self.transfers.close(TRANSFER_CONNECTIONS).await;

@@ -295,10 +295,6 @@ impl Store for SqliteStore {
         self.answer(queries::list_orders(&mut connection, filter, after, limit)).await
     }
 
-    async fn ping(&self) -> Result<(), StoreError> {
-        self.now().await.map(drop)
-    }
-
     async fn close(&self) {
         // Waits for the call under way, and for the file's last checkpoint: both are bounded by the disk alone.
         if let Some(connection) = self.connection.lock().await.take()

@@ -160,7 +160,6 @@ pub(crate) async fn racing_creations_create_once(fixture: &Fixture) {
 }
 
 pub(crate) async fn the_clock_is_of_this_time(fixture: &Fixture) {
-    fixture.store.ping().await.unwrap();
     let here = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_millis() as u64;
     let there = fixture.store.now().await.unwrap().0;
     assert!(there.abs_diff(here) < 10_000, "the store says {there}, this machine {here}");

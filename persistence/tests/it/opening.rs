@@ -29,7 +29,7 @@ pub(crate) async fn a_closed_store_refuses(fixture: &Fixture) {
     fixture.store.close().await;
     let refused = fixture.store.append(&writer.batch("a", 1, 1)).await;
     assert!(matches!(refused, Err(AppendError::Unavailable { source: Cause::Closed })), "{refused:?}");
-    let refused = fixture.store.ping().await;
+    let refused = fixture.store.now().await;
     assert!(matches!(refused, Err(StoreError::Unavailable { source: Cause::Closed })), "{refused:?}");
 }
 

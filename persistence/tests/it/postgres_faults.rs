@@ -83,7 +83,7 @@ async fn cut_connections_lose_and_double_nothing() {
     }
     cutter.abort();
     assert!(cutter.await.unwrap_err().is_cancelled(), "the cutter failed");
-    eventually(async || fixture.store.ping().await.is_ok()).await;
+    eventually(async || fixture.store.now().await.is_ok()).await;
     assert_whole(&*fixture.store, 150).await;
 }
 
@@ -102,7 +102,7 @@ async fn a_frozen_server_is_an_error_in_bounds_and_no_loss() {
         assert!(matches!(outcome, Err(AppendError::Unknown { .. })), "{outcome:?}");
         let read = store.heads(&["a".into()]).await;
         assert!(matches!(read, Err(StoreError::Unavailable { .. })), "{read:?}");
-        assert!(store.ping().await.is_err());
+        assert!(store.now().await.is_err());
         assert!(started.elapsed() < BOUND, "{:?}", started.elapsed());
         server.thaw().unwrap();
         // The server goes on with what it had received; after the read-back, it is settled.

@@ -269,7 +269,7 @@ async fn nodes_that_open_at_once_prepare_the_database_once() {
         .collect();
     for node in nodes {
         let store = node.await.unwrap().unwrap();
-        store.ping().await.unwrap();
+        store.now().await.unwrap();
         store.close().await;
     }
 }

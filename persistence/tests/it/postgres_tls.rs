@@ -44,7 +44,7 @@ async fn every_connection_is_encrypted_to_a_server_that_proves_who_it_is() {
     server.require_tls(&certificate, &key).await.unwrap();
 
     let store = open(&ours.verified(&url)).await.unwrap();
-    store.ping().await.unwrap();
+    store.now().await.unwrap();
     store.confirm_commits().await.unwrap();
     let in_plain_text = "SELECT FROM pg_stat_activity JOIN pg_stat_ssl USING (pid) \
          WHERE application_name = 'earlybird' AND NOT ssl";

@@ -83,19 +83,6 @@ pub struct PostponeReport {
 }
 
 impl PostponeOptions {
-    /// The defaults of the command line.
-    pub fn new(endpoint: impl Into<String>, house: House) -> PostponeOptions {
-        PostponeOptions {
-            endpoints: vec![endpoint.into()],
-            token: None,
-            house,
-            buyers: 100_000,
-            connections: 300,
-            lead: Duration::from_secs(30),
-            put_off_by: Duration::from_secs(600),
-        }
-    }
-
     fn validate(&self) -> anyhow::Result<()> {
         ensure!(!matches!(self.house, House::Performance(_)), "--venue or --plan is needed");
         ensure!((1..=10_000).contains(&self.connections), "--connections: 1 to 10000 are accepted");
@@ -238,7 +225,15 @@ mod tests {
     #[test]
     fn a_wrong_value_names_its_flag() {
         let check = |change: fn(&mut PostponeOptions), flag: &str| {
-            let mut options = PostponeOptions::new("http://127.0.0.1:1", House::Venue("v".into()));
+            let mut options = PostponeOptions {
+                endpoints: vec!["http://127.0.0.1:1".into()],
+                token: None,
+                house: House::Venue("v".into()),
+                buyers: 100_000,
+                connections: 300,
+                lead: Duration::from_secs(30),
+                put_off_by: Duration::from_secs(600),
+            };
             assert!(options.validate().is_ok());
             change(&mut options);
             assert!(options.validate().is_err_and(|error| error.to_string().contains(flag)), "{flag}");

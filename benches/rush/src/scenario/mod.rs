@@ -72,23 +72,6 @@ pub struct LoopOptions {
 }
 
 impl LoopOptions {
-    /// The defaults of the command line.
-    pub fn new(endpoint: impl Into<String>, house: House, traffic: Traffic) -> LoopOptions {
-        LoopOptions {
-            endpoints: vec![endpoint.into()],
-            token: None,
-            house,
-            traffic,
-            rate: None,
-            in_flight: 1_024,
-            duration: Duration::from_secs(10),
-            warmup: Duration::from_secs(1),
-            mode: Mode::Session,
-            sessions: 4,
-            memory_ack: false,
-        }
-    }
-
     /// Checks every field.
     ///
     /// # Errors
@@ -220,8 +203,19 @@ mod tests {
     #[test]
     fn a_wrong_value_names_its_flag() {
         let check = |change: fn(&mut LoopOptions), flag: &str| {
-            let mut options =
-                LoopOptions::new("http://127.0.0.1:1", House::Venue("v".into()), Traffic::Churn);
+            let mut options = LoopOptions {
+                endpoints: vec!["http://127.0.0.1:1".into()],
+                token: None,
+                house: House::Venue("v".into()),
+                traffic: Traffic::Churn,
+                rate: None,
+                in_flight: 1_024,
+                duration: Duration::from_secs(10),
+                warmup: Duration::from_secs(1),
+                mode: Mode::Session,
+                sessions: 4,
+                memory_ack: false,
+            };
             assert!(options.validate().is_ok());
             change(&mut options);
             assert!(options.validate().is_err_and(|error| error.to_string().contains(flag)), "{flag}");

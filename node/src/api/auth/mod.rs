@@ -76,8 +76,8 @@ pub(super) struct TokenLife {
 }
 
 impl Caller {
-    #[must_use]
-    pub fn new(subject: impl Into<String>, roles: impl Into<Vec<Role>>) -> Self {
+    #[cfg(test)]
+    pub(crate) fn new(subject: impl Into<String>, roles: impl Into<Vec<Role>>) -> Self {
         Self::with_organiser(subject, roles, None)
     }
 

@@ -16,11 +16,13 @@ async fn nobody_buys_before_the_new_time_and_everybody_hears_of_it() {
     let plan = site.folder().join("hall.json");
     std::fs::write(&plan, plan_json(10)).expect("the plan is written");
     let options = PostponeOptions {
+        endpoints: vec![site.endpoint()],
+        token: None,
+        house: House::Plan(plan),
         buyers: 5_000,
         connections: 50,
         lead: Duration::from_secs(10),
         put_off_by: Duration::from_secs(10),
-        ..PostponeOptions::new(site.endpoint(), House::Plan(plan))
     };
     let report = postpone::run(options).await.expect("the opening is put off");
     // How soon they hear of it depends on what else this machine does.
