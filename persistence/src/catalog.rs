@@ -73,7 +73,6 @@ pub struct AwakePerformances {
 /// A performance that will not take place.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CancellationRow {
-    /// Which one.
     pub performance: PerformanceId,
     /// When its sale ended.
     pub cancelled_at: UnixMillis,

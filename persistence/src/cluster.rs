@@ -137,7 +137,6 @@ pub enum PinOutcome {
 /// The whole cluster at one moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClusterView {
-    /// Which view this is.
     pub version: ViewVersion,
     /// The form that has begun: what every live node reads.
     pub form: Form,

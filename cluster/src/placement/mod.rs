@@ -34,7 +34,6 @@ pub struct Candidate {
 /// A bucket as it stands.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bucket {
-    /// Which one.
     pub number: u16,
     /// Who owns it; none before the first start.
     pub owner: Option<Box<str>>,

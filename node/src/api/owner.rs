@@ -88,7 +88,7 @@ impl Api {
         if shard.is_deleted() { Err(Problem::from_activation(ActivateError::NotFound)) } else { Ok(shard) }
     }
 
-    /// The same, also if the performance was deleted: who repeats the request that did it gets the same answer again.
+    /// Finds a shard also if its performance was deleted: who repeats the request that did it gets the same answer again.
     pub(super) async fn find_shard_of_any(&self, id: &str) -> Result<Arc<Shard>, Problem> {
         if let Some(shard) = self.node.directory.active_shard(id) {
             return Ok(shard);

@@ -173,7 +173,7 @@ pub(crate) fn buyer_of(action: &Action) -> Option<&BuyerId> {
     }
 }
 
-/// The same, moved out of an action that is not needed any more.
+/// The buyer, moved out of an action that is not needed any more.
 #[must_use]
 pub(crate) fn take_buyer(action: Action) -> Option<BuyerId> {
     match action {

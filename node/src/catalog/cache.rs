@@ -178,7 +178,7 @@ impl Catalog {
         self.performances.get(id).is_some()
     }
 
-    /// The same for a venue.
+    /// Whether a venue is known to exist without asking the store.
     #[must_use]
     pub fn knows_venue(&self, id: &VenueId) -> bool {
         self.summaries.get(id).is_some()
@@ -288,7 +288,7 @@ impl Catalog {
         outcome
     }
 
-    /// The same for a change that deletes it. So many performances were found at the venue, all of them deleted as well.
+    /// Deletes a venue, once for each request. So many performances were found at the venue, all of them deleted as well.
     ///
     /// # Errors
     /// As [`Catalog::change_venue`].

@@ -29,7 +29,7 @@ pub(super) struct LastRow {
     pub(super) part: Option<ChangePlace>,
 }
 
-/// As it is written.
+/// A cursor in the form in which it is given to readers.
 #[derive(Serialize, Deserialize)]
 struct WrittenCursor<'c> {
     form: u8,

@@ -113,7 +113,7 @@ impl Changes {
         self.begin(cursor, filter, follows, Some(place)).await
     }
 
-    /// The same for what the node itself does with them: callers cannot take its place, nor does it take theirs. Of a damaged row it is told
+    /// Begins to read for the node itself: callers cannot take its place, nor does it take theirs. Of a damaged row it is told
     /// no more than that there is one, so that other performances do not wait for it.
     ///
     /// # Errors

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 /// By how many calls one may be late: some wait for a connection while others have one.
 const LATE_MAX: u64 = 64 * 1024;
-/// The same for the first call of a node. Which ones came before the start of this node is not known: one of so many could be made
+/// By how many calls one may be behind the first that came from a node. Which ones came before the start of this node is not known: one of so many could be made
 /// again until then.
 const FIRST_LATE_MAX: u64 = 1024;
 

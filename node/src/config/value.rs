@@ -61,7 +61,7 @@ pub(super) mod address {
     }
 }
 
-/// The same where there may be none.
+/// An address to listen on, or none.
 pub(super) mod optional_address {
     use std::net::SocketAddr;
 

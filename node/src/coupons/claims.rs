@@ -89,7 +89,7 @@ impl Coupons {
         self.queue_claim(campaign, member, request, by, false).await
     }
 
-    /// The same for an administrator, who may issue coupons of every campaign to every member.
+    /// Issues a coupon for an administrator, who may issue coupons of every campaign to every member.
     ///
     /// # Errors
     /// See [`IssueError`].

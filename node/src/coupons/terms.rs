@@ -106,7 +106,7 @@ impl Terms {
         }
     }
 
-    /// The same of a coupon that was due earlier. If its time is over, it may be used for as long as it could have been.
+    /// When a coupon expires that is issued after it was due. If it would have expired already, it lasts as long as it would have then.
     pub(super) fn expires_at_late(&self, due_at: UnixMillis, issued_at: UnixMillis) -> UnixMillis {
         let expires_at = self.expires_at(issued_at);
         if expires_at > issued_at {

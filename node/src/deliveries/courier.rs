@@ -37,7 +37,7 @@ const TEXT_CHARS_MAX: usize = 200;
 pub(crate) struct Answer {
     /// None if it said nothing.
     status: Option<StatusCode>,
-    /// The same in words. What the body says is not kept: it may name people.
+    /// The outcome in words. What the body says is not kept: it may name people.
     pub(crate) text: String,
 }
 

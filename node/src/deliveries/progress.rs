@@ -51,7 +51,7 @@ pub(super) struct Line {
     pub(super) performance: String,
     /// The first one to send, or a place before it.
     pub(super) next: ChangePlace,
-    /// The last one.
+    /// The last change to send.
     pub(super) last: ChangePlace,
     /// How often the first one was tried in vain, and how often of these it was refused.
     pub(super) tries: u32,

@@ -108,7 +108,7 @@ impl Jobs {
         self.start_by("", kind, arguments, request).await
     }
 
-    /// The same in the name of the operator, which is empty while nobody is asked for a token.
+    /// Creates a job in the name of the operator, which is empty while nobody is asked for a token.
     ///
     /// # Errors
     /// See [`StartError`].

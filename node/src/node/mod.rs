@@ -64,7 +64,7 @@ pub struct Node {
     pub shows: Arc<Shows>,
     /// What happens in all sales, for others to read.
     pub changes: Arc<Changes>,
-    /// The same, sent to others by webhooks.
+    /// Sends the changes to other systems by webhooks.
     pub deliveries: Arc<Deliveries>,
     pub members: Arc<Members>,
     pub coupons: Arc<Coupons>,

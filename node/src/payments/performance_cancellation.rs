@@ -311,12 +311,14 @@ impl PerformanceCancellationJob {
             OwedRefund::Order(order) => (None, Some(*order)),
         };
         loop {
+            // 1. Take the refund that is under way, or begin one for the seats that are left.
             let pending = match (refund.take(), order) {
                 (Some(pending), _) => Some(pending),
                 (None, Some(order)) => begin_refund(shard, order).await?,
                 (None, None) => None,
             };
             let Some(pending) = pending else { return Ok(OwedRefundOutcome::Refunded) };
+            // 2. Ask the provider. Only after a refund that was paid is the order looked at again.
             match self.payments.settle_refund(shard, pending).await {
                 RefundOutcome::Failed { .. } => return Ok(OwedRefundOutcome::Refused),
                 RefundOutcome::AccountNeeded => return Ok(OwedRefundOutcome::AwaitsAccount),

@@ -79,7 +79,7 @@ pub(super) fn refund_mark(refund: RefundId, began_at: Timestamp) -> String {
     format!("{} of {}", old_refund_mark(refund), began_at.0)
 }
 
-/// The same as releases before form 4 sent it.
+/// The mark of a refund as releases before form 4 sent it.
 pub(super) fn old_refund_mark(refund: RefundId) -> String {
     format!("refund {refund}")
 }

@@ -29,7 +29,7 @@ const SLEW_MS_MAX: i64 = 10;
 pub struct Clock {
     /// The store's time when the machine was started, as it was last read.
     store_base_ms: AtomicI64,
-    /// The same for deadlines, which takes up a difference slowly.
+    /// The base of deadlines, which follows `store_base_ms` slowly.
     base_ms: AtomicI64,
     /// By how much the store's clock was ahead at the last reading, less what was taken up since.
     difference_ms: AtomicI64,

@@ -8,7 +8,7 @@ const WORDS_MAX: usize = 10;
 pub(super) struct SearchText {
     /// Its words, with a space between two of them.
     words: String,
-    /// The same without spaces; empty if there is nothing but ASCII.
+    /// Its words without spaces; empty if there is nothing but ASCII.
     joined: String,
 }
 

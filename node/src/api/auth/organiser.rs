@@ -29,7 +29,7 @@ impl Caller {
         self.organiser().is_none_or(|own| organiser_of(id) == Some(own))
     }
 
-    /// The same as a check.
+    /// Refuses an organiser what belongs to another.
     ///
     /// # Errors
     /// `PERMISSION_DENIED`, whether there is such a thing or not.

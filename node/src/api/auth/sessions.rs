@@ -34,7 +34,7 @@ pub(crate) struct BrowserSessions {
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SessionClaims {
     pub(crate) buyer: String,
-    /// The `{performance}`.
+    /// The id, without `performances/`.
     pub(crate) performance: String,
     pub(crate) origin: String,
     expires_at_ms: u64,
@@ -80,7 +80,7 @@ impl BrowserSessions {
         Ok(Caller { token: Some(Arc::new(life)), ..caller_of(claims) })
     }
 
-    /// The same for a call that another node forwards, which has checked origin and time. None when it has no session.
+    /// The caller of a page whose call another node forwards, which has checked origin and time. None when it has no session.
     pub(crate) fn find_forwarded(&self, headers: &HeaderMap) -> Option<Caller> {
         self.read(bearer_token(headers).ok()?).map(caller_of)
     }

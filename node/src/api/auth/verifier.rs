@@ -162,7 +162,7 @@ impl Verifier {
         Ok(token.caller)
     }
 
-    /// The same for a call that another node forwards. The token may have expired since that node verified it, because
+    /// Verifies the token of a call that another node forwards. The token may have expired since that node verified it, because
     /// a session can outlive its token.
     ///
     /// # Errors

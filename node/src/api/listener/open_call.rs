@@ -90,7 +90,7 @@ impl UnsentData {
         Self::keep_counted(data, call)
     }
 
-    /// The same for data whose memory was taken before.
+    /// Keeps the call open until data was sent whose memory is counted already.
     pub(super) fn keep_counted(data: Bytes, call: &Arc<OpenCall>) -> Bytes {
         let unread = call.connection.as_ref().map(|connection| connection.begin_data());
         Bytes::from_owner(Self { data, call: Arc::clone(call), _unread: unread })

@@ -276,14 +276,14 @@ pub(crate) struct Connection {
     trust: AtomicU8,
     /// Each call has a clone until its response was sent.
     open_calls: Arc<()>,
-    /// The same for pages and resources. Anybody may ask for those, so they keep no place from others.
+    /// Each page or resource has a clone until it was sent. Anybody may ask for those, so they keep no place from others.
     open_pages: Arc<()>,
     own_pages: Arc<Semaphore>,
     /// Each piece of unsent data has a clone. Replaced now and then, so that old data can be told from new.
     recent_data: Mutex<Arc<()>>,
     /// Each unread answer has a clone.
     answers: Arc<()>,
-    /// The same for those since this was last replaced.
+    /// Each unread answer since this was last replaced has a clone.
     recent_answers: Mutex<Arc<()>>,
     /// What the client has read since this was last looked at.
     sent_bytes: AtomicUsize,
@@ -353,7 +353,7 @@ impl Connection {
         Some(PagePlace { _open: Arc::clone(&self.open_pages), _place: place })
     }
 
-    /// The same, but it waits a moment for one of the connection's own places. Those of a client that reads quickly come free in time, whoever has the
+    /// Opens a page, and waits a moment for one of the connection's own places. Those of a client that reads quickly come free in time, whoever has the
     /// shared places.
     pub(super) async fn wait_for_page(&self) -> Option<PagePlace> {
         if let Some(place) = self.open_page() {

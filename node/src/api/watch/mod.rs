@@ -248,6 +248,7 @@ impl<W: Watch> Source<W> {
             Self::Shard(feed) => watch.next(feed).await,
             Self::AtRest(_) => std::future::pending().await,
             Self::Peer { address, news, views } => loop {
+                // A former owner may be cut off and never end its stream, so the view is watched as well.
                 let moved = views.wait_for(|view| {
                     let owner = view.owner_of(performance.as_str()).and_then(|owner| owner.node.as_ref());
                     owner.is_some_and(|node| *node.address != **address)

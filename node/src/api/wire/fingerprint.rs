@@ -62,7 +62,7 @@ impl Body<'_> {
         if text.is_empty() { self } else { self.add_text(text) }
     }
 
-    /// The same for a number.
+    /// Adds a number that is newer than the first journals, if there is one.
     fn add_later_number(&mut self, number: Option<i64>) -> &mut Self {
         match number {
             Some(number) => self.add_number(number.cast_unsigned()),
@@ -70,7 +70,7 @@ impl Body<'_> {
         }
     }
 
-    /// The same for an account.
+    /// Adds a refund account, if there is one.
     fn add_account(&mut self, account: Option<&v1::RefundAccount>) -> &mut Self {
         match account {
             Some(v1::RefundAccount { bank_code, account_number, holder_name }) => {
@@ -80,7 +80,7 @@ impl Body<'_> {
         }
     }
 
-    /// The same for tickets.
+    /// Adds the ticket types that were chosen, if there are any.
     fn add_tickets(&mut self, tickets: &[v1::Ticket]) -> &mut Self {
         if !tickets.is_empty() {
             self.add_number(tickets.len() as u64);

@@ -116,7 +116,7 @@ pub fn request_id(text: &str) -> Result<RequestId, Problem> {
     }
 }
 
-/// The same, as the type of the store.
+/// Checks a `request_id`, and returns it as the type of the store.
 ///
 /// # Errors
 /// As for [`request_id`].

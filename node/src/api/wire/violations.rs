@@ -36,7 +36,7 @@ impl Violations {
         result.map_err(|description| self.add(field, description)).ok()
     }
 
-    /// The same for a check that returns a problem, which names its field.
+    /// Returns the value of a check, or adds its problem, which names its field.
     pub(crate) fn check_field<T>(&mut self, checked: Result<T, Problem>) -> Option<T> {
         let problem = match checked {
             Ok(value) => return Some(value),

@@ -175,7 +175,7 @@ impl Ledger {
         paid.map(|paid_minor| paid_minor.min(left_minor))
     }
 
-    /// The same as releases of form 3 and older have it: the share for all seats that are left, less the share for those that
+    /// The amount paid for some seats, as releases of form 3 and older compute it: the share for all seats that are left, less the share for those that
     /// stay. A share is proportional to the price and rounded down, so that all refunds together add up to the payment.
     fn share_of_payment(&self, order: &Order, going: &[SeatIndex]) -> Option<i64> {
         let staying: Seats = order.seats_left.iter().copied().filter(|seat| !going.contains(seat)).collect();

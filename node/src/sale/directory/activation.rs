@@ -129,7 +129,7 @@ impl Directory {
         }
     }
 
-    /// The same for a performance that was in use until now, and stays active for a while.
+    /// Activates a performance that was in use until now, and stays active for a while.
     pub(super) async fn activate_again(&self, id: &PerformanceId) {
         if let Some(shard) = self.activate_with_retries(id).await {
             shard.record_interest();

@@ -72,7 +72,7 @@ pub(crate) async fn recover_state(
     Ok(recovered)
 }
 
-/// The same on a node that serves others meanwhile.
+/// Recovers a performance on a node that serves others meanwhile.
 pub(crate) async fn recover_beside_sales(
     store: &dyn Store,
     info: &Arc<PerformanceInfo>,
@@ -249,7 +249,7 @@ impl RecoveredState {
         self.apply_entries(decode_records(records, self.state.sequence().0))
     }
 
-    /// The same with entries that are decoded already, or on the way.
+    /// Applies entries that are decoded already, or on the way.
     fn apply_entries(
         &mut self,
         entries: impl Iterator<Item = Result<impl Borrow<Entry>, RecoveryError>>,

@@ -205,7 +205,7 @@ impl Lane {
         self.wait_for_batch(self.pushed.load(Ordering::Acquire)).await;
     }
 
-    /// The same for the batches of a bucket. It does not wait for what others have queued behind them: a quiet performance may share
+    /// Waits until the queued batches of a bucket are committed or given up. It does not wait for what others have queued behind them: a quiet performance may share
     /// the lane with one whose on-sale has just begun.
     pub(crate) async fn wait_until_bucket_settled(&self, bucket: Bucket) {
         let last = {

@@ -170,7 +170,7 @@ impl Shard {
         !self.is_closed() && !self.inbox.is_refusing() && self.lease.is_valid()
     }
 
-    /// The same before a command: an open one does not go to rest within the next second, unless memory is short.
+    /// Whether it is open, asked before a command: an open one does not go to rest within the next second, unless memory is short.
     pub(crate) fn keep_open(&self) -> bool {
         self.inbox.keep_open();
         self.is_open()

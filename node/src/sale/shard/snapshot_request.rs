@@ -93,7 +93,7 @@ pub(super) struct SnapshotPace {
     requested: AtomicU64,
     /// Number of records in the newest snapshot.
     records: AtomicU64,
-    /// The same in the state.
+    /// Number of records in the live state.
     live_records: AtomicU64,
     /// By its time the store tells the last entry from another of its number, after a failover of the database.
     last_entry_ms: AtomicU64,

@@ -41,7 +41,7 @@ impl Shard {
         self.state.try_write_for(WAIT_HERE_MAX).unwrap_or_else(|| block_here(|| self.state.write()))
     }
 
-    /// The same for whoever only looks.
+    /// Waits for the lock, which readers share.
     pub(super) fn lock_for_reading(&self) -> RwLockReadGuard<'_, State> {
         self.state.try_read_for(WAIT_HERE_MAX).unwrap_or_else(|| block_here(|| self.state.read()))
     }

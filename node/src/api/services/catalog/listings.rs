@@ -38,7 +38,7 @@ impl Listings {
         self.add_seats(buyer, count * SEATS_PER_PERFORMANCE, now)
     }
 
-    /// The same for the dates of shows.
+    /// Counts a page of the dates of shows.
     ///
     /// # Errors
     /// As [`Listings::add_performances`].
@@ -46,7 +46,7 @@ impl Listings {
         self.add_seats(buyer, count * SEATS_PER_DATE, now)
     }
 
-    /// The same for a page of seats.
+    /// Counts a page of seats.
     ///
     /// # Errors
     /// As [`Listings::add_performances`].
