@@ -1,20 +1,21 @@
-// Seats by the names that people give them: "106 C 14".
+// Seats by the names that people give them: "106 C 14", or "Lower 106 C 14".
 
 import type { Hall } from "../hall/hall";
 import { shortNames } from "../map/labels";
 
 export class SeatNames {
   private readonly blocks: string[];
-  /** The seats of each row, by the names of its block and its own. */
+  /** The seats of each row, by its own name and the short or the full one of its block. */
   private readonly rows = new Map<string, number[]>();
 
   constructor(private readonly hall: Hall) {
     this.blocks = shortNames(hall.blocks);
     hall.row.forEach((label, seat) => {
-      const row = normalize(`${this.blocks[hall.block[seat]]} ${label}`);
+      const block = hall.block[seat];
+      const row = normalize(`${this.blocks[block]} ${label}`);
       const seats = this.rows.get(row);
       if (seats) seats.push(seat);
-      else this.rows.set(row, [seat]);
+      else this.rows.set(row, [seat]).set(normalize(`${hall.blocks[block].name} ${label}`), this.rows.get(row)!);
     });
   }
 
