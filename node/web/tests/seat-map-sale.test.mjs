@@ -140,6 +140,41 @@ test("a page may change its performance and its buyer", async () => {
   assert.deepEqual([page.faults, await page.evaluate(() => window.told.filter(([name]) => name === "error"))], [[], []]);
 });
 
+test("a token that is on its way when the buyer changes again is replaced", async () => {
+  await open();
+  const asked = page.waitForRequest(/buyer=ben/);
+  const refused = () => page.waitForResponse(/ListHolds/);
+  let answer;
+  await page.route(/buyer=ben/, route => (answer = () => route.continue()));
+  await element().evaluate(map => map.setAttribute("buyer", "ben"));
+  await asked;
+  await Promise.all([refused(), element().evaluate(map => map.setAttribute("buyer", "cat"))]);
+  await Promise.all([page.waitForResponse(/buyer=cat/), eventually("route", () => answer).then(() => answer())]);
+  await holdBestAs("cat");
+});
+
+test("a page that has failed to give the token of the next buyer is asked again", async () => {
+  await open();
+  await page.route(/buyer=ben/, route => route.abort(), { times: 1 });
+  await Promise.all([page.waitForResponse(/buyer=ben/), element().evaluate(map => map.setAttribute("buyer", "ben"))]);
+  await holdBestAs("ben");
+});
+
+/** Holds seats once the element has started with the token that has just come. */
+async function holdBestAs(buyerId) {
+  await eventually("start", () => element().evaluate(map => !map.hasFailed));
+  await press("Find the best 2 together");
+  await shows("to pay");
+  assert.equal((await house.seating.listHolds({ parent: house.performance, buyerId })).holds.length, 1);
+  assert.deepEqual(await page.evaluate(() => window.told.filter(([name]) => name === "error")), []);
+}
+
+test("nothing is left of a performance that is taken away", async () => {
+  await open();
+  await element().evaluate(map => map.removeAttribute("performance"));
+  assert.equal(await element().getByRole("button").count(), 0);
+});
+
 test("a page whose tokens are all for somebody else is told so", async () => {
   await open();
   await page.route(/\/session/, route => route.continue({ url: route.request().url().replace("ben", "cat") }));

@@ -35,6 +35,10 @@ const CALL_MS_MAX = 10_000;
 
 /** The page is asked again for a token that it has not given. */
 const TOKEN_RETRY_MS = 5_000;
+/** So often it is asked to replace a token that is for another buyer or performance. */
+const TOKEN_ASKS_MAX = 6;
+/** So many such tokens are no fault of the page: the one from before a change, and one that was on its way. */
+const FOREIGN_TOKENS_MAX = 2;
 /** A token that says nothing else is good for so many seconds: `browsers.session_ttl`, if it is not set. */
 const TOKEN_LASTS_S = 600;
 /** The part of that time after which the page is asked for the next one. */
@@ -75,8 +79,8 @@ export class EarlybirdSeatMap extends HTMLElement {
   private hasFailed = false;
   /** Not `theme`: frameworks would set a property of that name instead of the attribute. */
   private palette = THEMES.light;
-  /** The first token that was for another buyer or performance than the present ones. */
-  private foreignToken: string | null = null;
+  /** The tokens that were refused as another buyer's or performance's, since those were set. */
+  private readonly foreignTokens = new Set<string>();
   private tokenAt = 0;
   private askedForToken: { token: string | null; at: number } | null = null;
 
@@ -104,7 +108,7 @@ export class EarlybirdSeatMap extends HTMLElement {
   attributeChangedCallback(name: string, before: string | null, after: string | null) {
     if (before === after) return;
     if (name === "token") this.tokenAt = performance.now();
-    if (name === "buyer" || name === "performance") this.foreignToken = null;
+    if (name === "buyer" || name === "performance") this.foreignTokens.clear();
     if (!this.isConnected) return;
     if (name === "theme" || name === "lang") this.restyle();
     // The first token does not wait for the next try.
@@ -148,7 +152,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     this.pointed = this.reached = NOWHERE;
     this.openBlock = 0;
     this.speech.clear();
-    for (const part of [this.panel, this.bar, this.list]) update(part, []);
+    for (const part of [this.panel, this.bar, this.host, this.list]) update(part, []);
     [this.host.hidden, this.list.hidden] = [false, true];
   }
 
@@ -203,12 +207,28 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (token && performance.now() > this.tokenAt + lastsMs * RENEWED_AT) this.askForToken(token);
   }
 
-  private fail({ reason, message }: Failure) {
-    const isDenied = reason === "PERMISSION_DENIED";
+  private fail(failure: Failure) {
+    const isDenied = failure.reason === "PERMISSION_DENIED";
+    // Several calls may fail for one token.
+    if (isDenied && this.hasFailed) return;
     this.hasFailed ||= isDenied || !this.map;
-    // After a change of buyer or performance the token is still the old one. It is an error only if the next one is no better.
     const token = this.getAttribute("token");
-    if (isDenied && token && (this.foreignToken ??= token) === token) return this.askForToken(token);
+    if (isDenied && token && this.foreignTokens.add(token).size <= FOREIGN_TOKENS_MAX) void this.replaceToken(token, failure);
+    else this.showFailure(failure);
+  }
+
+  /** Asks until the page gives another token, with which all begins anew. */
+  private async replaceToken(token: string, failure: Failure) {
+    const { signal } = this.stop!;
+    for (let asks = 0; asks < TOKEN_ASKS_MAX; asks++) {
+      this.askForToken(token);
+      await sleep(TOKEN_RETRY_MS);
+      if (signal.aborted) return;
+    }
+    this.showFailure(failure);
+  }
+
+  private showFailure({ reason, message }: Failure) {
     if (!this.map) this.message.textContent = WORDS[this.language].failures[reason] ?? WORDS[this.language].failed;
     this.tell("error", { reason, message });
   }
