@@ -187,6 +187,26 @@ test("what was sold before the page was opened is not sold now", async () => {
   assert.deepEqual(page.faults, []);
 });
 
+test("the console shows who waits, how fast the node answers and each price, also in the dark", async () => {
+  const name = await open("strips");
+  await buy("ann", [0, 1], { of: name });
+  const page = await openPage(browser, `${house.console}/#/${name}`, { colorScheme: "dark" });
+  const strip = title => page.locator(".strips > div", { hasText: title });
+  await strip("In line for a seat").getByText("0 people").waitFor();
+  const waitlist = createClient(Waitlist, createGrpcWebTransport({ baseUrl: house.console }));
+  await waitlist.joinWaitlist({ performance: name, seat: 0, buyerId: "waiter", requestId: randomUUID() });
+  await strip("In line for a seat").getByText("1 person").waitFor();
+  await eventually("latency", async () => {
+    await assert.rejects(buy("late", [0], { of: name }));
+    return /\d ms, 1 in 100 over \d/.test(await strip("Answered in").textContent());
+  });
+  const { seats } = await house.api.catalog.listSeats({ parent: "venues/club" });
+  const price = page.locator("[data-key=prices] tbody tr").filter({ has: page.getByText(seats[0].category, { exact: true }) });
+  const left = seats.filter(({ category }) => category === seats[0].category).length - 2;
+  assert.deepEqual((await price.locator("td").allTextContents()).slice(2, 4), ["2", String(left)]);
+  await checkPage(page);
+});
+
 test("buyers are found by any name, also if they have bought nothing", async () => {
   const name = await open("matinee");
   await buy("48213", [0], { of: name });

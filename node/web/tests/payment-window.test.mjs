@@ -48,6 +48,8 @@ test("whoever does not pay in the provider's window hears why, and can try again
   await page.getByRole("button", { name: "Find the best 2 together" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
+  const allowsProvider = async url => (await page.request.get(url)).headers()["content-security-policy"].includes("tosspayments.com");
+  assert.deepEqual([await allowsProvider(page.url()), await allowsProvider(house.url)], [true, false]);
   const pay = async outcome => {
     await page.getByText("By card").waitFor();
     await page.evaluate(chosen => (window.outcome = chosen), outcome);

@@ -37,6 +37,15 @@ test("the hall of one's own is shown whole, and the names of its prices fit on a
   for (const price of await element().locator(".price").all()) assert.equal(await price.evaluate(isCut), false, await price.textContent());
 });
 
+test("each part that is documented is open to the page's style", async () => {
+  await open();
+  await press("Find the best 2 together");
+  await shows("to pay");
+  const documented = [...README.match(/^Parts: (.+?)\./m)[1].matchAll(/`(.+?)`/g)].map(([, name]) => name);
+  const found = await element().evaluate(map => [...map.shadowRoot.querySelectorAll("[part]")].flatMap(each => [...each.part]));
+  assert.deepEqual(new Set(found), new Set(documented));
+});
+
 test("the examples for React and Vue say where the node is, and give a token", () => {
   for (const language of ["jsx", "vue"]) {
     const text = example(language);

@@ -160,6 +160,24 @@ test("who loses a seat hears of it, takes another of the row, or is offered it w
   await panel().getByText("The seat you waited for is free").waitFor({ state: "detached" });
 });
 
+test("an offer is taken and paid for", async () => {
+  await open({ payments: true });
+  const hold = await holdFor("bob", [3]);
+  await openBlockOf(3);
+  await eventually("taken seat", () => element().evaluate(map => map.state.sale.states[3]));
+  await page.mouse.click(...(await locate(3)));
+  await press("Wait for it");
+  await shows("you are next");
+  await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
+  await press(/^Take it for ₩/);
+  const [, offer] = await page.evaluate(() => window.told.find(([name]) => name === "pay"));
+  assert.deepEqual(offer.seats, [3]);
+  await house.orders.payHold({ hold: offer.hold, buyerId: "ann", amountMinor: BigInt(offer.amountMinor), paymentKey: randomUUID(), requestId: randomUUID() });
+  await element().evaluate(map => map.refresh());
+  await shows(/yours/);
+  assert.equal(await panel().getByText("The seat you waited for is free").count(), 0);
+});
+
 test("in a draw nobody is told of a place in line", async () => {
   await open({ returnPolicy: { draw: true } });
   await openBlockOf(3);

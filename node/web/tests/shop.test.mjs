@@ -55,6 +55,19 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await page.context().close();
 });
 
+test("the pages may call no other host than the node, and axe finds nothing on them in the dark", async () => {
+  const page = await openPage(browser, house.url, { colorScheme: "dark" });
+  await checkPage(page);
+  await holdTwoSeats(page);
+  await checkPage(page);
+  for (const url of [house.url, page.url()]) {
+    const policy = (await page.request.get(url)).headers()["content-security-policy"];
+    assert.match(policy, /^default-src 'none';/);
+    assert.doesNotMatch(policy.replace(/connect-src 'self' http:\/\/127\.0\.0\.1:\d+/, ""), /http|\*|unsafe/);
+  }
+  await page.context().close();
+});
+
 test("a child's ticket is chosen after the seats, and costs half", async () => {
   const page = await openPage(browser, house.url);
   await holdTwoSeats(page);
