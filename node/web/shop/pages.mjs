@@ -126,7 +126,7 @@ function refundTerms(words, show) {
     ${policy.closeTime && html`<p>${words.closes(formatTime(policy.closeTime, words, show.venue))}</p>`}</details>`;
 }
 
-export function payment(visit, { hold, coupon, coupons, quote, toss, failure, ...show }) {
+export function payment(visit, { hold, coupon, coupons, quote, toss, seal, failure, ...show }) {
   const { words } = visit;
   const { seconds, nanos } = hold.remaining;
   const payable = money(words, show, quote.payableMinor);
@@ -150,10 +150,12 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, failure, ..
     script: html`${toss && html`<script src="https://js.tosspayments.com/v2/standard"></script>`}<script type="module" src="/pay.js"></script>`,
     body: html`
       <h1 class="spoken">${words.pay}</h1>${title(words, show)}
-      ${failure !== null && html`<p class="notice" role="alert">${words.failures[failure] ?? words.failed}</p>`}
+      ${failure !== null && html`<p class="notice" role="alert">${Object.hasOwn(words.failures, failure) ? words.failures[failure] : words.failed}</p>`}
       <p class="clock"><b role="timer" data-remaining="${Number(seconds) * 1000 + nanos / 1e6}"></b> ${words.toPay}</p>
       <form id="pay" method="post" action="/pay/${hold.name}" ${toss && html`data-client="${toss.clientKey}" data-order="${toss.orderId}" data-title="${show.performance.displayName}" data-currency="${show.performance.currencyCode}"`}>
         <input type="hidden" name="amount" value="${quote.payableMinor}">
+        <input type="hidden" name="seal" value="${seal}">
+        ${quote.payableMinor === 0n && html`<input type="hidden" name="paymentKey" value="${randomUUID()}">`}
         ${tickets(words, show, quote.charges, choice)}
         ${coupons.length > 0
           ? html`<div class="coupon"><label for="coupon">${words.coupon}</label>

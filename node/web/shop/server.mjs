@@ -93,10 +93,12 @@ async function answer(shop, request, url) {
   for (const [method, pattern, handle] of ROUTES) {
     const found = pattern.exec(url.pathname);
     if (!found || method !== request.method) continue;
-    const { cookie, buyer } = readBuyer(request);
     const words = readWords(shop, request, url);
+    // Another site's form must not act for a buyer. It comes without their cookie, too, which a new one would replace.
+    if (method === "POST" && request.headers.origin !== url.origin) return refuseForeign(words);
+    const { cookie, buyer, seal } = readBuyer(request);
     const form = method === "POST" ? new URLSearchParams(await readBody(request)) : url.searchParams;
-    const page = await handle({ shop, buyer, words, form }, found[1]);
+    const page = await handle({ shop, buyer, seal, words, form }, found[1]);
     const cookies = [cookie, `language=${words.language}; Path=/; SameSite=Lax; Max-Age=31536000`];
     return { ...page, headers: { "set-cookie": cookies, ...page.headers } };
   }
@@ -105,19 +107,27 @@ async function answer(shop, request, url) {
 
 const goTo = location => ({ status: 303, headers: { location } });
 
+const refuseForeign = words => ({ status: 403, body: pages.message({ words }, words.foreign) });
+
 function fail(shop, request, url, error) {
   const words = readWords(shop, request, url);
-  if (ConnectError.from(error).code === Code.NotFound) return { status: 404, body: pages.message({ words }, words.notFound) };
+  const isOthers = reasonOf(error) === "NOT_HOLDER";
+  const isNoName = request.method === "GET" && reasonOf(error) === "INVALID_FIELD";
+  if (ConnectError.from(error).code === Code.NotFound || isOthers || isNoName) return { status: 404, body: pages.message({ words }, words.notFound) };
   console.error(`${request.method} ${request.url}: ${error.message}`);
   return { status: 503, body: pages.message({ words }, words.failures[reasonOf(error)] ?? words.failed) };
 }
 
-/** Here everybody is a guest whom a cookie remembers. The id that the node gets says nothing of the cookie. */
+/**
+ * Here everybody is a guest whom a cookie remembers. The id that the node gets says nothing of the cookie, nor does the `seal`,
+ * which only this buyer's own pages know.
+ */
 function readBuyer(request) {
   const secret = readCookie(request, "guest") ?? randomBytes(24).toString("base64url");
-  const buyer = `guest-${createHash("sha256").update(secret).digest("hex").slice(0, 20)}`;
-  return { buyer, cookie: `guest=${secret}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000` };
+  return { buyer: `guest-${hash(secret).slice(0, 20)}`, seal: hash(`seal ${secret}`).slice(0, 32), cookie: `guest=${secret}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000` };
 }
+
+const hash = text => createHash("sha256").update(text).digest("hex");
 
 const readCookie = (request, name) => new RegExp(`(?:^|; )${name}=([\\w-]+)`).exec(request.headers.cookie ?? "")?.[1];
 
@@ -212,7 +222,7 @@ async function createToken({ shop, buyer }, performance) {
   return { token: session.token, lastsS: Number(session.remaining.seconds) };
 }
 
-async function showPayment({ shop, words, buyer, form }, name) {
+async function showPayment({ shop, words, buyer, seal, form }, name) {
   const { api } = shop;
   const hold = await api.seating.getHold({ name, buyerId: buyer }).catch(error => {
     if (reasonOf(error) !== "HOLD_NOT_FOUND") throw error;
@@ -228,7 +238,7 @@ async function showPayment({ shop, words, buyer, form }, name) {
     return api.coupons.quotePrice({ hold: name, buyerId: buyer });
   });
   const toss = shop.tossClientKey && { clientKey: shop.tossClientKey, orderId: `${show.performance.paymentOrderIdPrefix}${name.split("/").at(-1)}` };
-  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, coupons: await listCoupons(shop, buyer, performance), failure }) };
+  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, seal, coupons: await listCoupons(shop, buyer, performance), failure }) };
 }
 
 /** Why the provider's window has sent a buyer back. */
@@ -269,6 +279,8 @@ async function choose({ shop, buyer, form }, hold) {
   const { coupon, tickets } = readChoice(form);
   if (!coupon.startsWith("campaigns/")) return payPage(hold, { coupon, tickets });
   try {
+    // Only for somebody who is about to pay: the stock is limited.
+    await shop.api.seating.getHold({ name: hold, buyerId: buyer });
     const claimed = await send(requestId => shop.api.coupons.claimCoupon({ campaign: coupon, memberId: buyer, requestId }));
     return payPage(hold, { coupon: claimed.name, tickets });
   } catch (error) {
@@ -277,12 +289,14 @@ async function choose({ shop, buyer, form }, hold) {
 }
 
 /** Pays a hold, with the key that the provider's window has returned, or the form of the simulator. */
-async function pay({ shop, buyer, form }, hold) {
+async function pay({ shop, buyer, seal, words, form }, hold) {
+  // The provider sends the buyer back by a link, and any site could make one.
+  if (form.get("seal") !== seal) return refuseForeign(words);
   const [paymentKey, choice] = [form.get("paymentKey") ?? "", readChoice(form)];
   const request = { hold, buyerId: buyer, amountMinor: BigInt(form.get("amount") ?? 0), paymentKey, ...choice };
   try {
     // A page that is sent twice pays once.
-    const order = await send(requestId => shop.api.orders.payHold({ ...request, requestId }, { timeoutMs: PAYMENT_MS_MAX }), createUuid(hold + paymentKey));
+    const order = await send(requestId => shop.api.orders.payHold({ ...request, requestId }, { timeoutMs: PAYMENT_MS_MAX }), createUuid(buyer + hold + paymentKey));
     return goTo(`/${order.name}`);
   } catch (error) {
     const reason = reasonOf(error);
@@ -293,7 +307,7 @@ async function pay({ shop, buyer, form }, hold) {
   }
 }
 
-const createUuid = text => createHash("sha256").update(text).digest("hex").replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
+const createUuid = text => hash(text).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
 
 async function listOrders({ shop, words, buyer }) {
   const page = await shop.api.orders.listOrders({ parent: "performances/-", buyerId: buyer, pageSize: 100 });
@@ -328,6 +342,6 @@ async function refund(visit, name) {
   const holder = form.get("holder");
   const refundAccount = holder ? { bankCode: form.get("bank"), accountNumber: form.get("account"), holderName: holder } : undefined;
   const request = { name, buyerId: buyer, seats, reason: "by the buyer", refundAccount };
-  await send(requestId => shop.api.orders.refundOrder({ ...request, requestId }), createUuid(name + form.get("request")));
+  await send(requestId => shop.api.orders.refundOrder({ ...request, requestId }), createUuid(buyer + name + form.get("request")));
   return goTo(`/${name}`);
 }

@@ -27,6 +27,7 @@ const en = {
   getBack: sum => `You get ${sum} back.`, fee: fee => `${fee} is kept as a fee.`, confirm: count => (count === 1 ? "Give it back" : "Give them back"), keep: count => (count === 1 ? "Keep it" : "Keep them"),
   accountBank: "Bank code", accountNumber: "Account", accountHolder: "Name of its holder",
   failed: "That did not work. Try again in a moment.", notFound: "There is no such page.",
+  foreign: "This did not come from a page of this shop, so nothing was done.",
   failures: {
     PAY_PROCESS_CANCELED: "You have not paid yet. Your seats are still held.",
     PAYMENT_DECLINED: "The bank has declined the payment. Your seats are still held: try again, or pay otherwise.",
@@ -64,6 +65,7 @@ const ko = {
   getBack: sum => `${sum}을 돌려받습니다.`, fee: fee => `수수료는 ${fee}입니다.`, confirm: () => "반환하기", keep: () => "그대로 두기",
   accountBank: "은행 코드", accountNumber: "계좌번호", accountHolder: "예금주",
   failed: "처리하지 못했습니다. 잠시 후 다시 시도하세요.", notFound: "그런 페이지가 없습니다.",
+  foreign: "이 상점의 페이지에서 보낸 요청이 아니어서 처리하지 않았습니다.",
   failures: {
     PAY_PROCESS_CANCELED: "결제를 취소했습니다. 좌석은 그대로 있습니다.",
     PAYMENT_DECLINED: "은행에서 결제를 거절했습니다. 좌석은 그대로 있으니 다시 시도하거나 다른 방법으로 결제하세요.",

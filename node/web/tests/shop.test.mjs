@@ -2,9 +2,11 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { sell } from "../shop/local.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
-import { checkPage, eventually, openShopHouse } from "./house.mjs";
+import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
 
 let browser;
 let house;
@@ -65,6 +67,47 @@ test("the pages may call no other host than the node, and axe finds nothing on t
     assert.match(policy, /^default-src 'none';/);
     assert.doesNotMatch(policy.replace(/connect-src 'self' http:\/\/127\.0\.0\.1:\d+/, ""), /http|\*|unsafe/);
   }
+  await page.context().close();
+});
+
+test("another site can neither act for a buyer nor replace their cookie", async () => {
+  const page = await openPage(browser, house.url);
+  await holdTwoSeats(page);
+  const paying = page.url();
+  const amount = await page.locator("[name=amount]").inputValue();
+  const cookies = await page.context().cookies();
+  await page.goto(`data:text/html,<form method="post" action="${paying.replace("/pay/", "/choice/")}"><button>Win</button></form>`);
+  const [posted] = await Promise.all([page.waitForResponse(/choice/), page.getByRole("button").click()]);
+  assert.equal(posted.status(), 403);
+  assert.deepEqual(await page.context().cookies(), cookies);
+  const paid = await page.request.get(`${paying.replace("/pay/", "/paid/")}?paymentKey=forged&amount=${amount}`);
+  assert.equal(paid.status(), 403);
+  assert.equal((await fetch(paying)).status, 404, "the hold is nobody else's business");
+  await page.context().close();
+});
+
+test("no coupon is taken without a hold", async () => {
+  const count = async () => (await house.api.coupons.getCampaign({ name: "campaigns/welcome" })).issued;
+  const before = await count();
+  assert.equal(typeof before, "bigint");
+  const body = new URLSearchParams({ coupon: "campaigns/welcome" });
+  await fetch(`${house.url}/choice/performances/late-set/holds/999`, { method: "POST", headers: { origin: house.url }, body });
+  assert.equal(await count(), before);
+});
+
+test("seats that a coupon pays for are taken for nothing", async () => {
+  await house.api.coupons.createCampaign({
+    campaignId: "guests", requestId: randomUUID(),
+    campaign: { displayName: "Guest list", discount: { case: "percentBasisPoints", value: 10_000 }, currencyCode: "KRW", perMemberMax: 1, validDays: 1, claimable: true, performances: ["performances/free"] },
+  });
+  await sell(house.api, join(PLANS, "club.json"), "free", "For friends");
+  const page = await openPage(browser, `${house.url}/performances/free`);
+  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.getByLabel("Coupon").selectOption("Guest list");
+  await page.getByRole("button", { name: "Apply" }).click();
+  await page.getByRole("button", { name: "Take them for nothing" }).click();
+  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
   await page.context().close();
 });
 

@@ -49,7 +49,7 @@ if (opening) {
   form.addEventListener("submit", event => {
     if (event.submitter?.hasAttribute("formaction")) return;
     event.preventDefault();
-    const choice = new URLSearchParams([...new FormData(form)].filter(([name]) => ["coupon", "ticket"].includes(name)));
+    const choice = new URLSearchParams([...new FormData(form)].filter(([name]) => ["coupon", "ticket", "seal"].includes(name)));
     const address = path => Object.assign(new URL(path, location.origin), { search: choice }).href;
     // The provider adds `paymentKey` and `amount`, or as `code` why it failed.
     const payment = {
