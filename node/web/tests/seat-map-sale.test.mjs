@@ -169,6 +169,26 @@ async function holdBestAs(buyerId) {
   assert.deepEqual(await page.evaluate(() => window.told.filter(([name]) => name === "error")), []);
 }
 
+test("a token for somebody else that comes as a renewal is replaced", async () => {
+  await open();
+  const foreign = await (await fetch(new URL("/session?buyer=ben", house.page()))).text();
+  await Promise.all([page.waitForResponse(/buyer=ann/), element().evaluate((map, token) => map.setAttribute("token", token), foreign)]);
+  await holdBestAs("ann");
+});
+
+test("a page whose tokens are all refused is told so, and is not asked without a pause", async () => {
+  await open();
+  let asked = 0;
+  await page.route(/\/session/, route => route.fulfill({ body: `wrong-${++asked}` }));
+  await element().evaluate(map => map.setAttribute("token", "wrong"));
+  await eventually("error", () => page.evaluate(() => window.told.some(([name]) => name === "error")));
+  assert.ok(asked <= 2, `${asked} times`);
+  await page.unroute(/\/session/);
+  await page.waitForResponse(/\/session/);
+  await press("Find the best 2 together");
+  await shows("to pay");
+});
+
 test("nothing is left of a performance that is taken away", async () => {
   await open();
   await element().evaluate(map => map.removeAttribute("performance"));

@@ -19,7 +19,9 @@ export interface Credentials {
   /** Asked for before each call, as it may be renewed. */
   read(): string | null;
   /** The node has refused a token, or wants one. */
-  refused(token: string | null): void;
+  refused(token: string | null, failure: Failure): void;
+  /** A token is good, but does not allow the call. */
+  denied?(token: string, failure: Failure): void;
 }
 
 /** `timeoutMs` is for calls that give none of their own. */
@@ -31,7 +33,9 @@ export function createTransport(baseUrl: string, credentials: Credentials, timeo
       const token = credentials.read();
       if (token) request.header.set("authorization", `Bearer ${token}`);
       const fail = (error: unknown) => {
-        if (explain(error).isTokenRefused) credentials.refused(token);
+        const failure = explain(error);
+        if (failure.isTokenRefused) credentials.refused(token, failure);
+        else if (token && failure.reason === "PERMISSION_DENIED") credentials.denied?.(token, failure);
         throw error;
       };
       const response = await next(request).catch(fail);

@@ -22,6 +22,7 @@ import { Speech } from "./speech";
 import { Streams } from "./streams";
 import { style } from "./style";
 import { showTip } from "./tip";
+import { TokenRequests } from "./token-requests";
 import { formatSpan, WORDS, type Language } from "./words";
 
 /** How often counts and lists are brought up to date. Seats on the map change at once. */
@@ -33,12 +34,6 @@ const ZOOM = 1.8;
 /** A call without an answer is sent again after so long. */
 const CALL_MS_MAX = 10_000;
 
-/** The page is asked again for a token that it has not given. */
-const TOKEN_RETRY_MS = 5_000;
-/** So often it is asked to replace a token that is for another buyer or performance. */
-const TOKEN_ASKS_MAX = 6;
-/** So many such tokens are no fault of the page: the one from before a change, and one that was on its way. */
-const FOREIGN_TOKENS_MAX = 2;
 /** A token that says nothing else is good for so many seconds: `browsers.session_ttl`, if it is not set. */
 const TOKEN_LASTS_S = 600;
 /** The part of that time after which the page is asked for the next one. */
@@ -79,10 +74,8 @@ export class EarlybirdSeatMap extends HTMLElement {
   private hasFailed = false;
   /** Not `theme`: frameworks would set a property of that name instead of the attribute. */
   private palette = THEMES.light;
-  /** The tokens that were refused as another buyer's or performance's, since those were set. */
-  private readonly foreignTokens = new Set<string>();
   private tokenAt = 0;
-  private askedForToken: { token: string | null; at: number } | null = null;
+  private readonly tokenRequests = new TokenRequests(() => this.tell("token", {}), failure => this.showFailure(failure));
 
   constructor() {
     super();
@@ -102,13 +95,17 @@ export class EarlybirdSeatMap extends HTMLElement {
 
   disconnectedCallback() {
     this.dark.removeEventListener("change", this.restyle);
+    this.tokenRequests.stop();
     this.close();
   }
 
   attributeChangedCallback(name: string, before: string | null, after: string | null) {
     if (before === after) return;
-    if (name === "token") this.tokenAt = performance.now();
-    if (name === "buyer" || name === "performance") this.foreignTokens.clear();
+    if (name === "token") {
+      this.tokenAt = performance.now();
+      this.tokenRequests.stop();
+    }
+    if (name === "buyer" || name === "performance") this.tokenRequests.forgive();
     if (!this.isConnected) return;
     if (name === "theme" || name === "lang") this.restyle();
     // The first token does not wait for the next try.
@@ -160,13 +157,14 @@ export class EarlybirdSeatMap extends HTMLElement {
     this.applyTheme();
     const words = WORDS[this.language];
     const performance = this.getAttribute("performance");
-    if (!performance) return;
+    if (!performance) return this.tokenRequests.stop();
     update(this.host, [this.message]);
     this.message.textContent = words.loading;
     const server = this.getAttribute("server") ?? location.origin;
     const api = connect(createTransport(server, {
       read: () => this.getAttribute("token"),
-      refused: token => this.askForToken(token),
+      refused: (token, failure) => signal.aborted || token !== this.getAttribute("token") || this.tokenRequests.replace(failure),
+      denied: (token, failure) => signal.aborted || this.replaceForeignToken(token, failure),
     }, CALL_MS_MAX));
     const slow = setTimeout(() => {
       if (this.message.textContent !== words.loading || this.map) return;
@@ -192,40 +190,24 @@ export class EarlybirdSeatMap extends HTMLElement {
     }
   }
 
-  /** Asks for another token than this one. Several calls may fail for it: the page hears of it once. */
-  private askForToken(token: string | null) {
-    const now = performance.now();
-    if (token !== this.getAttribute("token") || (this.askedForToken?.token === token && now < this.askedForToken.at + TOKEN_RETRY_MS)) return;
-    this.askedForToken = { token, at: now };
-    this.tell("token", {});
+  /** A call had a token for another buyer or performance. All begins anew with the next token, which may be there already. */
+  private replaceForeignToken(token: string, failure: Failure) {
+    if (token !== this.getAttribute("token")) return this.restart();
+    this.hasFailed = true;
+    this.tokenRequests.replace(failure);
   }
 
   /** Asks for the next token while the present one is still good. */
   private renewToken() {
     const token = this.getAttribute("token");
     const lastsMs = 1_000 * (Number(this.getAttribute("token-lasts")) || TOKEN_LASTS_S);
-    if (token && performance.now() > this.tokenAt + lastsMs * RENEWED_AT) this.askForToken(token);
+    if (token && performance.now() > this.tokenAt + lastsMs * RENEWED_AT) this.tokenRequests.renew();
   }
 
   private fail(failure: Failure) {
-    const isDenied = failure.reason === "PERMISSION_DENIED";
-    // Several calls may fail for one token.
-    if (isDenied && this.hasFailed) return;
-    this.hasFailed ||= isDenied || !this.map;
-    const token = this.getAttribute("token");
-    if (isDenied && token && this.foreignTokens.add(token).size <= FOREIGN_TOKENS_MAX) void this.replaceToken(token, failure);
-    else this.showFailure(failure);
-  }
-
-  /** Asks until the page gives another token, with which all begins anew. */
-  private async replaceToken(token: string, failure: Failure) {
-    const { signal } = this.stop!;
-    for (let asks = 0; asks < TOKEN_ASKS_MAX; asks++) {
-      this.askForToken(token);
-      await sleep(TOKEN_RETRY_MS);
-      if (signal.aborted) return;
-    }
-    this.showFailure(failure);
+    this.hasFailed ||= !this.map;
+    // That is an error only if the next tokens are no better.
+    if (failure.reason !== "PERMISSION_DENIED" || !this.hasAttribute("token")) this.showFailure(failure);
   }
 
   private showFailure({ reason, message }: Failure) {
