@@ -45,7 +45,7 @@ quick: ## Build target/quick/earlybird to try a change out: half a minute, from 
 own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http://127.0.0.1:50051 BROWSERS=http://127.0.0.1:8080
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent generate && exec node shop/main.mjs
 
-# PLAN is a seating plan of your own: make shop PLAN=my-hall.json
+# PLAN is a seating plan of your own, and ORIGIN a page that may call the node: make shop PLAN=my-hall.json ORIGIN=http://localhost:5173
 .PHONY: shop
 shop: ## Open a shop on this machine, with concerts to sell and payments that are simulated
 	$(CARGO) build --locked --profile quick --bin earlybird --bin toss-sim

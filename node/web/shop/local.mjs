@@ -85,20 +85,22 @@ export const payThrough = provider => ({
   EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY: "test_sk_simulator",
 });
 
-/** Starts node, provider and shop, with a folder for their files and another one for their programs. */
-export async function openHouse({ folder, programs, port, tossClientKey }) {
+/** Starts node, provider and shop, with a folder for their files and another one for their programs. Pages of `origin` may call the node, too. */
+export async function openHouse({ folder, programs, port, tossClientKey, origin }) {
   const provider = await start(join(programs, "toss-sim"), ["--listen", "127.0.0.1:0"], join(folder, "provider.json"), { RUST_LOG: "error" });
   const args = ["serve", "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`];
   const node = await start(join(programs, "earlybird"), args, join(folder, "node.json"), {
     EARLYBIRD_LOG__LEVEL: "error",
     EARLYBIRD_BROWSERS__LISTEN: "127.0.0.1:0",
-    EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([`http://127.0.0.1:${port}`]),
+    EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([`http://127.0.0.1:${port}`, origin].filter(Boolean)),
     EARLYBIRD_CONSOLE__LISTEN: "127.0.0.1:0",
     ...payThrough(provider),
   });
   const shop = await openShop({ node: `http://${node.grpc}`, browsers: `http://${node.browsers}`, tossClientKey, port });
   return {
     url: shop.url,
+    node: `http://${node.grpc}`,
+    browsers: `http://${node.browsers}`,
     console: `http://${node.console}`,
     webhooks: `http://${node.http}/webhooks/toss`,
     provider: provider.url,
@@ -115,7 +117,7 @@ async function main(plans) {
   const folder = join(ROOT, "target/shop");
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  const house = await openHouse({ folder, programs: process.env.PROGRAMS ?? join(ROOT, "target/quick"), port: Number(process.env.PORT ?? 8000) });
+  const house = await openHouse({ folder, programs: process.env.PROGRAMS ?? join(ROOT, "target/quick"), port: Number(process.env.PORT ?? 8000), origin: process.env.ORIGIN });
   if (plans.length) await Promise.all(plans.map((plan, index) => sell(house.api, plan, `show-${index + 1}`, "Opening night", drawnConcert)));
   else {
     const arena = join(ROOT, "venues/arena.json");
@@ -130,6 +132,7 @@ async function main(plans) {
   await giveCoupons(house.api);
   console.log(`The shop is open: ${house.url}`);
   console.log(`Watch its sales:  ${house.console}`);
+  console.log(`For a page of your own, the node has ${house.browsers} for browsers and ${house.node} for your backend.`);
   console.log('The prices are made up, the first category the dearest: see "Change the terms" in the console.');
   console.log("A seat that is given back rests for up to two minutes, and is shown as held meanwhile.");
   console.log("Press Ctrl-C to close both.");

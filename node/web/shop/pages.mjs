@@ -159,12 +159,13 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, seal, failu
         ${tickets(words, show, quote.charges, choice)}
         ${coupons.length > 0
           ? html`<div class="coupon"><label for="coupon">${words.coupon}</label>
-            <select id="coupon" name="coupon"><option value="">${words.noCoupon}</option>${coupons.map(option(coupon))}</select>${apply}</div>`
+            <select id="coupon" name="coupon"><option value="">${words.noCoupon}</option>${coupons.map(option(coupon))}</select>${apply}
+            <p id="unapplied" role="status" hidden>${words.applyFirst}</p></div>`
           : quote.ticketTypes.length > 1 && html`<noscript>${apply}</noscript>`}
         <div class="sums" role="status">${extras(words, show, quote.charges, quote.discountMinor)}${sum(words.total, payable)}</div>
         ${refundTerms(words, show)}
         ${quote.payableMinor > 0n && (toss ? html`<div id="methods"></div><div id="agreement"></div><p id="problem" class="notice" role="alert" hidden>${words.failed}</p>` : banks)}
-        ${button}
+        <div class="foot">${button}</div>
       </form>
       <p><a href="/${show.performance.name}">${words.back}</a></p>`,
   });
@@ -184,7 +185,7 @@ export function orders(visit, found) {
 /** The simulator names a host that does not exist. */
 const hasReceipt = ({ receiptUrl }) => Boolean(receiptUrl) && !receiptUrl.startsWith("https://receipts.example/");
 
-export function order(visit, { order, ...show }) {
+export function order(visit, { order, lacksSeats, ...show }) {
   const { words } = visit;
   const state = STATES[order.state];
   const canReturn = ["PAID", "PARTIALLY_REFUNDED"].includes(state);
@@ -198,6 +199,7 @@ export function order(visit, { order, ...show }) {
     isPassing: PASSING.includes(state),
     body: html`
       <h1>${words.states[state]}</h1>${title(words, show)}
+      ${lacksSeats && html`<p class="notice" role="alert">${words.tickFirst}</p>`}
       ${state === "AWAITING_DEPOSIT" && account && sum(words.account, `${account.bankCode} ${account.accountNumber}`)}
       <form action="/refund/${order.name}">
         ${tickets(words, show, order.charges, mark)}
@@ -206,7 +208,7 @@ export function order(visit, { order, ...show }) {
         ${order.refundedMinor > 0n && sum(words.returned, money(words, show, order.refundedMinor), "small")}
         ${canReturn && html`<button>${words.next}</button>`}
       </form>
-      ${hasReceipt(order) && html`<p><a href="${order.receiptUrl}">${words.receipt}</a></p>`}`,
+      <p>${words.order(order.name.split("/").at(-1))}${hasReceipt(order) && html` · <a href="${order.receiptUrl}">${words.receipt}</a>`}</p>`,
   });
 }
 

@@ -331,7 +331,7 @@ async function quoteRefund(visit, name) {
   const { shop, buyer, form, words } = visit;
   const found = await readOrder(visit, name);
   const seats = form.getAll("seat").map(Number);
-  if (!seats.length) return goTo(`/${name}`);
+  if (!seats.length) return { body: pages.order(visit, { ...found, lacksSeats: true }) };
   const quote = await shop.api.orders.quoteRefund({ name, buyerId: buyer, seats });
   return { body: pages.refund({ words }, { ...found, quote }) };
 }

@@ -9,12 +9,12 @@ const en = {
   ticket: "Ticket", types: { "": "Standard", child: "Child", disabled: "Disabled", veteran: "Veteran", group: "Group" }, bookingFee: "Booking fees",
   block: "Block", row: "Row", seat: "Seat", total: "Total", discount: "Coupon",
   pay: "Pay for your seats", toPay: "to pay", payNow: sum => `Pay ${sum}`, free: "Take them for nothing", back: "Back to the hall",
-  coupon: "Coupon", noCoupon: "None", apply: "Apply",
+  coupon: "Coupon", noCoupon: "None", apply: "Apply", applyFirst: "Press “Apply” to see the new price.", order: number => `Order ${number}`,
   bank: "What should the bank say?", bankNote: "Payments are simulated here. No money moves.",
   banks: { yes: "Yes", no: "No: the card is declined", late: "Yes, but its answer is lost" },
   states: { PAYING: "The payment is being checked. This takes a moment.", PAID: "These seats are yours.", DECLINED: "The payment was declined.",
-    REFUNDING: "Your money is on its way back.", PARTIALLY_REFUNDED: "Some of these seats are still yours.", REFUNDED: "You have given these seats back.", AWAITING_DEPOSIT: "We wait for your transfer." },
-  account: "Transfer to", receipt: "Receipt", returned: "Given back", giveBack: "Give this seat back", next: "What do I get back?",
+    REFUNDING: "Your money is on its way back.", PARTIALLY_REFUNDED: "Some of these seats are still yours.", REFUNDED: "These seats were given back.", AWAITING_DEPOSIT: "We wait for your transfer." },
+  account: "Transfer to", receipt: "Receipt", returned: "Given back", giveBack: "Give this seat back", next: "What do I get back?", tickFirst: "Tick the seats that you want to give back.",
   refunds: "What is kept if you give tickets back", noRefunds: "These tickets cannot be given back.", closes: time => `None can be given back from ${time} on.`,
   days: (afterPayment, beforeStart) => {
     const limits = [afterPayment !== undefined && (afterPayment ? `within ${afterPayment} days after payment` : "on the day of payment"), beforeStart > 0 && `until ${beforeStart === 1 ? "the day" : `${beforeStart} days`} before`];
@@ -48,12 +48,12 @@ const ko = {
   ticket: "권종", types: { "": "일반", child: "어린이", disabled: "장애인", veteran: "국가유공자", group: "단체" }, bookingFee: "예매 수수료",
   block: "구역", row: "열", seat: "번호", total: "합계", discount: "쿠폰",
   pay: "좌석 결제", toPay: "안에 결제", payNow: sum => `${sum} 결제`, free: "무료로 받기", back: "좌석표로 돌아가기",
-  coupon: "쿠폰", noCoupon: "사용 안 함", apply: "적용",
+  coupon: "쿠폰", noCoupon: "사용 안 함", apply: "적용", applyFirst: "‘적용’을 누르면 바뀐 금액이 표시됩니다.", order: number => `주문 번호 ${number}`,
   bank: "은행이 어떻게 답할까요?", bankNote: "모의 결제입니다. 실제로 돈이 나가지 않습니다.",
   banks: { yes: "승인", no: "거절: 사용할 수 없는 카드", late: "승인하지만 응답이 사라짐" },
   states: { PAYING: "결제를 확인하고 있습니다. 잠시만 기다려 주세요.", PAID: "예매가 완료되었습니다.", DECLINED: "결제가 거절되었습니다.",
     REFUNDING: "환불을 처리하고 있습니다.", PARTIALLY_REFUNDED: "일부 좌석은 그대로 있습니다.", REFUNDED: "좌석을 모두 반환했습니다.", AWAITING_DEPOSIT: "입금을 기다리고 있습니다." },
-  account: "입금 계좌", receipt: "영수증", returned: "반환함", giveBack: "이 좌석 반환", next: "환불 금액 보기",
+  account: "입금 계좌", receipt: "영수증", returned: "반환함", giveBack: "이 좌석 반환", next: "환불 금액 보기", tickFirst: "반환할 좌석을 선택하세요.",
   refunds: "취소 수수료", noRefunds: "취소할 수 없는 티켓입니다.", closes: time => `${time}부터는 취소할 수 없습니다.`,
   days: (afterPayment, beforeStart) => {
     const limits = [afterPayment !== undefined && (afterPayment ? `결제 후 ${afterPayment}일까지` : "결제 당일"), beforeStart > 0 && `공연 ${beforeStart}일 전까지`];

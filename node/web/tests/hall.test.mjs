@@ -61,9 +61,10 @@ test("only a number or a letter stands for the name of a block", async () => {
   assert.deepEqual(shortNames(names.map(name => ({ name }))), ["106", "A", ...names.slice(2)]);
 });
 
-test("the console finds a seat by the short and by the full name of its block", async () => {
+test("the console finds seats as people name them", async () => {
   const { SeatNames } = await load("console/seat-names.ts");
   const { buildHall } = await load("hall/hall.ts");
   const names = new SeatNames(buildHall([{ zone: "Lower 106", row: "C", seats: ["13", "14"], categories: [0, 0], x: [0, 25], y: [0, 0] }], ["A"]));
   assert.deepEqual(["106 C 14", "Lower 106 C 14", "lower 106 c 13-14", "Upper 106 C 14"].map(name => names.find(name)), [[1], [1], [0, 1], []]);
+  assert.deepEqual(["106 C", "block 106, row C, seat 14", "C 14", "C", "106"].map(name => names.find(name)), [[0, 1], [1], [1], [], []]);
 });

@@ -35,6 +35,7 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await holdTwoSeats(page);
   await checkPage(page);
   await page.getByLabel("Coupon").selectOption("Welcome: 10% off");
+  await page.getByText("Press “Apply” to see the new price.").waitFor();
   await page.getByRole("button", { name: "Apply" }).click();
   await page.getByText("−₩39,600").waitFor();
   await page.getByLabel(/card is declined/).check();
@@ -43,6 +44,8 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await page.getByRole("button", { name: "Pay ₩360,400" }).click();
   await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
   await checkPage(page);
+  await page.getByRole("button", { name: "What do I get back?" }).click();
+  await page.getByRole("alert").getByText("Tick the seats").waitFor();
   await page.getByLabel("Give this seat back").first().check();
   await page.getByRole("button", { name: "What do I get back?" }).click();
   await page.getByRole("heading", { name: "You get ₩180,200 back." }).waitFor();

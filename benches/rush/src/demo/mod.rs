@@ -98,11 +98,11 @@ async fn play_onsale(args: &DemoArgs) -> anyhow::Result<ExitCode> {
     let store_url = format!("sqlite://{}", database.display());
     let provider = provider::start(args.seed).await?;
     let server = Server::start(&program, &store_url, folder, provider::settings(&provider)).await?;
-    eprintln!("A node is up at {}; its log is {}.", server.endpoint, folder.join("node.log").display());
-    eprintln!("It takes money through a payment provider that is simulated at {}.", provider.url());
     let recording = Arc::new(Recording::new(args.buyers));
     let page = Page::serve(Arc::clone(&recording)).await?;
     eprintln!("Watch the seats go: {}", page.url);
+    eprintln!("A node is up at {}; its log is {}.", server.endpoint, folder.join("node.log").display());
+    eprintln!("It takes money through a payment provider that is simulated at {}.", provider.url());
     let bar = Bar::new();
     let progress = |update: &Update| {
         bar.on_progress(update);

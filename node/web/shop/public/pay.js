@@ -20,7 +20,9 @@ let turn = 0;
 form.addEventListener("change", ({ target }) => {
   if (target.name === "ticket") showPrice();
   // To apply a coupon may be to take one, so that is left to its own button.
-  if (target === coupon) button.disabled = coupon.value !== applied;
+  if (target !== coupon) return;
+  button.disabled = coupon.value !== applied;
+  form.querySelector("#unapplied").hidden = !button.disabled;
 });
 
 /** Shows what the tickets cost that are chosen now, as the page with this choice does. */

@@ -81,7 +81,7 @@ export class Desk {
       const [named, ofBuyer] = await Promise.all([number ? findOrder(api, parent, number) : NOTHING, word ? NOTHING : findBuyer(api, parent, text)]);
       return { ...ofBuyer, orders: [...named.orders, ...ofBuyer.orders.filter(order => order.name !== named.orders[0]?.name)] };
     });
-    if (found && !found.orders.length && !found.holds.length && !found.waits.length) this.message = words.notFound;
+    if (found && !found.orders.length && !found.holds.length && !found.waits.length) this.message = `${words.notFound} ${words.seatExample(this.seatNames.name(0))}`;
   }
 
   private async openSeats(seats: number[]) {
@@ -194,7 +194,7 @@ export class Desk {
     const inState = (state: number) => seats.filter(seat => states[seat] === state).length;
     const price = prices[hall.category[seats[0]]];
     const facts = seats.length === 1
-      ? `${price.category}, ${money(this.sale.amountOf(seats[0]), performance.currencyCode)}. ${STATES.find(({ state }) => inState(state))?.name}.`
+      ? `${price.category}, ${words.listPrice(money(this.sale.amountOf(seats[0]) - Number(performance.bookingFeeMinor), performance.currencyCode))}. ${STATES.find(({ state }) => inState(state))?.name}.`
       : `${STATES.filter(({ state }) => inState(state)).map(({ state, name }) => words.inState(count(inState(state)), name)).join(", ")}.`;
     const [free, blocked] = [inState(SeatState.FREE), inState(SeatState.BLOCKED)];
     update(this.element, [

@@ -24,10 +24,18 @@ export class SeatNames {
     return `${this.blocks[hall.block[seat]]} ${hall.row[seat]} ${hall.number[seat]}`;
   }
 
-  /** The seat of this name, or all from one number to another: "106 C 10-14". None if there is no such seat. */
+  /** The seat of this name, all from one number to another ("106 C 10-14"), or all of a row ("106 C"). None if there is no such seat. */
   find(name: string): number[] {
+    const typed = normalize(name);
+    const bare = normalize(typed.replace(/\b(block|row|seats?)\b/g, " "));
+    // The only block of a hall need not be named.
+    const readings = [typed, bare, ...(this.blocks.length === 1 && bare.includes(" ") ? [normalize(`${this.blocks[0]} ${bare}`)] : [])];
+    return readings.map(reading => this.findInRow(reading)).find(seats => seats.length) ?? [];
+  }
+
+  private findInRow(name: string): number[] {
     const { number } = this.hall;
-    const words = normalize(name).split(" ");
+    const words = name.split(" ");
     // Names of blocks, rows and seats may have several words.
     for (let end = words.length - 1; end > 0; end--) {
       const seats = this.rows.get(words.slice(0, end).join(" ")) ?? [];
@@ -38,7 +46,7 @@ export class SeatNames {
       const between = seats.filter(seat => Number(number[seat]) >= Number(from) && Number(number[seat]) <= Number(to));
       if (between.length) return between.sort((a, b) => Number(number[a]) - Number(number[b]));
     }
-    return [];
+    return this.rows.get(name) ?? [];
   }
 }
 

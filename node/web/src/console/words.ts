@@ -32,6 +32,7 @@ const en = {
 
   // What is found.
   find: "Find seats, a buyer or an order", notFound: "There is no such seat or order, and no buyer of this name has any.",
+  seatExample: (name: string) => `Seats are found by block, row and number, as “${name}”, and a whole row without the number.`, listPrice: (sum: string) => `list price ${sum}`,
   seat: (number: string) => `seat ${number}`, seatsFrom: (count: string, from: string, to: string) => `${count} seats from ${from} to ${to}`,
   place: (block: string, row: string, seats: string) => `${block}, row ${row}, ${seats}`,
   block: (some: number, all: number) => `Take ${them(some, all)} out of the sale`, unblock: (some: number, all: number) => `Sell ${them(some, all)} again`,
@@ -128,6 +129,7 @@ const ko: Words = {
   node: "노드", commands: "초당 명령", inMemory: "메모리의 공연", leaseLeft: "남은 임대", silent: "응답 없음",
 
   find: "좌석, 구매자, 주문 찾기", notFound: "그런 좌석이나 주문이 없고, 그 이름의 구매자가 가진 것도 없습니다.",
+  seatExample: name => `좌석은 ‘${name}’처럼 구역, 열, 번호로 찾고, 번호를 빼면 열 전체를 찾습니다.`, listPrice: sum => `정가 ${sum}`,
   seat: number => `${number}번`, seatsFrom: (count, from, to) => `${from}번부터 ${to}번까지 ${count}석`,
   place: (block, row, seats) => `${block} ${row}열 ${seats}`,
   block: (some, all) => (all === 1 ? "판매에서 제외" : `${some}석을 판매에서 제외`), unblock: (some, all) => (all === 1 ? "다시 판매" : `${some}석을 다시 판매`),

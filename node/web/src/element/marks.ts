@@ -46,7 +46,8 @@ export function drawMarks(pen: Pen, map: SeatMap, marks: Marks, now: number): bo
     for (const [seat, position] of buyer.waiting) draw([seat], { fill: theme.panel, line: theme.ink, ink: theme.ink, text: String(position) });
     draw(buyer.bought, mine);
     draw(buyer.chosen, mine);
-    draw(buyer.hold?.seats ?? [], { ...mine, ring: theme.amber });
+    // The rings first, so that those of neighbours join.
+    for (const paint of [{ ...mine, ring: theme.amber }, mine]) draw(buyer.hold?.seats ?? [], paint);
     if (buyer.notice?.kind === "lost" && performance.now() < buyer.notice.at + CROSS_MS) draw(buyer.notice.seats, { fill: theme.panel, line: theme.danger, ink: theme.danger, text: "×" });
     for (const { seats } of buyer.offers) {
       const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;

@@ -75,7 +75,7 @@ function describeBest(state: PanelState) {
 }
 
 const describeSum = (state: PanelState, amount: number) =>
-  h("p", { class: "sum" }, h("span", {}, state.words.total), h("b", {}, money(state, amount)));
+  h("p", { class: "sum" }, h("span", {}, state.sale.performance.bookingFeeMinor ? state.words.totalWithFees : state.words.total), h("b", {}, money(state, amount)));
 
 function describeChosen(state: PanelState) {
   const { sale, words } = state;

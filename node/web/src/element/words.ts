@@ -22,6 +22,7 @@ export interface Words {
   price: string;
   /** Of the prices. */
   withFee(fee: string): string;
+  totalWithFees: string;
   wheelchair: string;
   places(count: number): string;
   taken(count: number): string;
@@ -92,6 +93,7 @@ const en: Words = {
   seat: "Seat",
   price: "Price",
   withFee: fee => `With the booking fee of ${fee}`,
+  totalWithFees: "Total, with booking fees",
   wheelchair: "wheelchair place",
   places: count => (count === 1 ? "1 seat" : `${count} seats`),
   taken: count => `${count} taken`,
@@ -186,6 +188,7 @@ const ko: Words = {
   seat: "번호",
   price: "가격",
   withFee: fee => `예매 수수료 ${fee} 포함`,
+  totalWithFees: "합계(예매 수수료 포함)",
   wheelchair: "휠체어석",
   places: count => `${count}석`,
   taken: count => `선택 불가 ${count}석`,
