@@ -20,7 +20,7 @@ const layout = ({ words }, { title, body, script, isPassing, isWide }) => html`<
 <html lang="${words.language}">
   <head>
     <meta charset="utf-8">
-    <meta name="viewport" content="width=device-width, initial-scale=1">
+    <meta name="referrer" content="same-origin"><meta name="viewport" content="width=device-width, initial-scale=1">
     <meta name="color-scheme" content="light dark">
     ${isPassing && html`<meta http-equiv="refresh" content="2">`}
     <title>${title}</title>

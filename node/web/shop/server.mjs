@@ -114,17 +114,17 @@ function fail(shop, request, url, error) {
   const isOthers = reasonOf(error) === "NOT_HOLDER";
   const isNoName = request.method === "GET" && reasonOf(error) === "INVALID_FIELD";
   if (ConnectError.from(error).code === Code.NotFound || isOthers || isNoName) return { status: 404, body: pages.message({ words }, words.notFound) };
-  console.error(`${request.method} ${request.url}: ${error.message}`);
+  console.error(`${request.method} ${url.pathname}: ${error.message}`);
   return { status: 503, body: pages.message({ words }, words.failures[reasonOf(error)] ?? words.failed) };
 }
 
 /**
- * Here everybody is a guest whom a cookie remembers. The id that the node gets says nothing of the cookie, nor does the `seal`,
+ * Here everybody is a guest whom a cookie remembers. The id that the node gets says nothing of the cookie, nor does the `seal` of a hold,
  * which only this buyer's own pages know.
  */
 function readBuyer(request) {
   const secret = readCookie(request, "guest") ?? randomBytes(24).toString("base64url");
-  return { buyer: `guest-${hash(secret).slice(0, 20)}`, seal: hash(`seal ${secret}`).slice(0, 32), cookie: `guest=${secret}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000` };
+  return { buyer: `guest-${hash(secret).slice(0, 20)}`, seal: hold => hash(`${hold} ${secret}`).slice(0, 32), cookie: `guest=${secret}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000` };
 }
 
 const hash = text => createHash("sha256").update(text).digest("hex");
@@ -213,7 +213,7 @@ async function showSeats({ shop, words, buyer }, name) {
 }
 
 async function openSession(visit, performance) {
-  return { type: "application/json", body: JSON.stringify(await createToken(visit, performance)) };
+  return { type: "application/json", body: JSON.stringify({ buyer: visit.buyer, ...(await createToken(visit, performance)) }) };
 }
 
 /** With this token the page acts for its buyer, in this performance, for some minutes. */
@@ -238,7 +238,7 @@ async function showPayment({ shop, words, buyer, seal, form }, name) {
     return api.coupons.quotePrice({ hold: name, buyerId: buyer });
   });
   const toss = shop.tossClientKey && { clientKey: shop.tossClientKey, orderId: `${show.performance.paymentOrderIdPrefix}${name.split("/").at(-1)}` };
-  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, seal, coupons: await listCoupons(shop, buyer, performance), failure }) };
+  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, seal: seal(name), coupons: await listCoupons(shop, buyer, performance), failure }) };
 }
 
 /** Why the provider's window has sent a buyer back. */
@@ -291,7 +291,9 @@ async function choose({ shop, buyer, form }, hold) {
 /** Pays a hold, with the key that the provider's window has returned, or the form of the simulator. */
 async function pay({ shop, buyer, seal, words, form }, hold) {
   // The provider sends the buyer back by a link, and any site could make one.
-  if (form.get("seal") !== seal) return refuseForeign(words);
+  if (form.get("seal") !== seal(hold)) return refuseForeign(words);
+  // A coupon that was not applied yet changes the price, which the buyer has to see first.
+  if (form.get("coupon")?.startsWith("campaigns/")) return choose({ shop, buyer, form }, hold);
   const [paymentKey, choice] = [form.get("paymentKey") ?? "", readChoice(form)];
   const request = { hold, buyerId: buyer, amountMinor: BigInt(form.get("amount") ?? 0), paymentKey, ...choice };
   try {

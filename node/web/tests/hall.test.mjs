@@ -67,4 +67,5 @@ test("the console finds seats as people name them", async () => {
   const names = new SeatNames(buildHall([{ zone: "Lower 106", row: "C", seats: ["13", "14"], categories: [0, 0], x: [0, 25], y: [0, 0] }], ["A"]));
   assert.deepEqual(["106 C 14", "Lower 106 C 14", "lower 106 c 13-14", "Upper 106 C 14"].map(name => names.find(name)), [[1], [1], [0, 1], []]);
   assert.deepEqual(["106 C", "block 106, row C, seat 14", "C 14", "C", "106"].map(name => names.find(name)), [[0, 1], [1], [1], [], []]);
+  assert.deepEqual(["106 C열 14번", "row C", "row 106 seat C"].map(name => names.find(name)), [[1], [0, 1], []]);
 });

@@ -189,6 +189,18 @@ test("a page whose tokens are all refused is told so, and is not asked without a
   await shows("to pay");
 });
 
+test("tokens that have served are no reason for an error, however often they end", async () => {
+  await open();
+  await page.clock.install();
+  for (let restarts = 0; restarts < 3; restarts++) {
+    await page.clock.fastForward(3_000);
+    const before = await element().getAttribute("token");
+    await house.restart();
+    await eventually("token", async () => (await element().getAttribute("token")) !== before);
+  }
+  await holdBestAs("ann");
+});
+
 test("nothing is left of a performance that is taken away", async () => {
   await open();
   await element().evaluate(map => map.removeAttribute("performance"));

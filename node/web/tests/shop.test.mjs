@@ -89,6 +89,21 @@ test("another site can neither act for a buyer nor replace their cookie", async 
   await page.context().close();
 });
 
+test("Pay applies a coupon first, also behind a proxy that forbids referrers", async () => {
+  const page = await openPage(browser, house.url);
+  await holdTwoSeats(page);
+  await page.route(page.url(), async route => {
+    const response = await route.fetch();
+    await route.fulfill({ response, headers: { ...response.headers(), "referrer-policy": "no-referrer" } });
+  }, { times: 1 });
+  await page.reload();
+  // As a browser restores it: without an event.
+  await page.getByLabel("Coupon").evaluate(list => (list.selectedIndex = 1));
+  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.getByText(/^−₩/).waitFor();
+  await page.context().close();
+});
+
 test("no coupon is taken without a hold", async () => {
   const count = async () => (await house.api.coupons.getCampaign({ name: "campaigns/welcome" })).issued;
   const before = await count();

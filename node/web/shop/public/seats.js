@@ -4,7 +4,9 @@ const map = document.querySelector("earlybird-seat-map");
 map.addEventListener("earlybird-token", async () => {
   const response = await fetch(`/session/${map.getAttribute("performance")}`);
   if (!response.ok) return;
-  const { token, lastsS } = await response.json();
+  const { buyer, token, lastsS } = await response.json();
+  // Somebody else may have logged in since the page was opened.
+  map.setAttribute("buyer", buyer);
   map.setAttribute("token-lasts", lastsS);
   map.setAttribute("token", token);
 });

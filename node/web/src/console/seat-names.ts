@@ -27,26 +27,29 @@ export class SeatNames {
   /** The seat of this name, all from one number to another ("106 C 10-14"), or all of a row ("106 C"). None if there is no such seat. */
   find(name: string): number[] {
     const typed = normalize(name);
-    const bare = normalize(typed.replace(/\b(block|row|seats?)\b/g, " "));
+    const named = /^(?:block )?(.*?) ?\brow (.+?)(?: seats? (.+))?$/.exec(typed) ?? /^(.*?) ?(\S+)열(?: (\S+)번)?$/.exec(typed);
     // The only block of a hall need not be named.
-    const readings = [typed, bare, ...(this.blocks.length === 1 && bare.includes(" ") ? [normalize(`${this.blocks[0]} ${bare}`)] : [])];
-    return readings.map(reading => this.findInRow(reading)).find(seats => seats.length) ?? [];
-  }
-
-  private findInRow(name: string): number[] {
-    const { number } = this.hall;
-    const words = name.split(" ");
+    const onlyBlock = this.blocks.length === 1 ? this.blocks[0] : "";
+    if (named) return this.findInRow(`${named[1] || onlyBlock} ${named[2]}`, named[3]);
+    const words = typed.split(" ");
     // Names of blocks, rows and seats may have several words.
     for (let end = words.length - 1; end > 0; end--) {
-      const seats = this.rows.get(words.slice(0, end).join(" ")) ?? [];
-      const wanted = words.slice(end).join(" ");
-      const named = seats.find(seat => normalize(number[seat]) === wanted);
-      if (named !== undefined) return [named];
-      const [, from, to] = /^(\d+) ?[-–] ?(\d+)$/.exec(wanted) ?? [];
-      const between = seats.filter(seat => Number(number[seat]) >= Number(from) && Number(number[seat]) <= Number(to));
-      if (between.length) return between.sort((a, b) => Number(number[a]) - Number(number[b]));
+      const [row, wanted] = [words.slice(0, end).join(" "), words.slice(end).join(" ")];
+      const found = [row, `${onlyBlock} ${row}`].map(each => this.findInRow(each, wanted)).find(seats => seats.length);
+      if (found) return found;
     }
-    return this.rows.get(name) ?? [];
+    return this.findInRow(typed);
+  }
+
+  /** `row` has the name of its block before its own. */
+  private findInRow(row: string, wanted?: string): number[] {
+    const { number } = this.hall;
+    const seats = this.rows.get(normalize(row)) ?? [];
+    if (!wanted) return seats;
+    const named = seats.find(seat => normalize(number[seat]) === wanted);
+    if (named !== undefined) return [named];
+    const [, from, to] = /^(\d+) ?[-–] ?(\d+)$/.exec(wanted) ?? [];
+    return seats.filter(seat => Number(number[seat]) >= Number(from) && Number(number[seat]) <= Number(to)).sort((a, b) => Number(number[a]) - Number(number[b]));
   }
 }
 

@@ -90,6 +90,7 @@ export class EarlybirdSeatMap extends HTMLElement {
 
   connectedCallback() {
     this.dark.addEventListener("change", this.restyle);
+    this.tokenRequests.forgive();
     this.restart();
   }
 

@@ -6,12 +6,15 @@ import type { Failure } from "./api";
 const RETRY_MS = 5_000;
 /** So many tokens in a row may be refused without a fault of the page: the one from before a change of buyer, and one that was on its way. */
 const AT_ONCE_MAX = 2;
+/** A token that is no good is refused at once. One that lasted so long has served, and the next refusal is a new matter. */
+const SERVED_MS = 2_000;
 
 export class TokenRequests {
   /** Runs while a token is wanted. */
   private timer = 0;
   private inARow = 0;
   private askedAt = 0;
+  private stoppedAt = 0;
   /** Why the present token was refused. */
   private failure: Failure | null = null;
 
@@ -29,11 +32,11 @@ export class TokenRequests {
   replace(failure: Failure) {
     this.failure = failure;
     if (this.timer) return;
-    if (performance.now() > this.askedAt + 2 * RETRY_MS) this.inARow = 0;
+    if (performance.now() > this.stoppedAt + SERVED_MS) this.inARow = 0;
     this.request();
   }
 
-  /** The buyer or the performance has changed, so a refusal is to be expected. */
+  /** The element begins anew, or for another buyer or performance, so a refusal is to be expected. */
   forgive() {
     this.inARow = 0;
   }
@@ -42,6 +45,7 @@ export class TokenRequests {
   stop() {
     clearTimeout(this.timer);
     this.timer = 0;
+    this.stoppedAt = performance.now();
     this.failure = null;
   }
 
