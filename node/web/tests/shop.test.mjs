@@ -113,22 +113,6 @@ test("no coupon is taken without a hold", async () => {
   assert.equal(await count(), before);
 });
 
-test("seats that a coupon pays for are taken for nothing", async () => {
-  await house.api.coupons.createCampaign({
-    campaignId: "guests", requestId: randomUUID(),
-    campaign: { displayName: "Guest list", discount: { case: "percentBasisPoints", value: 10_000 }, currencyCode: "KRW", perMemberMax: 1, validDays: 1, claimable: true, performances: ["performances/free"] },
-  });
-  await sell(house.api, join(PLANS, "club.json"), "free", "For friends");
-  const page = await openPage(browser, `${house.url}/performances/free`);
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByLabel("Coupon").selectOption("Guest list");
-  await page.getByRole("button", { name: "Apply" }).click();
-  await page.getByRole("button", { name: "Take them for nothing" }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
-  await page.context().close();
-});
-
 test("a child's ticket is chosen after the seats, and costs half", async () => {
   const page = await openPage(browser, house.url);
   await holdTwoSeats(page);
@@ -254,5 +238,21 @@ test("the shop speaks Korean", async () => {
   await page.getByRole("heading", { name: "예매 중인 공연" }).waitFor();
   await page.getByRole("link", { name: /Late set/ }).click();
   await page.getByRole("button", { name: "나란히 2석 찾기" }).waitFor();
+  await page.context().close();
+});
+
+test("seats that a coupon pays for are taken for nothing", async () => {
+  await house.api.coupons.createCampaign({
+    campaignId: "guests", requestId: randomUUID(),
+    campaign: { displayName: "Guest list", discount: { case: "percentBasisPoints", value: 10_000 }, currencyCode: "KRW", perMemberMax: 1, validDays: 1, claimable: true, performances: ["performances/free"] },
+  });
+  await sell(house.api, join(PLANS, "club.json"), "free", "For friends");
+  const page = await openPage(browser, `${house.url}/performances/free`);
+  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.getByLabel("Coupon").selectOption("Guest list");
+  await page.getByRole("button", { name: "Apply" }).click();
+  await page.getByRole("button", { name: "Take them for nothing" }).click();
+  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
   await page.context().close();
 });
