@@ -60,6 +60,8 @@ impl Cluster {
                     self.request_refresh();
                 }
             }
+            // The node has left by itself while this renewal was on its way.
+            None if self.run_ended.is_cancelled() => {}
             None => self.end_run(),
         }
         Ok(())
