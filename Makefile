@@ -104,6 +104,12 @@ soak: setup programs ## Sell on three nodes with random faults, one seed after a
 		$(CARGO) test --locked -p earlybird --test it chaos::cluster::chance -- --nocapture; \
 	done
 
+.PHONY: soak-disk
+soak-disk: setup programs ## Run 200 seeded sales on each store while its disk fills up or fails at random moments
+	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
+	EARLYBIRD_CHAOS_ROUNDS=200 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
+	scripts/in-memory.sh $(CARGO) test --locked --workspace --test it full_disk::random_disk_faults
+
 # OLD is the commit of an older release. It is built in a worktree of its own, which stays for the next time.
 OLD ?=
 OLD_WORKTREE = $(CURDIR)/target/releases/$(OLD)

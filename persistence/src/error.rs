@@ -1,7 +1,11 @@
 //! What can go wrong. A caller branches on the variants; the sources are for logs.
+//!
+//! Each message includes its cause. The fields are spelled `r#source`, so that `Error::source` does not return the cause
+//! and a printed chain of errors does not repeat it.
 
 use std::fmt;
 
+use crate::disk_error::DiskError;
 use crate::ids::{Bucket, Form};
 
 /// Why the database could not answer. Never carries a password: it holds what the driver says of a
@@ -9,8 +13,11 @@ use crate::ids::{Bucket, Form};
 #[derive(Debug, thiserror::Error)]
 pub enum Cause {
     /// The driver or the database said so.
-    #[error("{0}")]
-    Database(#[from] sqlx::Error),
+    #[error("{}{}", DiskError::of(.0).map(|disk| format!("{disk}: ")).unwrap_or_default(), .0)]
+    Database(sqlx::Error),
+    /// SQLite rolled a commit back, and a later statement has replaced its error.
+    #[error("the database rolled the commit back")]
+    RolledBack,
     /// No answer within the client-side time-out.
     #[error("no answer within {waited_ms} ms")]
     TimedOut {
@@ -26,6 +33,23 @@ pub enum Cause {
     /// The store was closed.
     #[error("the store is closed")]
     Closed,
+}
+
+impl From<sqlx::Error> for Cause {
+    fn from(error: sqlx::Error) -> Self {
+        Self::Database(error)
+    }
+}
+
+impl Cause {
+    /// The trouble with the database's disk, if that is the cause.
+    #[must_use]
+    pub fn disk_error(&self) -> Option<DiskError> {
+        match self {
+            Self::Database(error) => DiskError::of(error),
+            Self::RolledBack | Self::TimedOut { .. } | Self::Busy { .. } | Self::Closed => None,
+        }
+    }
 }
 
 /// What becomes of an append, or another fenced write, that did not succeed.
@@ -48,13 +72,13 @@ pub enum AppendError {
     #[error("store unavailable, nothing was written: {source}")]
     Unavailable {
         /// Why.
-        source: Cause,
+        r#source: Cause,
     },
     /// It may or may not have been written: read the heads back before anything else.
     #[error("outcome unknown, read back first: {source}")]
     Unknown {
         /// Why.
-        source: Cause,
+        r#source: Cause,
     },
     /// Nothing was written: the batch is more than the store takes at once. Append it in parts.
     #[error("batch too large: {what}")]
@@ -77,7 +101,7 @@ pub enum StoreError {
     #[error("store unavailable: {source}")]
     Unavailable {
         /// Why.
-        source: Cause,
+        r#source: Cause,
     },
     /// A stored row cannot be what this program wrote.
     #[error("corrupt row: {what}")]
@@ -113,6 +137,9 @@ pub enum OpenError {
     /// Another process has the SQLite file.
     #[error("the database {file} is in use by another earlybird; stop it or use another file")]
     InUse { file: String },
+    /// The SQLite file, its write-ahead log or its folder is read-only for this process.
+    #[error("{path} is not writable: {reason}")]
+    NotWritable { path: String, reason: std::io::Error },
     /// A newer form has begun than this program reads, or may read.
     #[error(
         "the journal is in form {found}, and this earlybird reads up to form {known}: start a newer release, or raise \
@@ -136,7 +163,7 @@ pub enum OpenError {
     #[error("cannot open the database: {source}")]
     Unavailable {
         /// Why.
-        source: Cause,
+        r#source: Cause,
     },
 }
 

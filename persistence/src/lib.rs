@@ -37,6 +37,7 @@ mod coupons;
 mod details;
 mod difference_queries;
 mod differences;
+mod disk_error;
 mod erasure_queries;
 mod erasures;
 mod error;
@@ -96,6 +97,7 @@ pub use coupons::{
 };
 pub use details::{ChargeDetails, OrderDetails, RefundDetails};
 pub use differences::{DifferenceClosure, DifferenceCursor, DifferenceRow, DifferenceStore};
+pub use disk_error::DiskError;
 pub use erasures::{Erasure, ErasureStore, NamingRow, NamingRows};
 pub use error::{AppendError, Cause, OpenError, StoreError};
 pub use hashes::{Hash, StateHash};

@@ -41,6 +41,11 @@ impl Cluster {
             match tokio::time::timeout(every, self.renew_lease()).await {
                 Ok(Ok(())) => self.store_contact.record_contact(),
                 missed => {
+                    if let Ok(Err(StoreError::Unavailable { source })) = &missed
+                        && let Some(error) = source.disk_error()
+                    {
+                        self.store_contact.record_renewal_error(error);
+                    }
                     metrics::counter!("earlybird_cluster_lease_failures_total").increment(1);
                     tracing::debug!(error = ?missed.map(Result::err), "the store does not answer");
                     renewals.reset_after(RENEWAL_RETRY_PAUSE_MAX.min(every));

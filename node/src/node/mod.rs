@@ -17,7 +17,7 @@ use crate::audit::seals::keep_sealing;
 use crate::audit::{AuditReport, LiveAuditError, audit_live};
 use crate::catalog::Catalog;
 use crate::changes::Changes;
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, StoreContact};
 use crate::config::Config;
 use crate::coupons::Coupons;
 use crate::deliveries::Deliveries;
@@ -125,7 +125,7 @@ impl Node {
         let hooks =
             NodeHooks { directory: Arc::downgrade(&directory), payments: Arc::clone(&payments), snapshots };
         let mut tasks = spawn_committers(config, &store, cluster.incarnation(), &lanes, hooks);
-        tasks.extend(spawn_tasks(&store, &clock, &directory, &payments, &lanes));
+        tasks.extend(spawn_tasks(&store, &clock, &directory, &payments, &lanes, cluster.store_contact()));
         tasks.extend(spawn_cluster_tasks(&cluster));
 
         // 4. Create the parts that do not sell seats.
@@ -252,6 +252,7 @@ fn spawn_tasks(
     directory: &Arc<Directory>,
     payments: &Arc<Payments>,
     lanes: &[Arc<Lane>],
+    store_contact: Arc<StoreContact>,
 ) -> [AbortOnDropHandle<()>; 5] {
     let passivate = {
         let (clock, directory) = (Arc::clone(clock), Arc::clone(directory));
@@ -263,7 +264,10 @@ fn spawn_tasks(
     };
     let measure = {
         let (directory, lanes, payments) = (Arc::clone(directory), lanes.to_vec(), Arc::clone(payments));
-        move || set_gauges(&directory, &lanes, &payments)
+        move || {
+            set_gauges(&directory, &lanes, &payments);
+            store_contact.set_journal_error(lanes.iter().find_map(|lane| lane.disk_error()));
+        }
     };
     [
         spawn_vital(run_every(PASSIVATE_EVERY, passivate)),

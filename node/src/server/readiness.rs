@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use earlybird_persistence::DiskError;
 use parking_lot::Mutex;
 
 use crate::cluster::StoreContact;
@@ -23,6 +24,8 @@ pub enum NotReady {
     Draining,
     /// The store has not answered for this long.
     StoreSilent(Duration),
+    /// The store answers, but cannot write.
+    Disk(DiskError),
 }
 
 impl fmt::Display for NotReady {
@@ -30,6 +33,7 @@ impl fmt::Display for NotReady {
         match self {
             Self::Starting => formatter.write_str("starting"),
             Self::Draining => formatter.write_str("draining"),
+            Self::Disk(error) => error.fmt(formatter),
             Self::StoreSilent(silence) => {
                 write!(formatter, "the store has been silent for {} s", silence.as_secs())
             }
@@ -45,7 +49,7 @@ pub struct Readiness {
 
 impl Readiness {
     /// The readiness of a node that starts. Once it serves, it is ready unless its store is silent for longer than
-    /// `store_silence_max`.
+    /// `store_silence_max`, or cannot write to its disk.
     #[must_use]
     pub fn new(store_silence_max: Duration) -> Self {
         Self { stage: Mutex::new(NodeStage::Starting), store_silence_max }
@@ -59,8 +63,9 @@ impl Readiness {
         match &*self.stage.lock() {
             NodeStage::Starting => Err(NotReady::Starting),
             NodeStage::Draining => Err(NotReady::Draining),
-            NodeStage::Serving(contact) => match contact.silence() {
-                silence if silence > self.store_silence_max => Err(NotReady::StoreSilent(silence)),
+            NodeStage::Serving(contact) => match (contact.disk_error(), contact.silence()) {
+                (Some(error), _) => Err(NotReady::Disk(error)),
+                (None, silence) if silence > self.store_silence_max => Err(NotReady::StoreSilent(silence)),
                 _ => Ok(()),
             },
         }

@@ -39,7 +39,7 @@ use rand::rngs::StdRng;
 pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Chance, repeatable: by the variable of the environment or else by the test's own seed.
-fn chance(test: &str, seed: u64) -> StdRng {
+pub(crate) fn chance(test: &str, seed: u64) -> StdRng {
     let given = std::env::var("EARLYBIRD_CHAOS_SEED").ok();
     let seed = given.map_or(seed, |text| text.parse().expect("EARLYBIRD_CHAOS_SEED is a number"));
     println!("{test}: EARLYBIRD_CHAOS_SEED={seed}");

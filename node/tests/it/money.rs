@@ -31,6 +31,7 @@ mod buyers;
 mod coupons;
 mod deadlines;
 mod deposits;
+mod full_disk;
 mod kills;
 mod outages;
 mod restoring;

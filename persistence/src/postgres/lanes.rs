@@ -143,9 +143,14 @@ impl Lane<'_> {
     }
 
     /// Gives the connection back, unless the answer says that it is of no more use.
+    ///
+    /// A connection that a call has left in a transaction is closed. sqlx only queues the `ROLLBACK` of a dropped
+    /// transaction, so its locks would stay until the connection is used again.
     pub(super) fn settle<T, E: KeepsConnection>(mut self, answer: Result<T, E>) -> Result<T, E> {
         if answer.as_ref().err().is_none_or(KeepsConnection::keeps_connection)
             && let Some(session) = self.session.take()
+            && !session.connection.should_flush()
+            && !session.connection.is_in_transaction()
         {
             self.lanes.idle.lock().push(Session { idle_since: Instant::now(), ..session });
         }

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::admin_change_queries::sqlite as queries;
 use crate::admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
 use crate::coupons::CampaignRow;
@@ -12,8 +12,7 @@ use crate::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
 #[async_trait]
 impl AdminChangeStore for SqliteStore {
     async fn earlier_change(&self, request: &ChangeRequest) -> Result<Option<ChangeOutcome>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::earlier_change(&mut connection, request)).await
+        on!(self, |connection| queries::earlier_change(connection, request))
     }
 
     async fn venue_changes(
@@ -21,8 +20,7 @@ impl AdminChangeStore for SqliteStore {
         first: &VenueId,
         last: &VenueId,
     ) -> Result<Vec<VenueChangesRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::venue_changes(&mut connection, first, last)).await
+        on!(self, |connection| queries::venue_changes(connection, first, last))
     }
 
     async fn change_venue(
@@ -30,8 +28,7 @@ impl AdminChangeStore for SqliteStore {
         request: &ChangeRequest,
         venue: &VenueChangesRow,
     ) -> Result<ChangeOutcome, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::change_venue(&mut connection, request, venue)).await
+        on!(self, |connection| queries::change_venue(connection, request, venue))
     }
 
     async fn performances_of_venue(
@@ -40,8 +37,7 @@ impl AdminChangeStore for SqliteStore {
         after: Option<&PerformanceId>,
         limit: usize,
     ) -> Result<Vec<PerformanceId>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::performances_of_venue(&mut connection, venue, after, limit)).await
+        on!(self, |connection| queries::performances_of_venue(connection, venue, after, limit))
     }
 
     async fn delete_venue(
@@ -50,8 +46,7 @@ impl AdminChangeStore for SqliteStore {
         venue: &VenueChangesRow,
         performances: usize,
     ) -> Result<ChangeOutcome, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::delete_venue(&mut connection, request, venue, performances)).await
+        on!(self, |connection| queries::delete_venue(connection, request, venue, performances))
     }
 
     async fn update_campaign(
@@ -60,8 +55,7 @@ impl AdminChangeStore for SqliteStore {
         campaign: &CampaignRow,
         read_at: UnixMillis,
     ) -> Result<ChangeOutcome, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::update_campaign(&mut connection, request, campaign, read_at)).await
+        on!(self, |connection| queries::update_campaign(connection, request, campaign, read_at))
     }
 
     async fn revoke_coupon(
@@ -70,7 +64,6 @@ impl AdminChangeStore for SqliteStore {
         coupon: CouponId,
         by: &str,
     ) -> Result<ChangeOutcome, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::revoke_coupon(&mut connection, request, coupon, by)).await
+        on!(self, |connection| queries::revoke_coupon(connection, request, coupon, by))
     }
 }

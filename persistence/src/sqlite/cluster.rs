@@ -9,13 +9,12 @@ use crate::cluster_queries::sqlite as cluster;
 use crate::error::StoreError;
 use crate::ids::{Bucket, Epoch, Form, Incarnation, NodeId, PerformanceId, ViewVersion};
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 
 #[async_trait]
 impl ClusterStore for SqliteStore {
     async fn join(&self, node: &NewNode, lease: Duration) -> Result<Incarnation, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::join(&mut connection, node, lease)).await
+        on!(self, |connection| cluster::join(connection, node, lease))
     }
 
     async fn renew(
@@ -24,28 +23,23 @@ impl ClusterStore for SqliteStore {
         incarnation: Incarnation,
         lease: Duration,
     ) -> Result<Option<ViewVersion>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::renew(&mut connection, node, incarnation, lease)).await
+        on!(self, |connection| cluster::renew(connection, node, incarnation, lease))
     }
 
     async fn view(&self) -> Result<ClusterView, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::view(&mut connection)).await
+        on!(self, |connection| cluster::view(connection))
     }
 
     async fn renewals(&self) -> Result<Renewals, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::renewals(&mut connection)).await
+        on!(self, |connection| cluster::renewals(connection))
     }
 
     async fn begin_form(&self, form: Form) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::begin_form(&mut connection, form)).await
+        on!(self, |connection| cluster::begin_form(connection, form))
     }
 
     async fn declare_dead(&self, last: &Renewal) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::declare_dead(&mut connection, last)).await
+        on!(self, |connection| cluster::declare_dead(connection, last))
     }
 
     async fn claim_free(
@@ -54,8 +48,7 @@ impl ClusterStore for SqliteStore {
         incarnation: Incarnation,
         buckets: &[Bucket],
     ) -> Result<Vec<(Bucket, Epoch)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::claim_free(&mut connection, node, incarnation, buckets)).await
+        on!(self, |connection| cluster::claim_free(connection, node, incarnation, buckets))
     }
 
     async fn transfer(
@@ -64,28 +57,23 @@ impl ClusterStore for SqliteStore {
         from: (Incarnation, Epoch),
         to: &NodeId,
     ) -> Result<Option<Epoch>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::transfer(&mut connection, bucket, from, to)).await
+        on!(self, |connection| cluster::transfer(connection, bucket, from, to))
     }
 
     async fn leave(&self, node: &NodeId, incarnation: Incarnation) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::leave(&mut connection, node, incarnation)).await
+        on!(self, |connection| cluster::leave(connection, node, incarnation))
     }
 
     async fn set_draining(&self, node: &NodeId, draining: bool) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::set_draining(&mut connection, node, draining)).await
+        on!(self, |connection| cluster::set_draining(connection, node, draining))
     }
 
     async fn pin(&self, pin: &PinRow) -> Result<PinOutcome, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::pin(&mut connection, pin)).await
+        on!(self, |connection| cluster::pin(connection, pin))
     }
 
     async fn unpin(&self, performance: &PerformanceId) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::unpin(&mut connection, performance)).await
+        on!(self, |connection| cluster::unpin(connection, performance))
     }
 
     async fn lead(
@@ -95,12 +83,10 @@ impl ClusterStore for SqliteStore {
         lease: Duration,
         lapsed: Option<&Leader>,
     ) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::lead(&mut connection, node, incarnation, lease, lapsed)).await
+        on!(self, |connection| cluster::lead(connection, node, incarnation, lease, lapsed))
     }
 
     async fn leader(&self) -> Result<Option<Leader>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(cluster::leader(&mut connection)).await
+        on!(self, |connection| cluster::leader(connection))
     }
 }

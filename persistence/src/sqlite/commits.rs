@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use sqlx::SqliteConnection;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::commit_queries::sqlite as queries;
 use crate::commits::{CommitPlace, CommitStore, CommittedRow};
 use crate::error::StoreError;
@@ -19,9 +19,8 @@ pub(super) async fn next_commit(connection: &mut SqliteConnection) -> Result<i64
 #[async_trait]
 impl CommitStore for SqliteStore {
     async fn next_commit(&self) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        let call = async { next_commit(&mut connection).await.map_err(store_error) };
-        unsigned(self.answer(call).await?, "the next commit")
+        let next = on!(self, |connection| async { next_commit(connection).await.map_err(store_error) })?;
+        unsigned(next, "the next commit")
     }
 
     async fn behind_last_commit(&self) -> Result<u64, StoreError> {
@@ -33,8 +32,7 @@ impl CommitStore for SqliteStore {
         after: &CommitPlace,
         before: u64,
     ) -> Result<Vec<CommittedRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::committed_rows(&mut connection, after, before)).await
+        on!(self, |connection| queries::committed_rows(connection, after, before))
     }
 
     async fn past_rows(
@@ -42,12 +40,10 @@ impl CommitStore for SqliteStore {
         after: (&PerformanceId, Sequence),
         before: u64,
     ) -> Result<Vec<CommittedRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::past_rows(&mut connection, after, before)).await
+        on!(self, |connection| queries::past_rows(connection, after, before))
     }
 
     async fn committed_row(&self, place: &CommitPlace) -> Result<Option<CommittedRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::committed_row(&mut connection, place)).await
+        on!(self, |connection| queries::committed_row(connection, place))
     }
 }

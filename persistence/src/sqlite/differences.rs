@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::difference_queries::sqlite as queries;
 use crate::differences::{DifferenceClosure, DifferenceCursor, DifferenceRow, DifferenceStore};
 use crate::error::StoreError;
@@ -11,13 +11,11 @@ use crate::ids::UnixMillis;
 #[async_trait]
 impl DifferenceStore for SqliteStore {
     async fn put_difference(&self, difference: &DifferenceRow) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::put_difference(&mut connection, difference)).await
+        on!(self, |connection| queries::put_difference(connection, difference))
     }
 
     async fn difference(&self, payment_key: &str) -> Result<Option<DifferenceRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::difference(&mut connection, payment_key)).await
+        on!(self, |connection| queries::difference(connection, payment_key))
     }
 
     async fn list_differences(
@@ -26,8 +24,7 @@ impl DifferenceStore for SqliteStore {
         after: Option<&DifferenceCursor>,
         limit: usize,
     ) -> Result<Vec<DifferenceRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::list_differences(&mut connection, with_closed, after, limit)).await
+        on!(self, |connection| queries::list_differences(connection, with_closed, after, limit))
     }
 
     async fn close_difference(
@@ -35,8 +32,7 @@ impl DifferenceStore for SqliteStore {
         payment_key: &str,
         closure: &DifferenceClosure,
     ) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::close_difference(&mut connection, payment_key, closure)).await
+        on!(self, |connection| queries::close_difference(connection, payment_key, closure))
     }
 
     async fn reopen_difference(
@@ -45,17 +41,14 @@ impl DifferenceStore for SqliteStore {
         closed_before: UnixMillis,
         found_at: UnixMillis,
     ) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::reopen_difference(&mut connection, payment_key, closed_before, found_at)).await
+        on!(self, |connection| queries::reopen_difference(connection, payment_key, closed_before, found_at))
     }
 
     async fn forget_difference(&self, payment_key: &str, order_reference: &str) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::forget_difference(&mut connection, payment_key, order_reference)).await
+        on!(self, |connection| queries::forget_difference(connection, payment_key, order_reference))
     }
 
     async fn count_differences(&self) -> Result<Vec<(Box<str>, u64)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::count_differences(&mut connection)).await
+        on!(self, |connection| queries::count_differences(connection))
     }
 }

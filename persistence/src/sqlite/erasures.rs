@@ -2,13 +2,12 @@
 
 use async_trait::async_trait;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::erasure_queries::sqlite as queries;
 use crate::erasures::{Erasure, ErasureStore, NamingRows};
 use crate::error::StoreError;
 use crate::ids::{BuyerId, JobId, PerformanceId, Sequence};
 use crate::queries::store_error;
-use crate::wait::answer_within;
 
 #[async_trait]
 impl ErasureStore for SqliteStore {
@@ -17,30 +16,24 @@ impl ErasureStore for SqliteStore {
         buyer: &BuyerId,
         after: (&PerformanceId, Sequence),
     ) -> Result<NamingRows, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::rows_of_buyer(&mut connection, buyer, after)).await
+        on!(self, |connection| queries::rows_of_buyer(connection, buyer, after))
     }
 
     async fn erase_buyer(&self, erasure: &Erasure) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
         let limit = erasure.time_limit(self.options.call_timeout);
-        let answered = answer_within(limit, queries::erase_buyer(&mut connection, erasure)).await;
-        answered.map_err(|source| StoreError::Unavailable { source })?
+        on!(self, limit, |connection| queries::erase_buyer(connection, erasure))
     }
 
     async fn erasures(&self, performance: &PerformanceId) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::erasures(&mut connection, performance)).await
+        on!(self, |connection| queries::erasures(connection, performance))
     }
 
     async fn erase_person(&self, person: &BuyerId, alias: &BuyerId, job: &JobId) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        let erase = async {
-            queries::erase_person(&mut connection, person, alias, job).await?;
+        on!(self, |connection| async {
+            queries::erase_person(&mut *connection, person, alias, job).await?;
             // The write-ahead log has the pages as they were, until others are written over them.
             let empty_log = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)");
             empty_log.execute(&mut *connection).await.map_err(store_error).map(drop)
-        };
-        self.answer(erase).await
+        })
     }
 }

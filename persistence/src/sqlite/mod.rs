@@ -7,6 +7,7 @@ mod admin_changes;
 mod append;
 mod cluster;
 mod commits;
+mod connection;
 mod differences;
 mod erasures;
 mod errors;
@@ -18,12 +19,9 @@ mod seals;
 mod shows;
 mod snapshots;
 
-use std::future::Future;
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use sqlx::{Connection, SqliteConnection};
-use tokio::sync::{MappedMutexGuard, Mutex, MutexGuard};
 
 use crate::admin_calls::AdminCallRow;
 use crate::admin_change_queries::sqlite::create_performance_at_venue;
@@ -34,7 +32,7 @@ use crate::catalog::{
     AwakePerformances, CancellationRow, CreateOutcome, NewPerformance, NewVenue, PerformanceChangesRow,
     PerformanceRow, VenueRow,
 };
-use crate::error::{AppendError, Cause, OpenError, StoreError};
+use crate::error::{AppendError, OpenError, StoreError};
 use crate::hashes::StateHash;
 use crate::ids::{Bucket, Incarnation, OrderId, PerformanceId, Sequence, UnixMillis, VenueId};
 use crate::options::StoreOptions;
@@ -42,7 +40,9 @@ use crate::plan::Plan;
 use crate::queries::{sqlite as queries, store_error};
 use crate::rows;
 use crate::store::{PAGE_ROWS_MAX, Store};
-use crate::wait::{answer_within, free_within};
+use crate::wait::answer_within;
+
+use self::connection::SharedConnection;
 
 /// About how many entries of a journal are read before others get the connection.
 const JOURNAL_CHUNK_ENTRIES: usize = 512;
@@ -52,8 +52,35 @@ const JOURNAL_CHUNK_ENTRIES: usize = 512;
 pub struct SqliteStore {
     file: PathBuf,
     options: StoreOptions,
-    /// Fair, so that an append waits for one read at most. None once closed.
-    connection: Mutex<Option<SqliteConnection>>,
+    connection: SharedConnection,
+}
+
+/// Runs a call on the connection. A macro, because a closure that lends the connection to a future cannot say that the
+/// future may move between threads.
+macro_rules! on {
+    ($store:ident, |$connection:ident| $call:expr) => {
+        on!($store, $store.options.call_timeout, |$connection| $call)
+    };
+    ($store:ident, $limit:expr, |$connection:ident| $call:expr) => {{
+        let unavailable = |source| StoreError::Unavailable { source };
+        let mut borrowed = $store.connection.acquire(&$store.options).await.map_err(unavailable)?;
+        let $connection = borrowed.connection();
+        let answered = $crate::wait::answer_within($limit, $call).await;
+        borrowed.settle(answered).await.map_err(unavailable).flatten()
+    }};
+}
+
+use on;
+
+/// Runs a fenced write. After a timeout it may still be committed.
+macro_rules! fenced {
+    ($store:ident, |$connection:ident| $call:expr) => {{
+        let unavailable = |source| AppendError::Unavailable { source };
+        let mut borrowed = $store.connection.acquire(&$store.options).await.map_err(unavailable)?;
+        let $connection = borrowed.connection();
+        let answered = answer_within($store.options.call_timeout, $call).await;
+        borrowed.settle(answered).await.map_err(|source| AppendError::Unknown { source }).flatten()
+    }};
 }
 
 impl SqliteStore {
@@ -64,80 +91,49 @@ impl SqliteStore {
     pub async fn open(file: impl AsRef<Path>, options: StoreOptions) -> Result<Self, OpenError> {
         options.validate()?;
         let file = file.as_ref().to_owned();
-        let connection = Mutex::new(Some(open::open(&file, options.form_max).await?));
+        let connection = SharedConnection::new(open::open(&file, options.form_max).await?).await;
+        let connection = connection.map_err(|error| OpenError::Unavailable { source: error.into() })?;
         Ok(Self { file, options, connection })
-    }
-
-    async fn connection(&self) -> Result<MappedMutexGuard<'_, SqliteConnection>, Cause> {
-        let guard = free_within(self.options.acquire_timeout, self.connection.lock()).await?;
-        MutexGuard::try_map(guard, Option::as_mut).map_err(|_| Cause::Closed)
-    }
-
-    async fn reader(&self) -> Result<MappedMutexGuard<'_, SqliteConnection>, StoreError> {
-        self.connection().await.map_err(|source| StoreError::Unavailable { source })
-    }
-
-    async fn writer(&self) -> Result<MappedMutexGuard<'_, SqliteConnection>, AppendError> {
-        self.connection().await.map_err(|source| AppendError::Unavailable { source })
-    }
-
-    async fn answer<T>(&self, call: impl Future<Output = Result<T, StoreError>>) -> Result<T, StoreError> {
-        let answered = answer_within(self.options.call_timeout, call).await;
-        answered.map_err(|source| StoreError::Unavailable { source })?
-    }
-
-    /// Out of time while it runs, a write may still be committed.
-    async fn outcome(&self, write: impl Future<Output = Result<(), AppendError>>) -> Result<(), AppendError> {
-        let answered = answer_within(self.options.call_timeout, write).await;
-        answered.map_err(|source| AppendError::Unknown { source })?
     }
 }
 
 #[async_trait]
 impl Store for SqliteStore {
     async fn now(&self) -> Result<UnixMillis, StoreError> {
-        let mut connection = self.reader().await?;
         let query = sqlx::query_scalar(include_str!("../../sql/sqlite/now.sql"));
-        let call = async { query.fetch_one(&mut *connection).await.map_err(store_error) };
-        Ok(UnixMillis(rows::unsigned(self.answer(call).await?, "the clock")?))
+        let now = on!(self, |connection| async { query.fetch_one(connection).await.map_err(store_error) })?;
+        Ok(UnixMillis(rows::unsigned(now, "the clock")?))
     }
 
     async fn create_venue(&self, venue: &NewVenue) -> Result<CreateOutcome<VenueRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::create_venue(&mut connection, venue)).await
+        on!(self, |connection| queries::create_venue(connection, venue))
     }
 
     async fn venue(&self, id: &VenueId) -> Result<Option<VenueRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::venue(&mut connection, id)).await
+        on!(self, |connection| queries::venue(connection, id))
     }
 
     async fn put_venue_summary(&self, id: &VenueId, body: &[u8]) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::put_venue_summary(&mut connection, id, body)).await
+        on!(self, |connection| queries::put_venue_summary(connection, id, body))
     }
 
     async fn venue_summary(&self, id: &VenueId) -> Result<Option<Vec<u8>>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::venue_summary(&mut connection, id)).await
+        on!(self, |connection| queries::venue_summary(connection, id))
     }
 
     async fn list_venues(&self, after: Option<&VenueId>, limit: usize) -> Result<Vec<VenueId>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::list_venues(&mut connection, after, limit)).await
+        on!(self, |connection| queries::list_venues(connection, after, limit))
     }
 
     async fn create_performance(
         &self,
         performance: &NewPerformance,
     ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(create_performance_at_venue(&mut connection, performance)).await
+        on!(self, |connection| create_performance_at_venue(connection, performance))
     }
 
     async fn performance(&self, id: &PerformanceId) -> Result<Option<PerformanceRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::performance(&mut connection, id)).await
+        on!(self, |connection| queries::performance(connection, id))
     }
 
     async fn list_performances(
@@ -145,8 +141,7 @@ impl Store for SqliteStore {
         after: Option<&PerformanceId>,
         limit: usize,
     ) -> Result<Vec<PerformanceRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::list_performances(&mut connection, after, limit)).await
+        on!(self, |connection| queries::list_performances(connection, after, limit))
     }
 
     async fn awake_performances(
@@ -155,13 +150,11 @@ impl Store for SqliteStore {
         after: Option<&PerformanceId>,
         limit: usize,
     ) -> Result<AwakePerformances, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::awake_performances(&mut connection, buckets, after, limit)).await
+        on!(self, |connection| queries::awake_performances(connection, buckets, after, limit))
     }
 
     async fn note_cancellation(&self, row: &CancellationRow) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::note_cancellation(&mut connection, row)).await
+        on!(self, |connection| queries::note_cancellation(connection, row))
     }
 
     async fn cancellations(
@@ -169,8 +162,7 @@ impl Store for SqliteStore {
         first: &PerformanceId,
         last: &PerformanceId,
     ) -> Result<Vec<CancellationRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::cancellations(&mut connection, first, last)).await
+        on!(self, |connection| queries::cancellations(connection, first, last))
     }
 
     async fn performance_changes(
@@ -178,13 +170,11 @@ impl Store for SqliteStore {
         first: &PerformanceId,
         last: &PerformanceId,
     ) -> Result<Vec<PerformanceChangesRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::performance_changes(&mut connection, first, last)).await
+        on!(self, |connection| queries::performance_changes(connection, first, last))
     }
 
     async fn add_admin_call(&self, call: &AdminCallRow) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::add_admin_call(&mut connection, call)).await
+        on!(self, |connection| queries::add_admin_call(connection, call))
     }
 
     async fn list_admin_calls(
@@ -192,8 +182,7 @@ impl Store for SqliteStore {
         before: Option<u64>,
         limit: usize,
     ) -> Result<Vec<(u64, AdminCallRow)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::list_admin_calls(&mut connection, before, limit)).await
+        on!(self, |connection| queries::list_admin_calls(connection, before, limit))
     }
 
     async fn append(&self, batch: &AppendBatch) -> Result<(), AppendError> {
@@ -201,8 +190,7 @@ impl Store for SqliteStore {
         if plan.rows.is_empty() {
             return Ok(());
         }
-        let mut connection = self.writer().await?;
-        self.outcome(append::append(&mut connection, &plan)).await
+        fenced!(self, |connection| append::append(connection, &plan))
     }
 
     /// An append out of time holds the connection's thread until it is decided, so the answer comes after it.
@@ -210,11 +198,10 @@ impl Store for SqliteStore {
         &self,
         performances: &[PerformanceId],
     ) -> Result<Vec<(PerformanceId, Sequence)>, StoreError> {
-        let mut connection = self.reader().await?;
         let asked = performances.iter().map(PerformanceId::as_str).collect();
-        let call = async { append::heads(&mut connection, asked).await.map_err(store_error) };
-        let heads = self.answer(call).await?.into_iter().map(|(head, _)| head);
-        Ok(performances.iter().cloned().zip(heads).collect())
+        let heads =
+            on!(self, |connection| async { append::heads(connection, asked).await.map_err(store_error) })?;
+        Ok(performances.iter().cloned().zip(heads.into_iter().map(|(head, _)| head)).collect())
     }
 
     /// Nothing to do: what can be read is in the file.
@@ -233,9 +220,8 @@ impl Store for SqliteStore {
         while records.len() < limit {
             let after = records.last().map_or(after, |record| record.sequence);
             let chunk_entries = JOURNAL_CHUNK_ENTRIES.min(limit - records.len());
-            let mut connection = self.reader().await?;
-            let call = queries::journal(&mut connection, performance, after, chunk_entries);
-            let chunk = self.answer(call).await?;
+            let chunk =
+                on!(self, |connection| queries::journal(connection, performance, after, chunk_entries))?;
             let is_last = chunk.len() < chunk_entries;
             records.extend(chunk);
             if is_last {
@@ -246,8 +232,7 @@ impl Store for SqliteStore {
     }
 
     async fn put_snapshot(&self, snapshot: &SnapshotRow, writer: Incarnation) -> Result<(), AppendError> {
-        let mut connection = self.writer().await?;
-        self.outcome(snapshots::put(&mut connection, snapshot, writer)).await
+        fenced!(self, |connection| snapshots::put(connection, snapshot, writer))
     }
 
     async fn state_hashes(
@@ -256,13 +241,11 @@ impl Store for SqliteStore {
         after: Sequence,
         last: Sequence,
     ) -> Result<Vec<(Sequence, StateHash)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::state_hashes(&mut connection, performance, after, last)).await
+        on!(self, |connection| queries::state_hashes(connection, performance, after, last))
     }
 
     async fn latest_snapshot(&self, performance: &PerformanceId) -> Result<Option<SnapshotRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::latest_snapshot(&mut connection, performance)).await
+        on!(self, |connection| queries::latest_snapshot(connection, performance))
     }
 
     async fn order(
@@ -270,8 +253,7 @@ impl Store for SqliteStore {
         performance: &PerformanceId,
         order: OrderId,
     ) -> Result<Option<OrderRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::order(&mut connection, performance, order)).await
+        on!(self, |connection| queries::order(connection, performance, order))
     }
 
     async fn changed_orders(
@@ -281,8 +263,7 @@ impl Store for SqliteStore {
         after: Option<&(PerformanceId, OrderId)>,
         limit: usize,
     ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::changed_orders(&mut connection, of, since, after, limit)).await
+        on!(self, |connection| queries::changed_orders(connection, of, since, after, limit))
     }
 
     async fn list_orders(
@@ -291,15 +272,11 @@ impl Store for SqliteStore {
         after: Option<&OrderCursor>,
         limit: usize,
     ) -> Result<OrderPage, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::list_orders(&mut connection, filter, after, limit)).await
+        on!(self, |connection| queries::list_orders(connection, filter, after, limit))
     }
 
     async fn close(&self) {
-        // Waits for the call under way, and for the file's last checkpoint: both are bounded by the disk alone.
-        if let Some(connection) = self.connection.lock().await.take()
-            && let Err(error) = connection.close().await
-        {
+        if let Err(error) = self.connection.close().await {
             tracing::warn!(%error, file = %self.file.display(), "closing the store failed");
         }
     }

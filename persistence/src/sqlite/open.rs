@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::time::Duration;
 
+use rustix::fs::{Access, access};
+use rustix::io::Errno;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteLockingMode, SqliteSynchronous};
 use sqlx::{Connection, Executor, SqliteConnection};
 
@@ -28,6 +30,7 @@ const MIGRATIONS: &[&str] = &[
 const CHECKPOINT_PAGES: &str = "4000";
 
 pub(super) async fn open(path: &Path, known: Form) -> Result<SqliteConnection, OpenError> {
+    check_writable(path)?;
     let options = SqliteConnectOptions::new()
         .filename(path)
         .create_if_missing(true)
@@ -54,6 +57,22 @@ pub(super) async fn open(path: &Path, known: Form) -> Result<SqliteConnection, O
         return Err(OpenError::TooNew { found, known });
     }
     Ok(connection)
+}
+
+/// SQLite opens a read-only file without complaint, and then fails with "disk I/O error". The folder must be writable
+/// too, because SQLite creates the write-ahead log in it.
+///
+/// This does not open the file: closing any descriptor of it would release the lock of a store in this process.
+fn check_writable(file: &Path) -> Result<(), OpenError> {
+    let mut log = file.as_os_str().to_owned();
+    log.push("-wal");
+    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    for path in [file, Path::new(&log), folder] {
+        if let Err(errno @ (Errno::ACCESS | Errno::PERM | Errno::ROFS)) = access(path, Access::WRITE_OK) {
+            return Err(OpenError::NotWritable { path: path.display().to_string(), reason: errno.into() });
+        }
+    }
+    Ok(())
 }
 
 /// Returns the form that the file is in; in a newer form than `known` it is left as it is. Always writes, since only a write takes

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::error::StoreError;
 use crate::ids::{Bucket, Epoch, HoldId, Incarnation, OrderId, PerformanceId};
 use crate::payment_queries::sqlite as queries;
@@ -11,13 +11,11 @@ use crate::payments::{DepositAccountRow, PaymentStore, RefundAccount, WebhookRow
 #[async_trait]
 impl PaymentStore for SqliteStore {
     async fn take_webhook(&self, webhook: &WebhookRow) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::take_webhook(&mut connection, webhook)).await
+        on!(self, |connection| queries::take_webhook(connection, webhook))
     }
 
     async fn settle_webhook(&self, transmission_id: &str) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::settle_webhook(&mut connection, transmission_id)).await
+        on!(self, |connection| queries::settle_webhook(connection, transmission_id))
     }
 
     async fn open_webhooks(
@@ -25,28 +23,23 @@ impl PaymentStore for SqliteStore {
         after: Option<&WebhookRow>,
         limit: usize,
     ) -> Result<Vec<WebhookRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::open_webhooks(&mut connection, after, limit)).await
+        on!(self, |connection| queries::open_webhooks(connection, after, limit))
     }
 
     async fn forget_webhooks(&self) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::forget_webhooks(&mut connection)).await
+        on!(self, |connection| queries::forget_webhooks(connection))
     }
 
     async fn put_organiser_account(&self, organiser: &str) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::put_organiser_account(&mut connection, organiser)).await
+        on!(self, |connection| queries::put_organiser_account(connection, organiser))
     }
 
     async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::organiser_accounts(&mut connection, first, limit)).await
+        on!(self, |connection| queries::organiser_accounts(connection, first, limit))
     }
 
     async fn put_deposit_account(&self, account: &DepositAccountRow) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::put_deposit_account(&mut connection, account)).await
+        on!(self, |connection| queries::put_deposit_account(connection, account))
     }
 
     async fn deposit_account(
@@ -54,16 +47,14 @@ impl PaymentStore for SqliteStore {
         performance: &PerformanceId,
         order: OrderId,
     ) -> Result<Option<DepositAccountRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::deposit_account(&mut connection, performance, order)).await
+        on!(self, |connection| queries::deposit_account(connection, performance, order))
     }
 
     async fn latest_deposit_account(
         &self,
         order_reference: &str,
     ) -> Result<Option<DepositAccountRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::latest_deposit_account(&mut connection, order_reference)).await
+        on!(self, |connection| queries::latest_deposit_account(connection, order_reference))
     }
 
     async fn put_refund_account(
@@ -73,8 +64,7 @@ impl PaymentStore for SqliteStore {
         account: &RefundAccount,
         owner: (Bucket, Epoch, Incarnation),
     ) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::put_refund_account(&mut connection, performance, order, account, owner)).await
+        on!(self, |connection| queries::put_refund_account(connection, performance, order, account, owner))
     }
 
     async fn refund_account(
@@ -82,8 +72,7 @@ impl PaymentStore for SqliteStore {
         performance: &PerformanceId,
         order: OrderId,
     ) -> Result<Option<RefundAccount>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::refund_account(&mut connection, performance, order)).await
+        on!(self, |connection| queries::refund_account(connection, performance, order))
     }
 
     async fn forget_refund_account(
@@ -92,8 +81,7 @@ impl PaymentStore for SqliteStore {
         order: OrderId,
         account: &RefundAccount,
     ) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::forget_refund_account(&mut connection, performance, order, account)).await
+        on!(self, |connection| queries::forget_refund_account(connection, performance, order, account))
     }
 
     async fn orders_of_payment(
@@ -102,7 +90,6 @@ impl PaymentStore for SqliteStore {
         hold: HoldId,
         limit: usize,
     ) -> Result<Vec<(PerformanceId, OrderId)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::orders_of_payment(&mut connection, payment_key, hold, limit)).await
+        on!(self, |connection| queries::orders_of_payment(connection, payment_key, hold, limit))
     }
 }

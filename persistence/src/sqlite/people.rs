@@ -12,23 +12,20 @@ use crate::jobs::{JobCursor, JobEnd, JobRow, JobStore, NewJob};
 use crate::member_queries::sqlite as members;
 use crate::members::{MemberFilter, MemberRow, MemberStore};
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 
 #[async_trait]
 impl MemberStore for SqliteStore {
     async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(members::put_members(&mut connection, members, by)).await
+        on!(self, |connection| members::put_members(connection, members, by))
     }
 
     async fn member(&self, id: &BuyerId) -> Result<Option<MemberRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(members::member(&mut connection, id)).await
+        on!(self, |connection| members::member(connection, id))
     }
 
     async fn grades_of(&self, ids: &[BuyerId]) -> Result<Vec<(BuyerId, Option<Box<str>>)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(members::grades_of(&mut connection, ids)).await
+        on!(self, |connection| members::grades_of(connection, ids))
     }
 
     async fn list_members(
@@ -37,18 +34,15 @@ impl MemberStore for SqliteStore {
         after: Option<&BuyerId>,
         limit: usize,
     ) -> Result<Vec<MemberRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(members::list_members(&mut connection, filter, after, limit)).await
+        on!(self, |connection| members::list_members(connection, filter, after, limit))
     }
 
     async fn count_members(&self, filter: &MemberFilter) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(members::count_members(&mut connection, filter)).await
+        on!(self, |connection| members::count_members(connection, filter))
     }
 
     async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(members::delete_member(&mut connection, id, by)).await
+        on!(self, |connection| members::delete_member(connection, id, by))
     }
 }
 
@@ -58,13 +52,11 @@ impl CouponStore for SqliteStore {
         &self,
         campaign: &NewCampaign,
     ) -> Result<CreateOutcome<CampaignRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::create_campaign(&mut connection, campaign)).await
+        on!(self, |connection| coupons::create_campaign(connection, campaign))
     }
 
     async fn campaign(&self, id: &CampaignId) -> Result<Option<CampaignRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::campaign(&mut connection, id)).await
+        on!(self, |connection| coupons::campaign(connection, id))
     }
 
     async fn list_campaigns(
@@ -72,8 +64,7 @@ impl CouponStore for SqliteStore {
         after: Option<&CampaignId>,
         limit: usize,
     ) -> Result<Vec<CampaignRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::list_campaigns(&mut connection, after, limit)).await
+        on!(self, |connection| coupons::list_campaigns(connection, after, limit))
     }
 
     async fn birthday_campaigns(
@@ -82,8 +73,7 @@ impl CouponStore for SqliteStore {
         after: Option<&CampaignId>,
         limit: usize,
     ) -> Result<Vec<CampaignRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::birthday_campaigns(&mut connection, now, after, limit)).await
+        on!(self, |connection| coupons::birthday_campaigns(connection, now, after, limit))
     }
 
     async fn end_campaign(
@@ -92,23 +82,19 @@ impl CouponStore for SqliteStore {
         ends_at: Option<UnixMillis>,
         now: UnixMillis,
     ) -> Result<Option<CampaignRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::end_campaign(&mut connection, id, ends_at, now)).await
+        on!(self, |connection| coupons::end_campaign(connection, id, ends_at, now))
     }
 
     async fn issue_coupons(&self, batch: &IssueBatch) -> Result<Vec<IssueOutcome>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::issue_coupons(&mut connection, batch)).await
+        on!(self, |connection| coupons::issue_coupons(connection, batch))
     }
 
     async fn number_coupons_from(&self, first: CouponId) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::number_coupons_from(&mut connection, first)).await
+        on!(self, |connection| coupons::number_coupons_from(connection, first))
     }
 
     async fn coupon(&self, id: CouponId) -> Result<Option<CouponRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::coupon(&mut connection, id)).await
+        on!(self, |connection| coupons::coupon(connection, id))
     }
 
     async fn list_coupons(
@@ -117,8 +103,7 @@ impl CouponStore for SqliteStore {
         before: Option<CouponId>,
         limit: usize,
     ) -> Result<Vec<CouponRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::list_coupons(&mut connection, member, before, limit)).await
+        on!(self, |connection| coupons::list_coupons(connection, member, before, limit))
     }
 
     async fn reserve_coupon(
@@ -128,51 +113,42 @@ impl CouponStore for SqliteStore {
         token: &HoldToken,
         now: UnixMillis,
     ) -> Result<Option<CouponRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::reserve_coupon(&mut connection, id, member, token, now)).await
+        on!(self, |connection| coupons::reserve_coupon(connection, id, member, token, now))
     }
 
     async fn give_back_coupon(&self, id: CouponId, token: &HoldToken) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::give_back_coupon(&mut connection, id, token)).await
+        on!(self, |connection| coupons::give_back_coupon(connection, id, token))
     }
 
     async fn expire_coupons(&self, now: UnixMillis, limit: usize, by: &str) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::expire_coupons(&mut connection, now, limit, by)).await
+        on!(self, |connection| coupons::expire_coupons(connection, now, limit, by))
     }
 
     async fn give_back_stale_coupons(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(coupons::give_back_stale_coupons(&mut connection, before, limit)).await
+        on!(self, |connection| coupons::give_back_stale_coupons(connection, before, limit))
     }
 }
 
 #[async_trait]
 impl JobStore for SqliteStore {
     async fn create_job(&self, job: &NewJob) -> Result<CreateOutcome<JobRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::create_job(&mut connection, job)).await
+        on!(self, |connection| jobs::create_job(connection, job))
     }
 
     async fn job(&self, id: &JobId) -> Result<Option<JobRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::job(&mut connection, id)).await
+        on!(self, |connection| jobs::job(connection, id))
     }
 
     async fn list_jobs(&self, after: Option<&JobCursor>, limit: usize) -> Result<Vec<JobRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::list_jobs(&mut connection, after, limit)).await
+        on!(self, |connection| jobs::list_jobs(connection, after, limit))
     }
 
     async fn begun_jobs(&self) -> Result<Vec<JobRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::begun_jobs(&mut connection)).await
+        on!(self, |connection| jobs::begun_jobs(connection))
     }
 
     async fn count_open_jobs(&self, kind: &str, arguments_start: &str) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::count_open_jobs(&mut connection, kind, arguments_start)).await
+        on!(self, |connection| jobs::count_open_jobs(connection, kind, arguments_start))
     }
 
     async fn take_job(
@@ -183,8 +159,7 @@ impl JobStore for SqliteStore {
         lease_until: UnixMillis,
         lapsed: Option<&JobRow>,
     ) -> Result<Option<JobRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::take_job(&mut connection, kinds, holder, now, lease_until, lapsed)).await
+        on!(self, |connection| jobs::take_job(connection, kinds, holder, now, lease_until, lapsed))
     }
 
     async fn keep_job(
@@ -193,13 +168,11 @@ impl JobStore for SqliteStore {
         now: UnixMillis,
         lease_until: UnixMillis,
     ) -> Result<Option<JobRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::keep_job(&mut connection, held, now, lease_until)).await
+        on!(self, |connection| jobs::keep_job(connection, held, now, lease_until))
     }
 
     async fn end_job(&self, held: &JobRow, end: &JobEnd, now: UnixMillis) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::end_job(&mut connection, held, end, now)).await
+        on!(self, |connection| jobs::end_job(connection, held, end, now))
     }
 
     async fn yield_job(
@@ -209,17 +182,14 @@ impl JobStore for SqliteStore {
         until: UnixMillis,
         now: UnixMillis,
     ) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::yield_job(&mut connection, held, to, until, now)).await
+        on!(self, |connection| jobs::yield_job(connection, held, to, until, now))
     }
 
     async fn cancel_job(&self, id: &JobId, now: UnixMillis) -> Result<Option<JobRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::cancel_job(&mut connection, id, now)).await
+        on!(self, |connection| jobs::cancel_job(connection, id, now))
     }
 
     async fn prune_jobs(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(jobs::prune_jobs(&mut connection, before, limit)).await
+        on!(self, |connection| jobs::prune_jobs(connection, before, limit))
     }
 }

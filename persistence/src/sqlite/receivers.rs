@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::error::StoreError;
 use crate::ids::ReceiverId;
 use crate::receiver_queries::sqlite as queries;
@@ -11,8 +11,7 @@ use crate::receivers::{DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};
 #[async_trait]
 impl ReceiverStore for SqliteStore {
     async fn receivers(&self) -> Result<Vec<ReceiverRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::receivers(&mut connection)).await
+        on!(self, |connection| queries::receivers(connection))
     }
 
     async fn put_receiver(
@@ -20,8 +19,7 @@ impl ReceiverStore for SqliteStore {
         receiver: &ReceiverRow,
         progress: &str,
     ) -> Result<Option<Box<str>>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::put_receiver(&mut connection, receiver, progress)).await
+        on!(self, |connection| queries::put_receiver(connection, receiver, progress))
     }
 
     async fn save_progress(
@@ -30,8 +28,7 @@ impl ReceiverStore for SqliteStore {
         progress: &str,
         deliveries: &[DeliveryRow],
     ) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::save_progress(&mut connection, receiver, progress, deliveries)).await
+        on!(self, |connection| queries::save_progress(connection, receiver, progress, deliveries))
     }
 
     async fn list_deliveries(
@@ -41,7 +38,6 @@ impl ReceiverStore for SqliteStore {
         after: Option<&DeliveryRow>,
         limit: usize,
     ) -> Result<Vec<DeliveryRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::list_deliveries(&mut connection, receiver, state, after, limit)).await
+        on!(self, |connection| queries::list_deliveries(connection, receiver, state, after, limit))
     }
 }

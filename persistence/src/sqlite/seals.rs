@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::error::StoreError;
 use crate::hashes::Hash;
 use crate::ids::{PerformanceId, Sequence, UnixMillis};
@@ -17,8 +17,7 @@ impl SealStore for SqliteStore {
         after: Option<&PerformanceId>,
         limit: usize,
     ) -> Result<JournalHeads, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::journal_heads(&mut connection, since, after, limit)).await
+        on!(self, |connection| queries::journal_heads(connection, since, after, limit))
     }
 
     async fn journal_hash(
@@ -26,22 +25,18 @@ impl SealStore for SqliteStore {
         performance: &PerformanceId,
         last: Sequence,
     ) -> Result<Option<Hash>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::journal_hash(&mut connection, performance, last)).await
+        on!(self, |connection| queries::journal_hash(connection, performance, last))
     }
 
     async fn add_seal(&self, seal: &Seal, heads: &[JournalHead]) -> Result<bool, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::add_seal(&mut connection, seal, heads)).await
+        on!(self, |connection| queries::add_seal(connection, seal, heads))
     }
 
     async fn last_seal(&self) -> Result<Option<Seal>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::last_seal(&mut connection)).await
+        on!(self, |connection| queries::last_seal(connection))
     }
 
     async fn seals(&self, after: u64, limit: usize) -> Result<Vec<(Seal, Vec<JournalHead>)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::seals(&mut connection, after, limit)).await
+        on!(self, |connection| queries::seals(connection, after, limit))
     }
 }

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::SqliteStore;
+use super::{SqliteStore, on};
 use crate::admin_changes::ChangeOutcome;
 use crate::error::StoreError;
 use crate::ids::{PerformanceId, ShowId, UnixMillis};
@@ -12,23 +12,19 @@ use crate::shows::{ListedSaleRow, ListingCursor, ShowChange, ShowRow, ShowStore}
 #[async_trait]
 impl ShowStore for SqliteStore {
     async fn change_show(&self, change: &ShowChange) -> Result<ChangeOutcome, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::change_show(&mut connection, change)).await
+        on!(self, |connection| queries::change_show(connection, change))
     }
 
     async fn show(&self, id: &ShowId) -> Result<Option<ShowRow>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::show(&mut connection, id)).await
+        on!(self, |connection| queries::show(connection, id))
     }
 
     async fn put_listed_sales(&self, sales: &[ListedSaleRow], at: UnixMillis) -> Result<(), StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::put_listed_sales(&mut connection, sales, at)).await
+        on!(self, |connection| queries::put_listed_sales(connection, sales, at))
     }
 
     async fn last_listing_change(&self) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::last_listing_change(&mut connection)).await
+        on!(self, |connection| queries::last_listing_change(connection))
     }
 
     async fn changed_shows(
@@ -36,8 +32,7 @@ impl ShowStore for SqliteStore {
         after: &ListingCursor,
         limit: usize,
     ) -> Result<Vec<(ListingCursor, ShowRow)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::changed_shows(&mut connection, after, limit)).await
+        on!(self, |connection| queries::changed_shows(connection, after, limit))
     }
 
     async fn changed_sales(
@@ -45,12 +40,10 @@ impl ShowStore for SqliteStore {
         after: &ListingCursor,
         limit: usize,
     ) -> Result<Vec<(ListingCursor, ListedSaleRow)>, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::changed_sales(&mut connection, after, limit)).await
+        on!(self, |connection| queries::changed_sales(connection, after, limit))
     }
 
     async fn count_seats_of_orders(&self, performance: &PerformanceId) -> Result<u64, StoreError> {
-        let mut connection = self.reader().await?;
-        self.answer(queries::count_seats_of_orders(&mut connection, performance)).await
+        on!(self, |connection| queries::count_seats_of_orders(connection, performance))
     }
 }

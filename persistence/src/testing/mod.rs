@@ -3,6 +3,7 @@
 //! It is real: durable writes, real connections, and faults that a test can order. It uses what is installed and never
 //! fetches anything. Beside it: statements on the file of a SQLite store.
 
+mod faulty_disk;
 mod install;
 mod process;
 mod server;
@@ -13,6 +14,7 @@ use std::path::Path;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions as _, Connection as _};
 
+pub use faulty_disk::{DiskFault, DiskSwitch, FaultyDisk};
 pub use install::Installation;
 pub use server::TempPostgres;
 

@@ -13,6 +13,7 @@ use sqlx::{Connection, Executor, PgConnection};
 use tempfile::TempDir;
 
 use super::HarnessError;
+use super::faulty_disk::FaultyDisk;
 use super::install::{Installation, User};
 use super::process::{Running, Stop, free_port};
 
@@ -30,6 +31,8 @@ pub struct TempPostgres {
     port: u16,
     running: Mutex<Option<Running>>,
     databases: AtomicU32,
+    /// Variables of the server's processes, each as `NAME=value`.
+    environment: Vec<String>,
     /// Last, so that it is removed behind the server's end.
     directory: TempDir,
 }
@@ -40,16 +43,30 @@ impl TempPostgres {
     /// # Errors
     /// When PostgreSQL is not installed, or does not start.
     pub fn start_new() -> Result<Self, HarnessError> {
+        Self::create_and_start(None)
+    }
+
+    /// Makes a server whose data is on a faulty disk, and starts it.
+    ///
+    /// # Errors
+    /// As [`TempPostgres::start_new`].
+    pub fn start_on_disk(disk: &FaultyDisk) -> Result<Self, HarnessError> {
+        Self::create_and_start(Some(disk))
+    }
+
+    fn create_and_start(disk: Option<&FaultyDisk>) -> Result<Self, HarnessError> {
         let installation = Installation::find()?;
         let directory = tempfile::Builder::new().prefix("earlybird-postgres-").tempdir();
         let directory = directory.map_err(HarnessError::of("make a temporary directory"))?;
         give_to(installation.user(), directory.path())?;
         initialize(&installation, &directory)?;
+        let environment = disk.into_iter().flat_map(|disk| disk.environment(&directory.path().join("data")));
         let mut server = Self {
             installation,
             port: 0,
             running: Mutex::new(None),
             databases: AtomicU32::new(0),
+            environment: environment.map(|(name, value)| format!("{name}={value}")).collect(),
             directory,
         };
         let mut last = HarnessError::new("no port was tried");
@@ -302,7 +319,8 @@ impl TempPostgres {
 
     fn command(&self) -> Vec<String> {
         let directory = self.directory.path().display();
-        let mut words = self.installation.words("postgres");
+        let mut words =
+            [&["env".to_owned()][..], &self.environment, &self.installation.words("postgres")].concat();
         words.extend(["-D".to_owned(), format!("{directory}/data"), "-p".to_owned(), self.port.to_string()]);
         let settings = [
             "listen_addresses=127.0.0.1".to_owned(),

@@ -31,7 +31,9 @@ mod seats;
 mod shows;
 mod snapshots;
 mod sqlite_faults;
+mod storage_faults;
 mod support;
+mod writes;
 
 /// Instantiates every test for one store; `$fixture` makes a fresh one of it, or says why it is skipped.
 macro_rules! suite {

@@ -149,6 +149,9 @@ impl Committer {
                 ) => return self.report_recovery(AppendOutcome::Refused(error)),
                 Err(error) => error,
             };
+            if let AppendError::Unavailable { source } | AppendError::Unknown { source } = &error {
+                *self.lane.disk_error.lock() = source.disk_error();
+            }
             if !self.lane.failing.swap(true, Ordering::Relaxed) {
                 tracing::warn!(%error, entries = append.entries.len(), "the store does not take the journal; trying again");
             }

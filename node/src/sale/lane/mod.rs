@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use earlybird_engine::{Action, BuyerId};
-use earlybird_persistence::{AppendBatch, Bucket, JournalRow};
+use earlybird_persistence::{AppendBatch, Bucket, DiskError, JournalRow};
 use parking_lot::Mutex;
 use smallvec::SmallVec;
 use tokio::sync::{Notify, watch};
@@ -132,6 +132,8 @@ pub(crate) struct Lane {
     settled: watch::Sender<usize>,
     /// The last append failed, and none has succeeded since.
     failing: AtomicBool,
+    /// Why the last append failed, if the store's disk was the cause.
+    disk_error: Mutex<Option<DiskError>>,
     /// When the store last took something.
     taken_at: Mutex<Option<Instant>>,
     /// When the append under way was first tried; none while there is no append.
@@ -148,6 +150,7 @@ impl Lane {
             pushed: AtomicUsize::new(0),
             settled: watch::Sender::new(0),
             failing: AtomicBool::new(false),
+            disk_error: Mutex::new(None),
             taken_at: Mutex::new(None),
             appending_since: Mutex::new(None),
             config,
@@ -169,6 +172,11 @@ impl Lane {
     /// Whether the last append failed, and none has succeeded since.
     pub(crate) fn is_failing(&self) -> bool {
         self.failing.load(Ordering::Relaxed)
+    }
+
+    /// Why the lane is failing, if the store's disk is the cause.
+    pub(crate) fn disk_error(&self) -> Option<DiskError> {
+        self.is_failing().then(|| *self.disk_error.lock()).flatten()
     }
 
     /// Whether the store has taken something since then.

@@ -248,7 +248,7 @@ impl ChaosServer {
     }
 
     /// Its number.
-    fn process(&self) -> Pid {
+    pub(crate) fn process(&self) -> Pid {
         let number = self.child.id().and_then(|number| i32::try_from(number).ok());
         number.and_then(Pid::from_raw).expect("it runs")
     }

@@ -38,7 +38,7 @@ impl MoneyShop {
         Some(Self::at(Site::on_postgres().await?).await)
     }
 
-    async fn at(site: Site) -> Self {
+    pub(super) async fn at(site: Site) -> Self {
         let behaviour = Behaviour { latency_median_ms: 5.0, ..Behaviour::default() };
         let provider = provider_that(behaviour).await;
         Self { site: site.paying_through(&provider), provider }
