@@ -16,7 +16,7 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-17s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 .PHONY: setup
-setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, Python with venv, librdkafka, Node.js, Chromium, libfaketime, iproute2
+setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, Python with venv, librdkafka, Node.js, Chromium, libfaketime, iproute2, linters
 	@scripts/ensure-postgres.sh >/dev/null
 	@scripts/ensure-python.sh
 	@scripts/ensure-kafka.sh
@@ -24,6 +24,7 @@ setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, P
 	@scripts/ensure-chromium.sh >/dev/null
 	@scripts/ensure-faketime.sh
 	@scripts/ensure-iproute.sh
+	@scripts/ensure-linters.sh >/dev/null
 
 .PHONY: release
 release: ## Build the programs for production in target/dist/, each with its debug information in a file beside it
@@ -65,7 +66,7 @@ bench: ## Measure earlybird and its peers side by side, with OLD=557500f also be
 	-- $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird)
 
 .PHONY: test
-test: setup check-format check-crates check-pages check-venues check-manifests check-web test-rust test-web ## Everything that must pass before a change lands
+test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web ## Everything that must pass before a change lands
 
 # What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
 # then the features of all crates are those of the tests, and no other crate is built twice.
@@ -126,6 +127,35 @@ test-upgrade: setup programs ## Upgrade nodes of an older release in the middle 
 .PHONY: check-crates
 check-crates: ## Whether deny.toml accepts every crate: bans, licences, sources, known vulnerabilities
 	scripts/check-crates.sh
+
+.PHONY: check-sources
+check-sources: check-javascript check-python check-shell check-proto check-breaking ## All checks of the languages other than Rust
+
+.PHONY: check-javascript
+check-javascript: ## Biome and tsc on TypeScript and JavaScript
+	$(PYTHON) scripts/check-sources.py javascript
+
+.PHONY: check-python
+check-python: ## Ruff and mypy on Python
+	$(PYTHON) scripts/check-sources.py python
+
+.PHONY: check-shell
+check-shell: ## ShellCheck on shell scripts
+	$(PYTHON) scripts/check-sources.py shell
+
+.PHONY: check-proto
+check-proto: ## buf lint on protocol files
+	$(PYTHON) scripts/check-sources.py proto
+
+.PHONY: check-breaking
+check-breaking: ## Whether the API is compatible with every release in proto/released/
+	$(PYTHON) scripts/check-sources.py breaking
+
+.PHONY: released-proto
+released-proto: ## Store the API of a release for check-breaking: make released-proto RELEASE=7bf3f11
+	@[[ -n "$(RELEASE)" ]] || { echo "Which release? make released-proto RELEASE=<commit>"; exit 1; }
+	tools=$$(scripts/ensure-linters.sh); PATH="$$tools:$$PATH"; git archive "$(RELEASE):proto" | \
+	buf build --exclude-source-info -o "proto/released/$(RELEASE).binpb" -- "-#format=tar"
 
 .PHONY: check-format
 check-format: ## Whether rustfmt would change anything

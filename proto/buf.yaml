@@ -1,0 +1,17 @@
+version: v2
+lint:
+  use:
+    - STANDARD
+    - COMMENTS
+  except:
+    # Services have plain names, such as `Seating`.
+    - SERVICE_SUFFIX
+    # A method returns the resource itself, such as `Order`, so several methods share a response type.
+    - RPC_RESPONSE_STANDARD_NAME
+    - RPC_REQUEST_RESPONSE_UNIQUE
+    # Enum values have no prefix, such as `PRESALE`: clients see these names in JSON and in error reasons.
+    - ENUM_VALUE_PREFIX
+breaking:
+  # The strictest category. It protects generated source code, the wire format and JSON.
+  use:
+    - FILE

@@ -1,0 +1,1 @@
+"""The checks of the languages other than Rust. scripts/check-sources.py runs them."""
