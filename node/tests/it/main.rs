@@ -12,5 +12,6 @@ mod money;
 mod pages;
 mod payments;
 mod ports;
+mod released;
 mod support;
 mod tls;

@@ -1,0 +1,235 @@
+//! Today's node opens the store of each release, answers as the release did, and sells on.
+
+use earlybird_persistence::JobId;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tonic_types::StatusExt as _;
+
+use super::calls::{buy, call, hold, try_call};
+use super::stores::ReleasedStore;
+use super::{RELEASES, find_differences, unpack};
+use crate::support::{Server, run};
+
+const GALA: &str = "performances/gala";
+
+/// Fields that differ from one call or day to the next, by method.
+const CHANGING: [(&str, &[&str]); 2] = [
+    // A new owner begins a new series of versions.
+    ("Seating/GetSeatMap", &["generation", "version"]),
+    // `clean` has the result of the checks, whose list grows with the product.
+    ("Admin/AuditPerformance", &["audit_time", "checks"]),
+];
+
+/// Fields that depend on the clock, by the resource that a request names. The sale `running` was recorded with live holds, an offer,
+/// a payment, a refund and an awaited deposit, whose deadlines pass. The coupon of `rex` is reserved for that deposit.
+const BY_THE_CLOCK: [(&str, &[&str]); 3] = [
+    (
+        "performances/running",
+        &[
+            "states",
+            "counts",
+            "free_seats",
+            "entries",
+            "last_sequence",
+            "events",
+            "state",
+            "update_time",
+            "decline_reason",
+            "virtual_account",
+        ],
+    ),
+    ("rex", &["state", "order"]),
+    // A member gets another coupon every year.
+    ("campaigns/birthday", &["issued"]),
+];
+
+/// A call, and the release's answer to it.
+#[derive(Deserialize)]
+struct Recorded {
+    method: String,
+    request: Value,
+    answer: Value,
+}
+
+impl Recorded {
+    fn may_differ_in(&self, path: &str) -> bool {
+        let request = self.request.to_string();
+        let changing = CHANGING.iter().filter(|(method, _)| *method == self.method);
+        let by_the_clock = BY_THE_CLOCK.iter().filter(|(name, _)| request.contains(&format!("\"{name}")));
+        let mut fields = changing.chain(by_the_clock).flat_map(|(_, fields)| fields.iter());
+        fields.any(|field| path.split('.').any(|part| part == *field))
+    }
+}
+
+#[tokio::test]
+async fn sqlite_stores_answer_as_before_and_sell_on() {
+    for release in RELEASES {
+        check_store(&ReleasedStore::on_sqlite(release).await).await;
+    }
+}
+
+#[tokio::test]
+async fn postgres_stores_answer_as_before_and_sell_on() {
+    for release in RELEASES {
+        let Some(store) = ReleasedStore::on_postgres(release).await else { return };
+        check_store(&store).await;
+    }
+}
+
+async fn check_store(store: &ReleasedStore) {
+    let recorded = unpack(&format!("{}/answers.json.gz", store.recording));
+    let recorded: Vec<Recorded> = serde_json::from_slice(&recorded).expect("recorded answers");
+    let (jobs, others): (Vec<_>, Vec<_>) =
+        recorded.into_iter().partition(|call| call.method == "Jobs/GetJob");
+    assert_jobs_are_stored(store, &jobs).await;
+    assert_audit_is_clean(store).await;
+
+    let mut server = Server::start_with(store.options()).await;
+    assert_same_answers(store, &server, &others).await;
+    sell_on(&mut server).await;
+    server.kill9().await;
+    assert_audit_is_clean(store).await;
+}
+
+/// A node deletes a job 30 days after its end, so jobs are read from the store before a node runs.
+async fn assert_jobs_are_stored(released: &ReleasedStore, jobs: &[Recorded]) {
+    assert!(jobs.len() >= 4, "{} has {} jobs", released.recording, jobs.len());
+    let store = earlybird_persistence::open(&released.url).await.expect("the store opens");
+    for Recorded { answer, .. } in jobs {
+        let id = answer["name"].as_str().and_then(|name| name.strip_prefix("jobs/")).expect("a job's name");
+        let row = store.job(&JobId::new(id)).await.expect("a readable job").expect("the job");
+        let arguments: Value = serde_json::from_str(&row.job.arguments).expect("JSON");
+        let (done, state) = (row.progress.done.to_string(), format!("{:?}", row.state).to_uppercase());
+        let stored = json!({"kind": row.job.kind, "arguments": arguments, "done": done, "state": state});
+        assert_eq!(find_differences(&stored, answer, ""), [], "{id}");
+    }
+    store.close().await;
+}
+
+async fn assert_audit_is_clean(store: &ReleasedStore) {
+    let audit = run(&["audit", "--store", &store.url]).await;
+    let (report, errors) = (String::from_utf8_lossy(&audit.stdout), String::from_utf8_lossy(&audit.stderr));
+    assert!(audit.status.success() && report.contains("gala"), "{}: {report}{errors}", store.recording);
+}
+
+async fn assert_same_answers(store: &ReleasedStore, server: &Server, calls: &[Recorded]) {
+    assert!(calls.len() > 50, "{} has {} answers", store.recording, calls.len());
+    let mut differences = Vec::new();
+    for recorded in calls {
+        let Recorded { method, request, answer } = recorded;
+        let today = call(server, method, request.clone()).await;
+        for (path, difference) in find_differences(answer, &today, "") {
+            if !recorded.may_differ_in(&path) {
+                differences.push(format!("{method} {request}: {path} {difference}"));
+            }
+        }
+    }
+    assert!(differences.is_empty(), "{}:\n{}", store.recording, differences.join("\n"));
+}
+
+async fn order_of(server: &Server, performance: &str, buyer: &str) -> Value {
+    call(server, "Orders/ListOrders", json!({"parent": performance, "buyer_id": buyer})).await["orders"][0]
+        .take()
+}
+
+/// Sells a free seat, refunds an order of the release to the buyer who has waited for its seat since, and restarts.
+async fn sell_on(server: &mut Server) {
+    let sold = json!({"performance": GALA, "buyer_id": "newcomer", "seats": [0]});
+    assert_eq!(reason_of(try_call(server, "Seating/HoldSeats", sold).await), "SEAT_TAKEN");
+    let new = buy(server, GALA, "newcomer", 30).await;
+
+    let old = order_of(server, GALA, "fay").await;
+    let refunded = call(server, "Orders/RefundOrder", json!({"name": old["name"], "buyer_id": "fay"})).await;
+    assert_eq!(refunded["state"], "REFUNDED");
+    assert_eq!(
+        number(&refunded["fees_minor"]),
+        number(&old["amount_minor"]) / 10,
+        "the stored fee is a tenth"
+    );
+
+    server.kill9().await;
+    server.restart().await;
+    for order in [new, refunded] {
+        assert_eq!(call(server, "Orders/GetOrder", json!({"name": order["name"]})).await, order);
+    }
+    let offers = call(server, "Seating/ListHolds", json!({"parent": GALA, "buyer_id": "gus"})).await;
+    assert_eq!((&offers["holds"][0]["seats"], &offers["holds"][0]["offer"]), (&json!([7]), &json!(true)));
+}
+
+/// JSON has 64-bit numbers as text.
+fn number(value: &Value) -> i64 {
+    value.as_str().and_then(|text| text.parse().ok()).expect("a number")
+}
+
+fn reason_of(answer: Result<Value, tonic::Status>) -> String {
+    answer.expect_err("a refusal").get_details_error_info().expect("a reason").reason
+}
+
+/// The stores of the first release, on SQLite and PostgreSQL.
+async fn first_stores() -> impl Iterator<Item = ReleasedStore> {
+    [Some(ReleasedStore::on_sqlite(RELEASES[0]).await), ReleasedStore::on_postgres(RELEASES[0]).await]
+        .into_iter()
+        .flatten()
+}
+
+#[tokio::test]
+async fn report_counts_an_order_of_the_first_release_that_was_captured_late() {
+    for store in first_stores().await {
+        let server = Server::start_with(store.options()).await;
+        let late = order_of(&server, "performances/late", "bob").await;
+        assert_eq!((&late["captured_late"], &late["seats_left"]), (&json!(true), &json!([1, 2])));
+
+        for (performance, seats_sold) in [("performances/late", Some(3)), (GALA, None)] {
+            let request = json!({"performance": performance, "compare_journals": true});
+            let report = call(&server, "Payments/GetReport", request).await;
+            let lines = report["lines"].as_array().expect("lines");
+            let sum = |field: &str| lines.iter().map(|line| number(&line[field])).sum::<i64>();
+            let money =
+                call(&server, "Admin/AuditPerformance", json!({"name": performance})).await["money"].take();
+            let kept = number(&money["captured_minor"]) - number(&money["refunded_minor"]);
+            assert_eq!(sum("kept_minor"), kept, "{}: {report} {money}", store.recording);
+            if let Some(seats_sold) = seats_sold {
+                assert_eq!(
+                    (sum("seats_sold"), sum("price_minor")),
+                    (seats_sold, number(&money["captured_minor"]))
+                );
+            }
+            assert_eq!(report["journals"]["differing"], json!([]));
+        }
+    }
+}
+
+#[tokio::test]
+async fn campaign_of_the_first_release_with_two_hyphens_applies_to_any_performance() {
+    for store in first_stores().await {
+        let server = Server::start_with(store.options()).await;
+        let coupon =
+            call(&server, "Coupons/ListCoupons", json!({"member_id": "sam"})).await["coupons"][0].take();
+        assert_eq!(coupon["campaign"], "campaigns/sale--2027");
+        let hold = hold(&server, GALA, "sam", 30).await;
+        let mut request = json!({"hold": hold["name"], "buyer_id": "sam", "coupon": coupon["name"]});
+        let quote = call(&server, "Coupons/QuotePrice", request.clone()).await;
+        request["amount_minor"] = quote["payable_minor"].clone();
+        request["payment_key"] = json!("gala-sam");
+        let order = call(&server, "Orders/PayHold", request).await;
+        assert_eq!((&order["state"], number(&order["discount_minor"])), (&json!("PAID"), 7_000));
+    }
+}
+
+#[tokio::test]
+async fn campaign_of_the_first_release_can_be_claimed_only_with_the_setting() {
+    let claim = async |server: &Server, campaign: &str| {
+        try_call(server, "Coupons/ClaimCoupon", json!({"campaign": campaign, "member_id": "bob"})).await
+    };
+    for store in first_stores().await {
+        let mut server = Server::start_with(store.options()).await;
+        for campaign in ["campaigns/welcome", "campaigns/birthday"] {
+            assert_eq!(reason_of(claim(&server, campaign).await), "CAMPAIGN_NOT_CLAIMABLE");
+        }
+        server.kill9().await;
+        server.set_variable("EARLYBIRD_COUPONS__CLAIMABLE_BY_DEFAULT", "true");
+        server.restart().await;
+        assert_eq!(claim(&server, "campaigns/welcome").await.expect("a coupon")["state"], "ISSUED");
+        assert_eq!(reason_of(claim(&server, "campaigns/birthday").await), "CAMPAIGN_NOT_CLAIMABLE");
+    }
+}

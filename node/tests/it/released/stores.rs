@@ -1,0 +1,49 @@
+//! Copies of the stores that releases wrote, each with the books of its payment provider.
+
+use earlybird_persistence::testing::TempPostgres;
+use tempfile::TempDir;
+use toss_sim::{Behaviour, Simulator};
+
+use super::unpack;
+use crate::support::Options;
+
+pub(super) struct ReleasedStore {
+    /// Where its files are among the recorded data, such as `557500f/sqlite`.
+    pub(super) recording: String,
+    pub(super) url: String,
+    pub(super) provider: Simulator,
+    _folder: TempDir,
+}
+
+impl ReleasedStore {
+    pub(super) async fn on_sqlite(release: &str) -> Self {
+        let (folder, recording) = (TempDir::new().expect("a folder"), format!("{release}/sqlite"));
+        let file = folder.path().join("store.db");
+        std::fs::write(&file, unpack(&format!("{recording}/store.db.gz"))).expect("a copy");
+        Self::with_provider(recording, format!("sqlite://{}", file.display()), folder).await
+    }
+
+    /// None when the tests that need PostgreSQL are left out.
+    pub(super) async fn on_postgres(release: &str) -> Option<Self> {
+        let url = Options::on_postgres().await?.store.expect("a database");
+        let recording = format!("{release}/postgres");
+        let dump = String::from_utf8(unpack(&format!("{recording}/store.sql.gz"))).expect("text");
+        TempPostgres::shared().expect("a server").execute(&url, &dump).await.expect("the dump is restored");
+        Some(Self::with_provider(recording, url, TempDir::new().expect("a folder")).await)
+    }
+
+    async fn with_provider(recording: String, url: String, folder: TempDir) -> Self {
+        let ledger = folder.path().join("ledger");
+        std::fs::write(&ledger, unpack(&format!("{recording}/ledger.gz"))).expect("a copy");
+        let behaviour = Behaviour { latency_median_ms: 1.0, ..Behaviour::default() };
+        let options =
+            toss_sim::Options { ledger_file: Some(ledger), behaviour, ..toss_sim::Options::default() };
+        let provider = Simulator::start(options).await.expect("the simulator reads the released ledger");
+        Self { recording, url, provider, _folder: folder }
+    }
+
+    /// The options of a node that serves this store.
+    pub(super) fn options(&self) -> Options {
+        Options { store: Some(self.url.clone()), ..Options::default() }.paying_through(&self.provider)
+    }
+}

@@ -1,0 +1,45 @@
+"""The answers of a release to calls that read everything in its store."""
+
+from client import Json
+from shop import Shop
+
+
+def read_answers(shop: Shop) -> list[Json]:
+    answers: list[Json] = []
+
+    def ask(method: str, **request: object) -> Json:
+        answer = shop.client.call(method, **request)
+        answers.append({"method": method, "request": request, "answer": answer})
+        return answer
+
+    for venue in ask("Catalog/ListVenues")["venues"]:
+        ask("Catalog/GetVenue", name=venue["name"])
+        ask("Catalog/ListSeats", parent=venue["name"], page_size=1_000)
+    for performance in ask("Catalog/ListPerformances")["performances"]:
+        name = performance["name"]
+        ask("Catalog/GetPerformance", name=name)
+        ask("Seating/GetSeatMap", performance=name)
+        for order in ask("Orders/ListOrders", parent=name)["orders"]:
+            ask("Orders/GetOrder", name=order["name"])
+        assert ask("Admin/AuditPerformance", name=name)["clean"], answers[-1]
+        if shop.form > 2 and name != "performances/running":
+            ask("Payments/GetReport", performance=name)
+            ask("Changes/ListHistory", parent=name, seat=7 if name == "performances/gala" else 0)
+    ask("Waitlist/ListWaitlistEntries", parent="performances/gala", buyer_id="gus")
+    for campaign in shop.client.call("Coupons/ListCampaigns")["campaigns"]:
+        ask("Coupons/GetCampaign", name=campaign["name"])
+    for member in ("ann", "bob", "sam", "rex"):
+        ask("Coupons/ListCoupons", member_id=member)
+    # This member gets another coupon on each birthday, so the list would grow.
+    for coupon in shop.client.call("Coupons/ListCoupons", member_id="bea")["coupons"]:
+        ask("Coupons/GetCoupon", name=coupon["name"])
+    for job in shop.client.call("Jobs/ListJobs")["jobs"]:
+        if job["state"] in ("SUCCEEDED", "FAILED"):
+            ask("Jobs/GetJob", name=job["name"])
+    if shop.form > 2:
+        ask("Shows/GetShow", name="shows/winter")
+        ask("Webhooks/ListReceivers")
+        ask("Webhooks/ListDeliveries", parent="receivers/crm", state="DELIVERED")
+        ask("Payments/ListDifferences", show_closed=True)
+        ask("Admin/ListAdminCalls", page_size=60)
+    return answers
