@@ -198,6 +198,7 @@ fn state() -> State {
         refunds: RefundPolicy::default(),
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
+        extension: None,
     };
     State::new(Arc::new(layout), Arc::new(settings))
 }

@@ -51,6 +51,7 @@ fn state(capacity: u32) -> State {
         refunds: RefundPolicy::default(),
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
+        extension: None,
     };
     State::new(Arc::new(layout(capacity)), Arc::new(settings))
 }

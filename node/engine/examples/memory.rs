@@ -51,6 +51,7 @@ fn settings() -> Settings {
         refunds: RefundPolicy::default(),
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
+        extension: None,
     }
 }
 

@@ -12,7 +12,8 @@ use crate::snapshot::v1::SnapshotV1;
 use crate::snapshot::v2::SnapshotV2;
 use crate::snapshot::v3::SnapshotV3;
 use crate::snapshot::v4::SnapshotV4;
-use crate::{Entry, Event, Form, Snapshot};
+use crate::trailer::{ExtensionError, Trailer};
+use crate::{Entry, Event, Form, Settings, Snapshot};
 
 /// Room for the entry of a hold by a buyer whose name is a UUID.
 const USUAL_ENTRY_BYTES: usize = 128;
@@ -35,6 +36,9 @@ pub enum CodecError {
     /// Its events name more buyers than it has names, or fewer.
     #[error("not as many buyers as its events name")]
     Buyers,
+    /// The bytes behind the body are damaged, or have an unknown field.
+    #[error(transparent)]
+    Extension(#[from] ExtensionError),
 }
 
 /// The bytes of a journal entry, in its form.
@@ -44,7 +48,14 @@ pub fn encode_entry(entry: &Entry) -> Vec<u8> {
         Form::V2 => encode(&EntryV2::from(EntryV3::from(EntryV4::from(entry.clone())))),
         Form::V3 => encode(&EntryV3::from(EntryV4::from(entry.clone()))),
         Form::V4 => encode(&EntryV4::from(entry.clone())),
-        _ => encode(&BorrowedEntry::from(entry)),
+        _ => {
+            let mut bytes = encode(&BorrowedEntry::from(entry));
+            if entry.extension.is_some() || entry.terms().next().is_some() {
+                debug_assert!(entry.form >= Form::V9 || !has_extension(&entry.extension, entry.terms()));
+                Trailer::append(&mut bytes, entry.extension.as_deref(), entry.terms());
+            }
+            bytes
+        }
     }
 }
 
@@ -56,7 +67,11 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
         // The form of today first: a recovery reads millions of them.
-        [5..=8, ..] => decode::<ReadEntry>(bytes)?.into_entry().ok_or(CodecError::Buyers),
+        [5..=9, ..] => match postcard::take_from_bytes::<ReadEntry>(bytes) {
+            Ok((entry, [])) => entry.into_entry().ok_or(CodecError::Buyers),
+            Ok((entry, trailer)) => extend_entry(entry, trailer),
+            Err(error) => Err(CodecError::Malformed(error)),
+        },
         [4, ..] => decode::<EntryV4>(bytes).map(Into::into),
         [3, ..] => decode::<EntryV3>(bytes).map(EntryV4::from).map(Into::into),
         [2, ..] => decode::<EntryV2>(bytes).map(EntryV3::from).map(EntryV4::from).map(Into::into),
@@ -66,6 +81,20 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
         }
         [other, ..] => Err(CodecError::UnknownForm(*other)),
     }
+}
+
+#[cold]
+fn extend_entry(entry: ReadEntry, trailer: &[u8]) -> Result<Entry, CodecError> {
+    let mut entry = entry.into_entry().ok_or(CodecError::Buyers)?;
+    if entry.form < Form::V9 {
+        return Err(CodecError::TrailingBytes(trailer.len()));
+    }
+    entry.extension = Trailer::read(trailer, entry.terms_mut())?;
+    Ok(entry)
+}
+
+fn has_extension<'r, T>(own: &Option<T>, mut terms: impl Iterator<Item = &'r Settings>) -> bool {
+    own.is_some() || terms.any(|settings| settings.extension.is_some())
 }
 
 /// The bytes of an entry in which a buyer has another name; none if it does not name them. That is for entries of old forms: from form 5 on,
@@ -100,7 +129,14 @@ pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
 pub(crate) fn encode_since_form_5(snapshot: &Snapshot<impl Serialize>, room: usize) -> Vec<u8> {
     match snapshot.form {
         Form::V5 => encode_with_room(snapshot, room),
-        _ => encode_with_room(&(snapshot, snapshot.last_paused_hold), room),
+        _ => {
+            let mut bytes = encode_with_room(&(snapshot, snapshot.last_paused_hold), room);
+            debug_assert!(
+                snapshot.form >= Form::V9 || !has_extension(&snapshot.extension, snapshot.all_terms())
+            );
+            Trailer::append(&mut bytes, snapshot.extension.as_deref(), snapshot.all_terms());
+            bytes
+        }
     }
 }
 
@@ -111,10 +147,16 @@ pub(crate) fn encode_since_form_5(snapshot: &Snapshot<impl Serialize>, room: usi
 pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
-        [6..=8, ..] => decode::<(Snapshot, u64)>(bytes).map(|(mut snapshot, last_paused_hold)| {
+        [6..=9, ..] => {
+            let ((mut snapshot, last_paused_hold), trailer): ((Snapshot, u64), _) =
+                postcard::take_from_bytes(bytes).map_err(CodecError::Malformed)?;
+            if snapshot.form < Form::V9 && !trailer.is_empty() {
+                return Err(CodecError::TrailingBytes(trailer.len()));
+            }
             snapshot.last_paused_hold = last_paused_hold;
-            snapshot
-        }),
+            snapshot.extension = Trailer::read(trailer, snapshot.all_terms_mut())?;
+            Ok(snapshot)
+        }
         [5, ..] => decode(bytes),
         [4, ..] => decode::<SnapshotV4>(bytes).map(Into::into),
         [3, ..] => decode::<SnapshotV3>(bytes).map(SnapshotV4::from).map(Into::into),

@@ -6,7 +6,10 @@ use smallvec::SmallVec;
 use self::v2::EntryV2;
 use self::v3::EntryV3;
 use self::v4::EntryV4;
-use crate::{BuyerId, Form, HoldId, OrderId, RefundId, RequestStamp, SeatIndex, Sequence, Terms, Timestamp};
+use crate::{
+    BuyerId, EntryExtension, Form, HoldId, OrderId, RefundId, RequestStamp, SeatIndex, Sequence, Settings,
+    Terms, Timestamp,
+};
 
 pub(crate) mod v1;
 pub(crate) mod v2;
@@ -31,6 +34,8 @@ pub struct Entry {
     pub store_away_since: Option<Timestamp>,
     /// What happened, in order. The first event is the one that was asked for; the rest follow from it.
     pub events: Events,
+    /// Fields that format 8 does not have.
+    pub extension: Option<Box<EntryExtension>>,
 }
 
 impl Entry {
@@ -38,6 +43,21 @@ impl Entry {
     #[must_use]
     pub fn in_outage_since(self, away_since: Timestamp) -> Self {
         Self { store_away_since: Some(away_since), ..self }.into_written()
+    }
+
+    /// The settings of each event that changes the terms.
+    pub(crate) fn terms(&self) -> impl Iterator<Item = &Settings> {
+        self.events.iter().filter_map(|event| match event {
+            Event::TermsChanged { terms } => Some(&terms.settings),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn terms_mut(&mut self) -> impl Iterator<Item = &mut Settings> {
+        self.events.iter_mut().filter_map(|event| match event {
+            Event::TermsChanged { terms } => Some(&mut terms.settings),
+            _ => None,
+        })
     }
 
     /// The entry as it will be read from the journal (I12): without what its form cannot say.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// How an entry or a snapshot is written: its first byte.
 ///
 /// Nodes of two releases may serve side by side. Entries are therefore written in the newest form that all of them read, and
-/// [`crate::evolve`] does for an entry of an old form exactly what a release of that time does. CONTRIBUTING.md tells how an
+/// [`crate::evolve`] does for an entry of an old form exactly what a release of that time does. `docs/internals/formats.md` tells how an
 /// entry gets something new.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Form(u8);
@@ -19,11 +19,13 @@ impl Form {
     pub const V6: Self = Self(6);
     pub const V7: Self = Self(7);
     pub const V8: Self = Self(8);
+    /// The body of format 8, and an optional extension: see `extension.rs`.
+    pub const V9: Self = Self(9);
 
     /// The oldest that can still be written.
     pub const OLDEST: Self = Self::V2;
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self::V8;
+    pub const NEWEST: Self = Self::V9;
 
     /// The form of this number, if it can be written.
     #[must_use]

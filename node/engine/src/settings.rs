@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     CategoryIndex, Grade, InvalidSetup, Layout, Millis, RefundPolicy, Rejection, ReturnPolicy, SeatIndex,
-    SeatPrice, TicketType, Timestamp,
+    SeatPrice, TermsExtension, TicketType, Timestamp,
 };
 
 /// The rules of one performance. They change by [`crate::Event::TermsChanged`] alone.
@@ -30,6 +30,9 @@ pub struct Settings {
     pub returns: ReturnPolicy,
     /// How long a virtual account may stay unpaid, counted from when the provider opened it; none refuses virtual accounts.
     pub deposit_ttl_ms: Option<Millis>,
+    /// Fields that format 8 does not have. Each record stores them behind its body.
+    #[serde(skip)]
+    pub extension: Option<Box<TermsExtension>>,
 }
 
 impl Settings {

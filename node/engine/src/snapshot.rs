@@ -18,7 +18,7 @@ use crate::state::track_records::TrackRecord;
 use crate::terms::PastTerms;
 use crate::{
     BuyerId, CouponUse, Form, HoldId, Layout, OrderId, OrderStateName, Receipt, RefundId, SalePause,
-    SeatCharge, SeatIndex, Seats, Sequence, Settings, Terms,
+    SeatCharge, SeatIndex, Seats, Sequence, Settings, SnapshotExtension, Terms,
 };
 use crate::{State, Timestamp, check_invariants};
 
@@ -55,6 +55,22 @@ pub struct Snapshot<Requests = AnsweredRequests> {
     /// Written behind the rest, from form 6 on: see `codec.rs`.
     #[serde(skip)]
     pub(crate) last_paused_hold: u64,
+    /// Fields that format 8 does not have.
+    #[serde(skip)]
+    pub(crate) extension: Option<Box<SnapshotExtension>>,
+}
+
+impl<Requests> Snapshot<Requests> {
+    /// The settings of the current terms, and then those of past terms.
+    pub(crate) fn all_terms(&self) -> impl Iterator<Item = &Settings> {
+        let past = self.past_terms.iter().map(|past| &past.settings);
+        self.terms.iter().map(|terms| &terms.settings).chain(past)
+    }
+
+    pub(crate) fn all_terms_mut(&mut self) -> impl Iterator<Item = &mut Settings> {
+        let past = self.past_terms.iter_mut().map(|past| &mut past.settings);
+        self.terms.iter_mut().map(|terms| &mut terms.settings).chain(past)
+    }
 }
 
 /// The requests that a snapshot remembers.
@@ -167,6 +183,7 @@ impl State {
             past_terms: self.terms_in_force.past.iter().map(|past| PastTerms::clone(past)).collect(),
             is_deleted: self.is_deleted,
             last_paused_hold: self.last_paused_hold.0,
+            extension: None,
         }
     }
 

@@ -50,6 +50,7 @@ pub(crate) fn settings(limits: Limits) -> Settings {
         refunds: RefundPolicy::default(),
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
+        extension: None,
     }
 }
 

@@ -55,6 +55,7 @@ impl Fixture {
             layout: (*layout).clone().into(),
             row_labels: vec!["A".into()],
             seat_labels: (0..40).map(label).collect(),
+            extension: None,
             areas: Vec::new(),
         };
         let spec = PerformanceSpec {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use earlybird_engine::{Millis, State};
-use earlybird_persistence::{JournalHead, JournalRecord, Sequence, Store, StoreError};
+use earlybird_persistence::{JournalHead, JournalRecord, OrderRow, Sequence, Store, StoreError};
 use indicatif::ProgressBar;
 use tokio::task::spawn_blocking;
 
@@ -22,6 +22,8 @@ pub struct AuditOptions {
     pub check_every_entries: u64,
     /// The ends that the journal has had when it was sealed, each with the number of the seal.
     pub sealed: Vec<(u64, JournalHead)>,
+    /// The money that sales reports count as kept of an order's row. If set, it must equal the journal's sum.
+    pub kept_by_reports: Option<fn(&OrderRow) -> i128>,
     /// Advanced by the number of entries that were read.
     pub progress: ProgressBar,
 }
@@ -32,6 +34,7 @@ impl Default for AuditOptions {
             expiry_bound: Millis(200),
             check_every_entries: 20_000,
             sealed: Vec::new(),
+            kept_by_reports: None,
             progress: ProgressBar::hidden(),
         }
     }
@@ -75,7 +78,7 @@ pub(super) async fn audit_with_live(
     let replay = read_journal(store, info, options, replay).await?;
     let mut replay = spawn_blocking(move || finish_replay(replay, live)).await?;
     if !replay.broken {
-        compare_orders(store, info, &mut replay).await?;
+        compare_orders(store, info, &mut replay, options.kept_by_reports).await?;
     }
     for (seal, JournalHead { last, chain, .. }) in &options.sealed {
         let found = store.journal_hash(&info.id, *last).await?;

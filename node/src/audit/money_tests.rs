@@ -416,3 +416,19 @@ fn a_service_of_the_business_may_pay_what_it_has_refused() {
     script.hold("ann", &[1]).entry([begun(7, 1, 100), awaited]).entry([paid]);
     script.entry([refund_begun(1, 7, &[1])]).entry([failed]).entry([refunded(1, 7)]).assert_clean();
 }
+
+#[test]
+fn report_that_counts_another_sum_than_the_journal_is_found() {
+    let mut script = Script::new();
+    let paid = Event::PaymentConfirmed { order: OrderId(1), receipt: Receipt::default() };
+    script.hold("ann", &[1, 2]).entry([charged(begun(1, 1, 200), [100, 100], [0, 0])]).entry([paid]);
+    script.entry([refund_begun(1, 1, &[1])]).entry([refunded(1, 1)]);
+    let replay = script.replay();
+    let violations = |kept_by_reports: fn(&OrderRow) -> i128| {
+        let (mut table, mut findings) = (OrdersTable::new(&replay.ledger, "KRW", 5), Findings::new());
+        table.kept_by_reports = Some(kept_by_reports);
+        table.compare_row(&row(), &mut findings);
+        findings.into_checks()[Rule::OrdersTable as usize].violations
+    };
+    assert_eq!((violations(|_| 100), violations(|_| 0)), (0, 1));
+}

@@ -21,9 +21,11 @@ pub(super) async fn compare_orders(
     store: &dyn Store,
     info: &PerformanceInfo,
     replay: &mut Replay,
+    kept_by_reports: Option<fn(&OrderRow) -> i128>,
 ) -> Result<(), AuditError> {
     let Replay { ledger, findings, entries, .. } = replay;
     let mut table = OrdersTable::new(ledger, &info.settings.currency, *entries);
+    table.kept_by_reports = kept_by_reports;
     let filter = OrderFilter { performance: Some(info.id.clone()), ..OrderFilter::default() };
     let mut after: Option<OrderCursor> = None;
     loop {
@@ -79,6 +81,8 @@ pub(super) struct OrdersTable<'l> {
     last_sequence: u64,
     /// The latest entry that changed a row.
     pub(super) newest_sequence: u64,
+    /// See [`super::AuditOptions::kept_by_reports`].
+    pub(super) kept_by_reports: Option<fn(&OrderRow) -> i128>,
 }
 
 impl<'l> OrdersTable<'l> {
@@ -89,7 +93,7 @@ impl<'l> OrdersTable<'l> {
             refunds.entry(refund.order.0).or_default().push(refund);
         }
         let missing = ledger.orders().map(|record| (record.order.0, record)).collect();
-        Self { ledger, missing, refunds, currency, last_sequence, newest_sequence: 0 }
+        Self { ledger, missing, refunds, currency, last_sequence, newest_sequence: 0, kept_by_reports: None }
     }
 
     /// Compares one row. A row that changed after the last entry in the ledger cannot be compared.
@@ -98,6 +102,12 @@ impl<'l> OrdersTable<'l> {
         let record = self.missing.remove(&row.order.0);
         if row.sequence.0 > self.last_sequence {
             return;
+        }
+        if let (Some(record), Some(kept_by_reports)) = (&record, self.kept_by_reports) {
+            let (reported, kept) = (kept_by_reports(row), self.ledger.sum_kept_minor(record.order));
+            findings.require(Rule::OrdersTable, reported == kept, || {
+                format!("reports count {reported} as kept of order {}, and the journal {kept}", row.order)
+            });
         }
         let agree = record
             .as_ref()

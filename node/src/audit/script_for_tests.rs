@@ -60,6 +60,7 @@ pub(super) fn settings() -> Arc<Settings> {
         refunds: RefundPolicy { fee: RefundFee::BasisPoints(1_000), ..RefundPolicy::default() },
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: Some(Millis(3_000)),
+        extension: None,
     })
 }
 
@@ -114,6 +115,7 @@ impl Script {
             request,
             by: "".into(),
             store_away_since: self.store_away_since,
+            extension: None,
             events,
         };
         self.records.push(record(&entry, self.epoch));

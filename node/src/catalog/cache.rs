@@ -14,10 +14,11 @@ use quick_cache::sync::Cache;
 use tokio::time::Instant;
 
 use super::areas::VenueArea;
+use super::body::{BodyError, decode_body, encode_body};
 use super::changes::PerformanceChanges;
 use super::info::PerformanceInfo;
 use super::spec::PerformanceSpec;
-use super::venue::{BodyError, Venue, decode_body, encode_body};
+use super::venue::Venue;
 
 /// About a kilobyte each. Active performances hold their data themselves, so thousands at rest need no place here.
 const PERFORMANCES_CACHED_MAX: usize = 1_000;

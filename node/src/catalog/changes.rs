@@ -4,7 +4,7 @@
 use earlybird_engine::{SalePause, State, Terms, TermsV4};
 use serde::{Deserialize, Serialize};
 
-use super::venue::{BodyError, decode_body, encode_body};
+use super::body::{BodyError, decode_body, decode_extended, encode_body, encode_extended};
 
 /// First byte of the stored form.
 const VERSION: u8 = 2;
@@ -39,8 +39,10 @@ impl PerformanceChanges {
     /// # Errors
     /// None that the engine's state can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        if self.terms.as_ref().is_some_and(|terms| !terms.settings.seat_prices.is_empty()) {
-            return encode_body(VERSION, self);
+        if let Some(Terms { settings, .. }) = &self.terms
+            && (!settings.seat_prices.is_empty() || settings.extension.is_some())
+        {
+            return encode_extended(VERSION, self, settings.extension.as_deref());
         }
         let Self { pause, terms, is_deleted } = self.clone();
         encode_body(1, &ChangesV1 { pause, terms: terms.map(Into::into), is_deleted })
@@ -52,7 +54,15 @@ impl PerformanceChanges {
     /// The bytes are not of a version that is known.
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, BodyError> {
         if bytes.first() != Some(&1) {
-            return decode_body(VERSION, bytes);
+            let (mut changes, extension): (Self, _) = decode_extended(VERSION, bytes)?;
+            match &mut changes.terms {
+                Some(terms) => terms.settings.extension = extension,
+                None if extension.is_some() => {
+                    return Err(BodyError::Contradiction("an extension without terms"));
+                }
+                None => {}
+            }
+            return Ok(changes);
         }
         let ChangesV1 { pause, terms, is_deleted } = decode_body(1, bytes)?;
         Ok(Self { pause, terms: terms.map(Into::into), is_deleted })
@@ -81,5 +91,9 @@ mod tests {
         let newer = changes.encode().expect("it can be written");
         assert_eq!(newer[0], VERSION);
         assert_eq!(PerformanceChanges::decode(&newer).expect("it was just written"), changes);
+
+        let settings = &mut changes.terms.as_mut().unwrap().settings;
+        (settings.seat_prices, settings.extension) = (Vec::new(), Some(Box::default()));
+        assert_eq!(PerformanceChanges::decode(&changes.encode().unwrap()).unwrap(), changes);
     }
 }

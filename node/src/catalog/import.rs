@@ -238,6 +238,7 @@ impl<'plan> Importer<'plan> {
             display_name: plan.name.as_str().into(),
             row_labels,
             seat_labels: self.seats.iter().map(ReadSeat::label).collect(),
+            extension: None,
             layout: layout.into(),
             areas: read_areas(plan),
         }

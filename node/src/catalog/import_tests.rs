@@ -91,7 +91,7 @@ fn a_stored_venue_reads_back_and_garbage_does_not() {
     assert!(Venue::decode(&bytes, &[]).unwrap().areas.is_empty(), "an older release has imported it");
     let mut longer = bytes.clone();
     longer.push(0);
-    assert!(matches!(Venue::decode(&longer, &areas), Err(BodyError::Trailing(1))));
+    assert!(matches!(Venue::decode(&longer, &areas), Err(BodyError::Extension(_))));
     for index in 0..bytes.len() {
         let mut changed = bytes.clone();
         changed[index] ^= 0x55;

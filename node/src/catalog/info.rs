@@ -6,8 +6,9 @@ use earlybird_engine::{Layout, Settings};
 use earlybird_persistence::{Bucket, PerformanceId, PerformanceRow, VenueId};
 use earlybird_proto::names;
 
+use super::body::BodyError;
 use super::spec::PerformanceSpec;
-use super::venue::{BodyError, Venue};
+use super::venue::Venue;
 
 /// Immutable, and shared by all parts that serve the performance.
 #[derive(Debug)]

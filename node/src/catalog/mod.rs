@@ -1,6 +1,7 @@
 //! Venues, performances and shows: import, checks, and what the store keeps of them.
 
 mod areas;
+mod body;
 mod cache;
 mod changes;
 mod geometry;
@@ -18,6 +19,7 @@ mod venue;
 mod wheelchairs;
 
 pub use areas::{AreaText, VenueArea};
+pub use body::BodyError;
 pub use cache::{Catalog, ListedPerformance, StoredVenue, VenueSummary};
 pub use changes::PerformanceChanges;
 pub use import::{SEATS_MAX, import_venue};
@@ -25,7 +27,7 @@ pub use info::PerformanceInfo;
 pub use read::{PLAN_BYTES_MAX, PlanError};
 pub use show::{ListedSale, ShowDate, ShowSpec};
 pub use spec::PerformanceSpec;
-pub use venue::{BodyError, SeatLabel, SeatView, SharedLayout, Venue};
+pub use venue::{SeatLabel, SeatView, SharedLayout, Venue};
 
 #[cfg(test)]
 mod import_tests;

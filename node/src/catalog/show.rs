@@ -3,8 +3,8 @@
 use earlybird_engine::{Millis, Sequence, Settings, State, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::body::{BodyError, decode_body, encode_body};
 use super::spec::PerformanceSpec;
-use super::venue::{BodyError, decode_body, encode_body};
 
 /// First byte of a stored show.
 const VERSION: u8 = 1;

@@ -3,9 +3,9 @@
 use earlybird_engine::{Form, LimitsOverTime, ReturnPolicy, Settings, SettingsV4, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::body::{BodyError, decode_body, decode_extended, encode_body, encode_extended};
 use super::spec_v1::SettingsV1;
 use super::spec_v2::SettingsV2;
-use super::venue::{BodyError, decode_body, encode_body};
 
 /// First byte of a stored performance. Older versions can still be read.
 const VERSION: u8 = 4;
@@ -45,7 +45,7 @@ impl PerformanceSpec {
     /// None that a checked performance can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
         match self.oldest_form() {
-            form if form >= Form::V5 => encode_body(VERSION, self),
+            form if form >= Form::V5 => encode_extended(VERSION, self, self.settings.extension.as_deref()),
             Form::V4 => encode_body(3, &OldSpec::<SettingsV4>::from(self.clone())),
             _ => encode_body(2, &OldSpec::<SettingsV2>::from(self.clone())),
         }
@@ -56,6 +56,9 @@ impl PerformanceSpec {
     pub fn oldest_form(&self) -> Form {
         let Settings { limits, ticket_types, seat_prices, booking_fee_minor, refunds, returns, .. } =
             &self.settings;
+        if self.settings.extension.is_some() {
+            return Form::V9;
+        }
         if !seat_prices.is_empty() {
             return Form::V5;
         }
@@ -76,7 +79,11 @@ impl PerformanceSpec {
             Some(1) => decode_body::<OldSpec<SettingsV1>>(1, bytes)?.into(),
             Some(2) => decode_body::<OldSpec<SettingsV2>>(2, bytes)?.into(),
             Some(3) => decode_body::<OldSpec<SettingsV4>>(3, bytes)?.into(),
-            _ => decode_body(VERSION, bytes)?,
+            _ => {
+                let (mut spec, extension): (Self, _) = decode_extended(VERSION, bytes)?;
+                spec.settings.extension = extension;
+                spec
+            }
         };
         // Older releases stored no end of refunds where none was named.
         let refunds = &mut spec.settings.refunds;
@@ -134,5 +141,9 @@ mod tests {
         let newer = spec.encode().expect("it can be written");
         assert_eq!((spec.oldest_form(), newer[0]), (Form::V5, VERSION));
         assert_eq!(PerformanceSpec::decode(&newer).expect("it was just written"), spec);
+
+        spec.settings.extension = Some(Box::default());
+        assert_eq!(spec.oldest_form(), Form::V9);
+        assert_eq!(PerformanceSpec::decode(&spec.encode().unwrap()).unwrap(), spec);
     }
 }

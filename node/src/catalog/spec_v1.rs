@@ -38,6 +38,7 @@ impl From<SettingsV1> for Settings {
             refunds: RefundPolicy::default(),
             returns: ReturnPolicy::default(),
             deposit_ttl_ms: None,
+            extension: None,
         }
     }
 }

@@ -53,6 +53,7 @@ impl From<SettingsV2> for Settings {
             refunds: RefundPolicy { buyers_may_refund, closes_at, fee, schedule: None },
             returns: ReturnPolicy::default(),
             deposit_ttl_ms: old.deposit_ttl_ms,
+            extension: None,
         }
     }
 }

@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use earlybird_engine::{Layout, SeatIndex};
+use prost::Message;
 use serde::{Deserialize, Serialize};
 
 use super::areas::VenueArea;
+use super::body::{BodyError, decode_body, decode_extended, encode_body, encode_extended};
 use super::wheelchairs::mark_wheelchair_places;
 
 /// First byte of a stored venue.
@@ -25,6 +27,9 @@ pub struct Venue {
     /// What is drawn beside the seats. It is stored apart: releases before could not read a venue that has it.
     #[serde(skip)]
     pub areas: Vec<VenueArea>,
+    /// Fields that format 8 does not have.
+    #[serde(skip)]
+    pub extension: Option<Box<VenueExtension>>,
 }
 
 /// The label of a seat, and where it is drawn.
@@ -62,22 +67,9 @@ impl<'de> Deserialize<'de> for SharedLayout {
     }
 }
 
-/// Why a stored venue or performance cannot be read.
-#[derive(Debug, thiserror::Error)]
-pub enum BodyError {
-    /// Written by a newer version of the program, or not by it at all.
-    #[error("version {0:?} is not known")]
-    Version(Option<u8>),
-    /// The bytes do not fit the type.
-    #[error("cannot be decoded: {0}")]
-    Decode(#[from] postcard::Error),
-    /// Bytes are left over.
-    #[error("{0} bytes follow the end")]
-    Trailing(usize),
-    /// The parts contradict each other.
-    #[error("{0}")]
-    Contradiction(&'static str),
-}
+/// Fields of a venue that format 8 does not have.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct VenueExtension {}
 
 impl Venue {
     /// Number of seats.
@@ -105,7 +97,7 @@ impl Venue {
     /// # Errors
     /// None that a venue made by this module can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        encode_body(VERSION, self)
+        encode_extended(VERSION, self, self.extension.as_deref())
     }
 
     /// The bytes to store of its areas.
@@ -122,7 +114,8 @@ impl Venue {
     /// The bytes are not a venue of a version that is known.
     pub fn decode(bytes: &[u8], areas: &[u8]) -> Result<Self, BodyError> {
         let areas = if areas.is_empty() { Vec::new() } else { decode_body(AREAS_VERSION, areas)? };
-        let mut venue = Self { areas, ..decode_body(VERSION, bytes)? };
+        let (body, extension) = decode_extended(VERSION, bytes)?;
+        let mut venue = Self { areas, extension, ..body };
         let (layout, seats) = (&venue.layout.0, venue.seat_labels.len());
         if layout.seats.len() != seats || layout.rows.len() != venue.row_labels.len() {
             return Err(BodyError::Contradiction("the labels do not fit the layout"));
@@ -143,20 +136,4 @@ pub struct SeatView<'venue> {
     pub zone: &'venue str,
     pub row: &'venue str,
     pub category: &'venue str,
-}
-
-/// `value` in postcard, after one byte that says the version.
-pub(super) fn encode_body(version: u8, value: &impl Serialize) -> Result<Vec<u8>, BodyError> {
-    Ok(postcard::to_extend(value, vec![version])?)
-}
-
-/// The reverse of [`encode_body`].
-pub(super) fn decode_body<'de, T: Deserialize<'de>>(version: u8, bytes: &'de [u8]) -> Result<T, BodyError> {
-    match bytes.split_first() {
-        Some((first, rest)) if *first == version => {
-            let (value, left) = postcard::take_from_bytes(rest)?;
-            if left.is_empty() { Ok(value) } else { Err(BodyError::Trailing(left.len())) }
-        }
-        other => Err(BodyError::Version(other.map(|(first, _)| *first))),
-    }
 }

@@ -260,6 +260,7 @@ mod tests {
             request: None,
             by: "".into(),
             store_away_since: None,
+            extension: None,
             events: [Event::SaleResumed].into_iter().collect(),
         };
         write_change("performances/a", &entry, 0, &entry.events[0]).expect("it is told").id

@@ -64,6 +64,7 @@ impl Journals {
                 request: Some(RequestStamp { id: RequestId([1; 16]), fingerprint: 0 }),
                 by: "".into(),
                 store_away_since: None,
+                extension: None,
                 events: [event].into_iter().collect(),
             };
             JournalRow {

@@ -13,6 +13,7 @@ use super::value::{duration, time_of_day, time_zone};
 #[serde(default, deny_unknown_fields)]
 pub struct CouponsConfig {
     pub claims_waiting_max: usize,
+    pub claimable_by_default: bool,
     #[serde(with = "duration")]
     pub expiry_every: Duration,
     #[serde(with = "duration")]
@@ -37,6 +38,7 @@ impl Default for CouponsConfig {
     fn default() -> Self {
         Self {
             claims_waiting_max: 16_384,
+            claimable_by_default: false,
             expiry_every: Duration::from_secs(600),
             reserved_for_max: Duration::from_secs(1_800),
             birthday_time: Time::constant(9, 0, 0, 0),

@@ -18,7 +18,8 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 
-use super::{ClaimableBy, Coupons, Terms};
+use super::old_campaigns::HOW_TO_ALLOW_CLAIMS;
+use super::{ClaimableBy, Coupons, Terms, decode_terms};
 use crate::runtime::time::to_store;
 
 const BATCH_MAX: usize = 1_024;
@@ -29,7 +30,7 @@ pub enum IssueError {
     CampaignNotFound,
     /// The campaign does not let the member claim, with the reason.
     #[error("{0}")]
-    NotClaimable(&'static str),
+    NotClaimable(String),
     #[error("all coupons of the campaign were issued")]
     OutOfStock,
     #[error("the member has had as many coupons as the campaign grants")]
@@ -121,6 +122,11 @@ impl Coupons {
     pub async fn decide_claims(&self) {
         let taken = self.claims.receiver.lock().take();
         let Some(mut waiting) = taken else { return };
+        if !self.is_claimable_by_default
+            && let Err(error) = self.warn_of_old_campaigns().await
+        {
+            tracing::debug!(%error, "cannot look for campaigns of earlier releases");
+        }
         let mut batch = Vec::with_capacity(BATCH_MAX);
         while waiting.recv_many(&mut batch, BATCH_MAX).await > 0 {
             let mut by_campaign: BTreeMap<CampaignId, Vec<QueuedClaim>> = BTreeMap::new();
@@ -151,9 +157,13 @@ impl Coupons {
         campaign: CampaignId,
         claims: &[QueuedClaim],
     ) -> Result<Vec<Result<CouponRow, IssueError>>, StoreError> {
-        let Some(terms) = self.terms(&campaign).await? else {
+        let Some(row) = self.store.campaign(&campaign).await? else {
             return Ok(claims.iter().map(|_| Err(IssueError::CampaignNotFound)).collect());
         };
+        let (mut terms, is_birthday) = (decode_terms(&row)?, row.campaign.is_birthday);
+        if self.is_claimable_by_default && terms.claimable_by == ClaimableBy::Nobody && !is_birthday {
+            terms.claimable_by = ClaimableBy::Everyone;
+        }
         let grades = self.grades_of_claimants(&terms, claims).await?;
         let now = to_store(self.clock.now());
         let wishes = claims.iter().map(|claim| IssueWish {
@@ -169,7 +179,7 @@ impl Coupons {
         let batch = IssueBatch { campaign, wishes: wishes.collect(), now, due_at: now };
         let outcomes = self.store.issue_coupons(&batch).await?;
         metrics::histogram!("earlybird_coupon_claims_entries").record(claims.len() as f64);
-        Ok(outcomes.into_iter().map(|outcome| read_outcome(outcome, &terms)).collect())
+        Ok(outcomes.into_iter().map(|outcome| read_outcome(outcome, &terms, is_birthday)).collect())
     }
 
     /// The grades of the members who claim, where the campaign asks for them. They are read from the store, not from the
@@ -188,14 +198,20 @@ impl Coupons {
     }
 }
 
-fn read_outcome(outcome: IssueOutcome, terms: &Terms) -> Result<CouponRow, IssueError> {
+fn read_outcome(outcome: IssueOutcome, terms: &Terms, is_birthday: bool) -> Result<CouponRow, IssueError> {
     match outcome {
         IssueOutcome::Issued(row) | IssueOutcome::Repeated(row) => Ok(*row),
         IssueOutcome::RequestIdReused => Err(IssueError::RequestIdReused),
         IssueOutcome::NotAllowed => Err(IssueError::NotClaimable(match terms.claimable_by {
-            ClaimableBy::Grades(_) => "only members of certain grades may claim coupons of this campaign",
+            ClaimableBy::Grades(_) => {
+                "only members of certain grades may claim coupons of this campaign".to_owned()
+            }
+            _ if is_birthday => {
+                "coupons of a birthday campaign cannot be claimed; members get one on their birthday"
+                    .to_owned()
+            }
             ClaimableBy::Nobody | ClaimableBy::Everyone => {
-                "coupons of this campaign cannot be claimed; an administrator issues them"
+                format!("coupons of this campaign cannot be claimed; to allow claims, {HOW_TO_ALLOW_CLAIMS}")
             }
         })),
         IssueOutcome::LimitReached => Err(IssueError::LimitReached),

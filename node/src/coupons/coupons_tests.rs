@@ -55,8 +55,7 @@ impl House {
 
     fn people(&self, node: &str, config: &Config) -> People {
         let config = Config { node: NodeConfig { id: node.into() }, ..config.clone() };
-        let claims_waiting_max = config.coupons.claims_waiting_max;
-        let coupons = Coupons::new(Arc::clone(&self.store), Arc::clone(&self.clock), claims_waiting_max);
+        let coupons = Coupons::new(Arc::clone(&self.store), Arc::clone(&self.clock), &config.coupons);
         People::new(&config, &self.store, &self.clock, coupons, Vec::new())
     }
 
@@ -332,7 +331,7 @@ impl Dying {
     fn jobs(house: &House, node: &str) -> (Arc<Self>, Arc<Jobs>) {
         let Config { jobs, coupons: config, .. } = config();
         let (store, clock) = (Arc::clone(&house.store), Arc::clone(&house.clock));
-        let coupons = Coupons::new(Arc::clone(&store), Arc::clone(&clock), config.claims_waiting_max);
+        let coupons = Coupons::new(Arc::clone(&store), Arc::clone(&clock), &config);
         let issuer = Issuer { store, coupons, clock, chunk_rows: jobs.chunk_rows };
         let kind = BirthdayJob { issuer, config, looked_at: Mutex::new(Timestamp(0)) };
         let dying = Arc::new(Self { kind, steps: AtomicUsize::new(0), dead: Notify::new() });

@@ -15,6 +15,7 @@ mod claims;
 mod error;
 pub(crate) mod expiry;
 mod hold_locks;
+mod old_campaigns;
 mod price;
 mod terms;
 
@@ -25,7 +26,6 @@ use earlybird_persistence::{
     BuyerId, CampaignId, CampaignRow, CouponId, CouponRow, CouponState, CreateOutcome, HoldToken,
     NewCampaign, Store, StoreError, UnixMillis,
 };
-use earlybird_proto::names::organiser_of;
 use tokio::sync::MutexGuard;
 
 pub(crate) use birthday::BirthdayJob;
@@ -39,6 +39,7 @@ pub use price::price_seats;
 pub use terms::{ClaimableBy, Discount, Price, PriceLine, Terms, Validity};
 pub(crate) use terms::{is_organiser_prefix, organiser_of_campaign};
 
+use crate::config::CouponsConfig;
 use crate::runtime::clock::Clock;
 use crate::runtime::time::to_store;
 
@@ -47,14 +48,17 @@ pub struct Coupons {
     clock: Arc<Clock>,
     claims: ClaimQueue,
     hold_locks: HoldLocks,
+    /// `coupons.claimable_by_default`.
+    is_claimable_by_default: bool,
 }
 
 impl Coupons {
     /// Claims wait until [`Coupons::decide_claims`] runs.
     #[must_use]
-    pub fn new(store: Arc<dyn Store>, clock: Arc<Clock>, claims_waiting_max: usize) -> Arc<Self> {
-        let claims = ClaimQueue::new(claims_waiting_max);
-        Arc::new(Self { store, clock, claims, hold_locks: HoldLocks::default() })
+    pub fn new(store: Arc<dyn Store>, clock: Arc<Clock>, config: &CouponsConfig) -> Arc<Self> {
+        let claims = ClaimQueue::new(config.claims_waiting_max);
+        let is_claimable_by_default = config.claimable_by_default;
+        Arc::new(Self { store, clock, claims, hold_locks: HoldLocks::default(), is_claimable_by_default })
     }
 
     /// Creates a campaign, once per request (I8).
@@ -90,10 +94,6 @@ impl Coupons {
     ) -> Result<ReservedCoupon, CouponError> {
         let row = self.store.coupon(coupon).await?.ok_or(CouponError::NotFound)?;
         check_usable(&row, buyer, token, to_store(now))?;
-        let organiser = organiser_of_campaign(row.campaign.as_str());
-        if organiser.is_some() && organiser != organiser_of(price.performance) {
-            return Err(CouponError::NotApplicable("the coupon is not for this performance"));
-        }
         let terms = self.terms(&row.campaign).await?.ok_or(CouponError::CampaignNotFound)?;
         match terms.valid_from {
             // A coupon that is reserved for the hold has passed this check before.

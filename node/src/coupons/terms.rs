@@ -25,8 +25,7 @@ pub struct Terms {
     pub validity: Validity,
     /// Names of the categories that coupons are valid for; empty for all.
     pub categories: Vec<Box<str>>,
-    /// Ids of the performances that coupons are valid for; empty for all. How the ids of an organiser begin stands for all of its. Coupons
-    /// of an organiser's campaign are for its own performances, whatever is said here.
+    /// Ids of the performances that coupons are valid for; empty for all. How the ids of an organiser begin stands for all of its.
     pub performances: Vec<Box<str>>,
     /// Campaigns that were stored before this field existed can be claimed by nobody.
     #[serde(default)]
@@ -114,6 +113,13 @@ impl Terms {
         }
         let span_ms = expires_at.0.saturating_sub(due_at.0);
         UnixMillis(issued_at.0.saturating_add(span_ms))
+    }
+
+    /// Whether coupons are valid only for performances of this organiser. Every campaign of an organiser is created so.
+    /// A campaign from before there were organisers can have `--` in its id without that.
+    pub(crate) fn is_confined_to(&self, organiser: &str) -> bool {
+        !self.performances.is_empty()
+            && self.performances.iter().all(|id| organiser_of(id) == Some(organiser))
     }
 
     /// The lines of a price that a coupon takes something off.

@@ -97,7 +97,7 @@ impl Node {
         let cluster = Cluster::join(config, tls, Arc::clone(&store), Arc::clone(&clock)).await?;
 
         // 2. Create the parts that sell, each with those that it calls.
-        let coupons = Coupons::new(Arc::clone(&store), Arc::clone(&clock), config.coupons.claims_waiting_max);
+        let coupons = Coupons::new(Arc::clone(&store), Arc::clone(&clock), &config.coupons);
         let payments =
             Payments::new(gateway, settings, Arc::clone(&store), Arc::clone(&clock), Arc::clone(&coupons));
         let catalog = Arc::new(Catalog::new(Arc::clone(&store)));

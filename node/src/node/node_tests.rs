@@ -107,6 +107,7 @@ impl House {
                 refunds: RefundPolicy::default(),
                 returns: self.returns,
                 deposit_ttl_ms: None,
+                extension: None,
             },
             categories,
             hold_ack_memory: self.hold_ack_memory,

@@ -3066,7 +3066,8 @@ pub mod session_request {
         /// As `Orders.PayHold`.
         #[prost(message, tag = "9")]
         PayHold(super::PayHoldRequest),
-        /// As `Orders.RefundOrder`, for a buyer: `buyer_id` is required.
+        /// As `Orders.RefundOrder`. An administrator's refund, without `buyer_id`, is recorded in the admin log like the unary
+        /// call, and is not ordered with the session's other commands.
         #[prost(message, tag = "10")]
         RefundOrder(super::RefundOrderRequest),
     }

@@ -77,6 +77,7 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         request: command.request.map(|stamp| stamp.in_form(state.next_form())),
         by: command.by.clone(),
         store_away_since,
+        extension: None,
         events,
     };
     // Only old forms leave something out. Asking first spares the others a copy of the entry, which takes a twentieth of a hold's time.

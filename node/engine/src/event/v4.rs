@@ -140,6 +140,7 @@ impl From<EntryV4> for Entry {
             request: old.request,
             by: old.by,
             store_away_since: old.store_away_since,
+            extension: None,
             events: old.events.into_iter().map(Into::into).collect(),
         }
     }

@@ -47,7 +47,7 @@ impl ReadEntry {
         for buyer in events.iter_mut().filter_map(Event::buyer_mut) {
             *buyer = buyers.next()?;
         }
-        let entry = Entry { form, sequence, at, request, by, store_away_since, events };
+        let entry = Entry { form, sequence, at, request, by, store_away_since, events, extension: None };
         buyers.next().is_none().then_some(entry)
     }
 }

@@ -64,6 +64,7 @@ impl From<SnapshotV4> for Snapshot {
             past_terms: old.past_terms.into_iter().map(Into::into).collect(),
             is_deleted: old.is_deleted,
             last_paused_hold: 0,
+            extension: None,
         }
     }
 }

@@ -48,6 +48,7 @@ impl From<SettingsV4> for Settings {
             refunds: old.refunds,
             returns: old.returns,
             deposit_ttl_ms: old.deposit_ttl_ms,
+            extension: None,
         }
     }
 }

@@ -42,9 +42,11 @@ fn random_state(seed: u64) -> State {
 fn refuses_other_forms_and_more_or_fewer_bytes() {
     let bytes = encode_snapshot(&busy_state().snapshot());
     assert_eq!(decode_snapshot(&[]), Err(CodecError::Empty));
-    assert_eq!(decode_snapshot(&[9, 0]), Err(CodecError::UnknownForm(9)));
+    assert_eq!(decode_snapshot(&[99, 0]), Err(CodecError::UnknownForm(99)));
     assert_eq!(decode_entry(&[0]), Err(CodecError::UnknownForm(0)));
-    let longer: Vec<u8> = bytes.iter().copied().chain([0]).collect();
+    let mut longer: Vec<u8> = bytes.iter().copied().chain([0]).collect();
+    assert_eq!(decode_snapshot(&longer), Err(earlybird_engine::ExtensionError::Malformed.into()));
+    longer[0] = 8;
     assert_eq!(decode_snapshot(&longer), Err(CodecError::TrailingBytes(1)));
     for length in 0..bytes.len() {
         assert!(decode_snapshot(&bytes[..length]).is_err(), "{length} bytes are not a snapshot");

@@ -46,6 +46,7 @@ fn settings() -> Settings {
         },
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: Some(Millis(300)),
+        extension: None,
     }
 }
 
@@ -123,8 +124,8 @@ fn snapshots_of_form_4_are_what_they_were() {
 #[test]
 fn a_new_form_begins_once() {
     let mut state = State::new(Arc::new(layout()), Arc::new(settings()));
-    let forms =
-        [Form::V2, Form::V3, Form::V4, Form::V5, Form::V6, Form::V7, Form::V8, Form::V2].map(|form| {
+    let forms = [Form::V2, Form::V3, Form::V4, Form::V5, Form::V6, Form::V7, Form::V8, Form::V9, Form::V2]
+        .map(|form| {
             state.write_in_form(form);
             let seats = [SeatIndex(state.sequence().0 as u32)].into_iter().collect();
             let command = Command::from(Action::Block { seats });
@@ -134,7 +135,7 @@ fn a_new_form_begins_once() {
             evolve(&mut state, &entry, &mut Vec::new());
             (encode_entry(&entry)[0], encode_snapshot(&state.snapshot())[0])
         });
-    assert_eq!(forms, [(2, 2), (3, 3), (4, 4), (5, 5), (6, 6), (7, 7), (8, 8), (8, 8)]);
+    assert_eq!(forms, [(2, 2), (3, 3), (4, 4), (5, 5), (6, 6), (7, 7), (8, 8), (9, 9), (9, 9)]);
 }
 
 /// What each command of a short sale is written as, and the snapshot after them: ann holds a seat that ben and cat wait for.
@@ -181,7 +182,7 @@ fn names_of_buyers_stand_before_everything_else() {
 
 #[test]
 fn a_buyer_gets_another_name_in_an_entry_of_any_form() {
-    for form in [Form::V2, Form::V3, Form::V4, Form::V5, Form::V6, Form::V7, Form::V8] {
+    for form in [Form::V2, Form::V3, Form::V4, Form::V5, Form::V6, Form::V7, Form::V8, Form::V9] {
         let (written, renamed) =
             (write_sale(form, ["ann", "ben", "cat"]), write_sale(form, ["ann", "somebody", "cat"]));
         for (before, after) in written.iter().zip(&renamed).take(5) {
@@ -190,4 +191,48 @@ fn a_buyer_gets_another_name_in_an_entry_of_any_form() {
         }
     }
     assert_eq!(rename_buyer(&[], "ben", "somebody"), Err(CodecError::Empty));
+}
+
+#[test]
+fn format_9_without_an_extension_has_the_bytes_of_format_8() {
+    let buyers = ["ann", "ben", "cat"];
+    for (old, new) in write_sale(Form::V8, buyers).iter().zip(write_sale(Form::V9, buyers)) {
+        assert_eq!((old[0], new[0]), (8, 9));
+        assert_eq!(old[1..], new[1..]);
+    }
+}
+
+#[test]
+fn extensions_survive_entries_and_snapshots() {
+    let (layout, created) = (Arc::new(layout()), Arc::new(settings()));
+    let settings = Settings { extension: Some(Box::default()), ..settings() };
+    let terms = Box::new(Terms { revision: 1, display_name: "A".into(), start_time: None, settings });
+    let entry = Entry {
+        form: Form::V9,
+        sequence: Sequence(1),
+        at: Timestamp(5),
+        request: None,
+        by: "".into(),
+        store_away_since: None,
+        events: [Event::TermsChanged { terms }].into(),
+        extension: Some(Box::default()),
+    };
+    assert_eq!(decode_entry(&encode_entry(&entry)).as_ref(), Ok(&entry));
+
+    let mut state = State::new(layout.clone(), created.clone());
+    evolve(&mut state, &entry, &mut Vec::new());
+    let snapshot = decode_snapshot(&state.copy_for_snapshot().encode(&|| ())).expect("a snapshot");
+    let restored = State::restore(layout, created, snapshot).expect("it is consistent");
+    assert!(restored.settings().extension.is_some());
+}
+
+#[test]
+fn unknown_extension_is_refused() {
+    // Field 15, with the number 1.
+    let unknown = [15 << 3, 1];
+    let written = write_sale(Form::V9, ["ann", "ben", "cat"]);
+    let (entry, snapshot) = ([&written[0][..], &unknown].concat(), [&written[5][..], &unknown].concat());
+    assert_eq!(decode_entry(&entry), Err(ExtensionError::Unknown(15).into()));
+    assert_eq!(decode_snapshot(&snapshot), Err(ExtensionError::Unknown(15).into()));
+    assert_eq!(decode_entry(&[&[8], &entry[1..]].concat()), Err(CodecError::TrailingBytes(2)));
 }

@@ -101,6 +101,7 @@ pub(crate) fn settings(random: &mut StdRng, layout: &Layout) -> Settings {
         refunds,
         returns: return_policy(random),
         deposit_ttl_ms,
+        extension: None,
     }
 }
 

@@ -1,26 +1,19 @@
 //! Refuses requests that are no calls, before anything else is looked at.
 
-use http::header::{ACCEPT, CONTENT_TYPE};
+use http::header::CONTENT_TYPE;
 use http::{HeaderMap, Method};
 use tonic::Status;
 
 use crate::api::errors::Problem;
 
-/// How browsers ask for responses in Base64. Those would be copied, and what waits to be read could not be counted.
-const WEB_TEXT: &[u8] = b"application/grpc-web-text";
-
 /// How the content types of calls begin. A page from anywhere may have its browser send others, without asking the node first.
 const GRPC: &[u8] = b"application/grpc";
 
-/// Checks that a request is a call, and takes its response as it is.
+/// Checks that a request is a call.
 ///
 /// # Errors
 /// `INVALID_FIELD` with the name of the header.
 pub(super) fn require_call(method: &Method, headers: &HeaderMap) -> Result<(), Status> {
-    if headers.get(ACCEPT).is_some_and(|accept| accept.as_bytes().starts_with(WEB_TEXT)) {
-        let accepted = "must be application/grpc-web+proto; responses in Base64 are not served";
-        return Err(Problem::invalid_field("accept", accepted).into());
-    }
     if headers.get(CONTENT_TYPE).is_none_or(|kind| !kind.as_bytes().starts_with(GRPC)) {
         return Err(Problem::invalid_field("content-type", "must be application/grpc").into());
     }

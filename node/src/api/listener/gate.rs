@@ -20,6 +20,7 @@ use tonic::body::Body;
 
 use super::buyers::BuyerCalls;
 use super::content_type::require_call;
+use super::grpc_web::TextResponse;
 use super::memory::{CallMemory, ClientMemory};
 use super::methods::{MethodRules, read_methods};
 use super::open_call::{CallRefusals, OpenCall};
@@ -186,6 +187,7 @@ impl Gate {
                 uri: request.uri().clone(),
             }),
             memory: Some(memory),
+            is_text: request.extensions().get::<TextResponse>().is_some(),
             span: Span::of_call(request.uri().path(), is_forwarded || caller.buyer().is_none()),
         });
 

@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::future::{Ready, ready};
 use std::net::Ipv4Addr;
 
-use http::header::{ACCEPT, CONTENT_TYPE};
+use http::header::CONTENT_TYPE;
 use http::{HeaderValue, Response};
 use serde_json::json;
 use tonic::Code;
@@ -88,22 +88,6 @@ async fn a_draining_node_refuses_new_calls_and_waits_for_the_others() {
     assert!(futures::poll!(&mut idle).is_pending());
     under_way.await.unwrap();
     idle.await;
-}
-
-/// They would be copied behind the gate, which then could not tell what waits to be read.
-#[tokio::test]
-async fn responses_in_base64_are_refused() {
-    let gate = gate(None, None, 1);
-    let accepting = async |kind: &str| {
-        let mut request = call("/earlybird.v1.Catalog/ListSeats");
-        request.headers_mut().insert(ACCEPT, kind.parse().unwrap());
-        let response = gated(&gate).oneshot(request).await.unwrap();
-        Status::from_header_map(response.headers()).map(|status| status.code())
-    };
-    for text in ["application/grpc-web-text", "application/grpc-web-text+proto"] {
-        assert_eq!(accepting(text).await, Some(Code::InvalidArgument));
-    }
-    assert_eq!(accepting("application/grpc-web+proto").await, None);
 }
 
 /// A page from elsewhere may send those that are refused.

@@ -13,6 +13,7 @@ mod console;
 mod content_type;
 pub(crate) mod gate;
 mod gated;
+mod grpc_web;
 mod handshake;
 mod intake;
 mod memory;
@@ -23,6 +24,7 @@ mod oversize;
 mod page_body;
 mod pipeline;
 mod places;
+pub(crate) mod refund_calls;
 mod refusals;
 mod request_body;
 mod request_text;
@@ -55,8 +57,6 @@ use tonic::server::NamedService;
 use tonic::service::Routes;
 use tonic_health::ServingStatus;
 use tonic_health::server::HealthReporter;
-use tonic_web::GrpcWebLayer;
-use tower::Layer as _;
 
 use super::Services;
 use super::auth::BrowserSessions;
@@ -72,6 +72,7 @@ use admin_calls::Recorder;
 pub(crate) use browsers::BrowserServer;
 pub(crate) use console::ConsoleServer;
 use gate::Gate;
+use grpc_web::GrpcWeb;
 use pipeline::{Pipeline, ServiceRoutes};
 use places::Connection;
 use router::Router;
@@ -173,8 +174,7 @@ impl GrpcServer {
 
     /// Serves until `stop` is cancelled and the calls in progress have ended. With `tls` every connection is encrypted.
     pub(crate) async fn run(self, listener: TcpListener, tls: Option<Arc<Tls>>, stop: CancellationToken) {
-        let make_service =
-            |connection: Arc<Connection>| GrpcWebLayer::new().layer(self.pipeline.open(connection));
+        let make_service = |connection: Arc<Connection>| GrpcWeb::new(self.pipeline.open(connection));
         ConnectionServer::new(&self.config, tls).run(listener, make_service, stop).await;
     }
 }

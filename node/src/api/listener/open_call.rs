@@ -40,6 +40,8 @@ pub(crate) struct OpenCall {
     pub(super) memory: Option<CallMemory>,
     /// None of a health check, nor of a call to the service for nodes.
     pub(super) span: Span,
+    /// Whether the response is sent in Base64, so that each unsent frame also exists as text.
+    pub(super) is_text: bool,
 }
 
 impl OpenCall {
@@ -54,6 +56,12 @@ impl OpenCall {
             memory.take(now.saturating_sub(before));
             memory.give_back(before.saturating_sub(now));
         }
+    }
+
+    /// The bytes of unsent data that count as taken: those beyond [`SHORT_BYTES`].
+    pub(super) fn counted_bytes(&self, data: &Bytes) -> usize {
+        let text_bytes = if self.is_text { data.len().div_ceil(3) * 4 } else { 0 };
+        (data.len() + text_bytes).saturating_sub(SHORT_BYTES)
     }
 
     /// The address of the client, or of the last proxy before the node that it called.
@@ -86,7 +94,7 @@ pub(super) struct UnsentData {
 impl UnsentData {
     /// Keeps the call open, and counts the memory, until the data was sent.
     pub(super) fn keep(data: Bytes, call: &Arc<OpenCall>) -> Bytes {
-        call.replace_bytes(0, counted_bytes(&data));
+        call.replace_bytes(0, call.counted_bytes(&data));
         Self::keep_counted(data, call)
     }
 
@@ -105,11 +113,6 @@ impl AsRef<[u8]> for UnsentData {
 
 impl Drop for UnsentData {
     fn drop(&mut self) {
-        self.call.replace_bytes(counted_bytes(&self.data), 0);
+        self.call.replace_bytes(self.call.counted_bytes(&self.data), 0);
     }
-}
-
-/// The bytes of data that count as taken: those beyond [`SHORT_BYTES`].
-pub(super) fn counted_bytes(data: &Bytes) -> usize {
-    data.len().saturating_sub(SHORT_BYTES)
 }

@@ -14,6 +14,7 @@ use super::admin_calls::{Recorded, Recorder, RecorderLayer};
 use super::gate::Gate;
 use super::gated::{GateLayer, Gated};
 use super::places::Connection;
+use super::refund_calls::WithRefundCalls;
 use super::router::{Routed, Router, RouterLayer};
 use crate::api::services::seating::SeatingCalls;
 
@@ -29,13 +30,13 @@ pub(super) struct Pipeline {
 }
 
 /// The services as a connection reaches them.
-pub(super) type Calls = Gated<Recorded<Routed<ServiceRoutes>>>;
+pub(super) type Calls = Gated<WithRefundCalls<Recorded<Routed<ServiceRoutes>>>>;
 
 impl Pipeline {
     pub(super) fn open(&self, connection: Arc<Connection>) -> Calls {
         let recorder = RecorderLayer { recorder: Arc::clone(&self.recorder), address: connection.address() };
         let routed = RouterLayer(Arc::clone(&self.router)).layer(self.routes.clone());
-        GateLayer { gate: Arc::clone(&self.gate), connection }.layer(recorder.layer(routed))
+        GateLayer { gate: Arc::clone(&self.gate), connection }.layer(WithRefundCalls(recorder.layer(routed)))
     }
 }
 

@@ -9,7 +9,7 @@ use hyper::body::{Body as HttpBody, Frame};
 use tonic::Status;
 use tonic::body::Body;
 
-use super::open_call::{OpenCall, UnsentData, counted_bytes};
+use super::open_call::{OpenCall, UnsentData};
 use super::unread::count_last_headers;
 
 pub(super) struct ResponseBody {
@@ -44,7 +44,7 @@ impl ResponseBody {
         }
         let Poll::Ready(mut first) = self.poll_body(context) else { return true };
         if let Some(Ok(frame)) = first.take_if(|frame| frame.as_ref().is_ok_and(Frame::is_data)) {
-            let bytes = frame.data_ref().map_or(0, counted_bytes);
+            let bytes = frame.data_ref().map_or(0, |data| self.call.counted_bytes(data));
             if must_be_sent {
                 self.call.replace_bytes(0, bytes);
             } else if !self.call.try_take(bytes) {

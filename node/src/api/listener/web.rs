@@ -8,9 +8,9 @@ use futures::future::Either;
 use http::header::RETRY_AFTER;
 use http::{HeaderValue, Method, Request, Response, StatusCode};
 use tonic::body::Body;
-use tonic_web::GrpcWebLayer;
-use tower::{Layer as _, Service, ServiceExt as _, service_fn};
+use tower::{Service, ServiceExt as _, service_fn};
 
+use super::grpc_web::GrpcWeb;
 use super::page_body::{OpenPage, PageBody};
 use super::places::Connection;
 
@@ -28,7 +28,7 @@ where
     S::Future: Send,
     R: Future<Output = Response<Bytes>> + Send + 'static,
 {
-    let calls = GrpcWebLayer::new().layer(calls);
+    let calls = GrpcWeb::new(calls);
     service_fn(move |request: Request<Body>| {
         if request.method() != Method::GET {
             return Either::Right(calls.clone().oneshot(request));

@@ -14,7 +14,7 @@ use crate::api::errors::Problem;
 use crate::api::wire::names;
 use crate::audit::{AuditOptions, LiveAuditError, audit_journal};
 use crate::payments::Window;
-use crate::payments::report::Report;
+use crate::payments::report::{Report, kept_by_reports};
 use crate::runtime::time::from_store;
 
 const PAGE_PERFORMANCES: usize = 500;
@@ -36,13 +36,21 @@ impl Api {
         performances.extend(report.lines.keys().map(|(performance, ..)| performance.clone()));
         performances.extend(report.damaged.iter().map(|(performance, _)| performance.clone()));
         // A hold that expired late has cost nobody anything, and would stay in the journal for good.
-        let options = AuditOptions { expiry_bound: Millis(u64::MAX), ..AuditOptions::default() };
+        let options = AuditOptions {
+            expiry_bound: Millis(u64::MAX),
+            kept_by_reports: Some(kept_by_reports),
+            ..AuditOptions::default()
+        };
         let mut comparison = v1::JournalComparison::default();
         for performance in performances {
             let is_clean = match self.node.catalog.performance(&performance).await {
                 Ok(Some(info)) => {
                     let audit = self.audits.run_audit(audit_journal(&*self.node.store, &info, &options));
-                    audit.await.map_err(LiveAuditError::from)?.clean
+                    let audit = audit.await.map_err(LiveAuditError::from)?;
+                    for check in audit.checks.iter().filter(|check| check.violations > 0) {
+                        tracing::warn!(%performance, ?check, "a report differs from the journal");
+                    }
+                    audit.clean
                 }
                 Ok(None) | Err(StoreError::Corrupt { .. }) => false,
                 Err(error) => return Err(error.into()),

@@ -15,6 +15,7 @@ use tokio_util::task::AbortOnDropHandle;
 use super::RouteIndex;
 use super::Session;
 use super::routes::{Route, RouteState, WaitingCommand};
+use super::wire::ClientReply;
 use crate::api::Api;
 use crate::api::errors::{Problem, is_owner_change};
 use crate::api::owner::PerformanceOwner;
@@ -41,6 +42,7 @@ pub(super) enum Completed {
         slot: u32,
         order: Box<Result<v1::Order, Problem>>,
     },
+    AdminRefund(ClientReply),
 }
 
 /// Finds the owner of a performance, and loads its shard if that is this node. `refused_by` is the address of a node
@@ -90,7 +92,7 @@ pub(super) fn settle_refund(
 
 /// Does work that reads the store in a task of its own, which ends when nobody waits for it any more. A session whose client does not read
 /// is not polled, and would keep the connection.
-async fn run_beside<T: Send + 'static>(work: impl Future<Output = T> + Send + 'static) -> T {
+pub(super) async fn run_beside<T: Send + 'static>(work: impl Future<Output = T> + Send + 'static) -> T {
     match AbortOnDropHandle::new(tokio::spawn(traces::follow(work))).await {
         Ok(done) => done,
         // It ends the session, as if it had been done there.
@@ -109,6 +111,10 @@ impl Session {
             match finished {
                 Completed::OwnerSearch { route, owner } => self.end_owner_search(route, owner),
                 Completed::GradeLookup { route, slot, grade } => self.end_grade_lookup(route, slot, grade),
+                Completed::AdminRefund(reply) => {
+                    self.admin_refunds_in_flight -= 1;
+                    self.ready.push_back(reply);
+                }
                 Completed::Settlement { slot, order } => match *order {
                     // The payment was begun here, and its journal goes to the next owner, which settles it. The same
                     // request sent there gets the outcome.

@@ -67,7 +67,7 @@ impl Session {
     pub(super) fn poll_commands(&mut self, context: &mut Context<'_>) -> bool {
         let now = Instant::now();
         // 1. A client with too many commands in flight is not read from: HTTP/2 flow control then makes it wait.
-        let limit = self.in_flight_max().saturating_sub(self.in_flight.len()).min(BATCH_MAX);
+        let limit = self.in_flight_max().saturating_sub(self.count_unanswered()).min(BATCH_MAX);
         let mut touched = std::mem::take(&mut self.touched);
         // 2. Each command joins the batch of its performance; `touched` lists the routes whose batches have commands.
         let mut read = 0;
@@ -137,7 +137,12 @@ impl Session {
             return Err(Status::out_of_range(problem));
         }
         // 1. A command of a performance that this node is not known to own is not decoded: its owner does that.
-        if self.accept_for_peer(&message, now, timed) {
+        let may_leave_session = self.origin.may_forward || self.refund_calls.is_some();
+        if may_leave_session
+            && let Some(header) = wire::CommandHeader::read_from(&message)
+            && (self.accept_admin_refund(header, &message, now)
+                || self.accept_for_peer(header, &message, now, timed))
+        {
             return Ok(());
         }
         // 2. A message that cannot be decoded gets an error reply, as long as its tag can be read.
@@ -208,10 +213,10 @@ impl Session {
             .authorise_caller(&self.origin.caller)
             .map_err(|status| Problem::from_caller_check(&status))?;
         if checked.buyer().is_none() {
-            // Changes by administrators must be recorded, and only unary calls are.
+            // `accept_admin_refund` has taken every well-formed one. This one would not be recorded.
             return Err(Problem::invalid_field(
                 "buyer_id",
-                "required in a session; administrators give money back with a unary call of RefundOrder",
+                "required in a message that contains several commands",
             ));
         }
         if checked.coupon().is_some() {

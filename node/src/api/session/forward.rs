@@ -26,13 +26,17 @@ fn begin_span(message: &[u8]) -> Span {
 impl Session {
     /// Forwards a command without decoding it, or queues it until the owner is known. Returns false for a command that
     /// this node decides, and for one whose performance cannot be read: the caller decodes those.
-    pub(super) fn accept_for_peer(&mut self, message: &Bytes, now: Instant, timed: bool) -> bool {
+    pub(super) fn accept_for_peer(
+        &mut self,
+        header: CommandHeader<'_>,
+        message: &Bytes,
+        now: Instant,
+        timed: bool,
+    ) -> bool {
         if !self.origin.may_forward {
             return false;
         }
-        let Some(CommandHeader { tag, timeout_ms, kind, name }) = CommandHeader::read_from(message) else {
-            return false;
-        };
+        let CommandHeader { tag, timeout_ms, kind, name } = header;
         let Some(id) = names::performance_in(name) else { return false };
         let route = self.routes.find_or_insert(id);
         let is_here = self

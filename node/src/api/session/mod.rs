@@ -12,6 +12,7 @@
 //! read its replies, or too many of its commands are in flight, the session reads no commands, and HTTP/2 flow control
 //! makes the client wait. No command is dropped.
 
+mod admin_refunds;
 mod awaiting_grade;
 mod background;
 mod commands;
@@ -43,6 +44,7 @@ pub(crate) use self::wire::{ClientReply, SessionCodec};
 use super::Api;
 use super::forwarding::Origin;
 use super::listener::open_call::OpenCall;
+use super::listener::refund_calls::RefundCalls;
 use super::metrics::{CommandTally, LiveStream, StreamKind};
 use super::stream_end::StreamEnd;
 use super::wire::fingerprint::Fingerprinter;
@@ -63,6 +65,10 @@ pub(crate) struct Session {
     commands: Option<Streaming<Bytes>>,
     routes: Routes,
     in_flight: CommandSlots,
+    /// None unless the client is an administrator.
+    refund_calls: Option<RefundCalls>,
+    /// These have no slot in `in_flight`.
+    admin_refunds_in_flight: usize,
     /// Counts the memory of the client; none in tests without a gate.
     call: Option<Arc<OpenCall>>,
     /// What commands in flight have of it.
@@ -105,6 +111,8 @@ impl Session {
         let call = request.extensions().get().cloned();
         Self {
             api,
+            refund_calls: request.extensions().get().cloned(),
+            admin_refunds_in_flight: 0,
             commands: Some(request.into_inner()),
             routes: Routes::default(),
             in_flight: CommandSlots::default(),
@@ -151,8 +159,12 @@ impl Session {
         }
     }
 
+    fn count_unanswered(&self) -> usize {
+        self.in_flight.len() + self.admin_refunds_in_flight
+    }
+
     fn is_finished(&self) -> bool {
-        self.commands.is_none() && self.in_flight.len() == 0 && self.ready.is_empty()
+        self.commands.is_none() && self.count_unanswered() == 0 && self.ready.is_empty()
     }
 }
 

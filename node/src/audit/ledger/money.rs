@@ -1,12 +1,18 @@
 //! The sums of all payments and refunds.
 
-use earlybird_engine::OrderStateName;
+use earlybird_engine::{OrderId, OrderStateName};
 
 use super::Ledger;
 use super::orders::{Order, RefundProgress};
 use crate::audit::report::MoneySum;
 
 impl Ledger {
+    /// The money of an order that bought seats and has not gone back. Zero for an order that never had its seats.
+    pub(in crate::audit) fn sum_kept_minor(&self, id: OrderId) -> i128 {
+        let Some(order) = self.order(id).filter(|order| order.paid_at.is_some()) else { return 0 };
+        i128::from(order.amount_minor) - i128::from(order.refunded_minor) - i128::from(order.reverted_minor)
+    }
+
     pub(in crate::audit) fn sum_money(&self) -> MoneySum {
         // Deposits that the bank took back do not count as captured.
         let captured = |order: &Order| order.amount_minor.saturating_sub(order.reverted_minor);

@@ -220,6 +220,8 @@ impl Summary {
         if finding.is_repaired {
             self.repaired += 1;
         } else {
+            let kind = finding.difference.kind.as_str();
+            metrics::counter!("earlybird_reconcile_differences_total", "kind" => kind).increment(1);
             self.left += 1;
         }
         if self.findings.len() < FINDINGS_MAX {

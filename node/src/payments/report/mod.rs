@@ -21,7 +21,7 @@ use earlybird_engine::{OrderId, Timestamp};
 use earlybird_persistence::{DamagedOrder, OrderCursor, OrderRow, PerformanceId, StoreError, UnixMillis};
 use futures::{StreamExt as _, stream};
 
-pub(crate) use self::sums::CategorySums;
+pub(crate) use self::sums::{CategorySums, kept_by_reports};
 use self::sums::{Movement, ReportLine};
 use super::reconcile::{ListedTransaction, ReconcileError, payment_name};
 use super::{Direction, PaymentName, Payments, Window};

@@ -68,7 +68,7 @@ pub(super) fn add_order(
         let returned = order.seats.iter().zip(&charges).filter(|(seat, _)| refund.seats.contains(&seat.0));
         let mut returned: Vec<_> =
             returned.map(|(_, charge)| (charge, i128::from(paid_for(charge)))).collect();
-        let back = returned_minor(refund, &returned);
+        let back = returned_minor(order, refund, &returned);
         // An order of form 2 does not tell what was paid for them: then it was as much for each.
         if returned.iter().all(|(_, paid)| *paid == 0) {
             returned.iter_mut().for_each(|(_, paid)| *paid = 1);
@@ -91,6 +91,11 @@ pub(super) fn add_order(
     kept
 }
 
+/// The money that all reports together count as kept of an order.
+pub(crate) fn kept_by_reports(order: &OrderRow) -> i128 {
+    add_order(&mut BTreeMap::new(), order, &(0..u64::MAX))
+}
+
 /// All movements of an order's money at the provider, as the order has them. What came too late and went back is among them.
 pub(super) fn list_movements(order: &OrderRow) -> Vec<Movement> {
     let received = paid_at(order).map(|at_ms| Movement { at_ms, amount_minor: order.amount_minor.into() });
@@ -107,11 +112,16 @@ pub(super) fn list_movements(order: &OrderRow) -> Vec<Movement> {
 }
 
 /// What goes back by a refund, or was taken back by the bank.
-fn returned_minor(refund: &RefundDetails, returned: &[(&ChargeDetails, i128)]) -> i128 {
-    if is_for(refund, RefundReason::DepositReverted) {
-        returned.iter().map(|(_, paid)| paid).sum()
-    } else {
+fn returned_minor(order: &OrderRow, refund: &RefundDetails, returned: &[(&ChargeDetails, i128)]) -> i128 {
+    if !is_for(refund, RefundReason::DepositReverted) {
         refund.amount_minor.into()
+    } else if order.details.charges.is_empty() {
+        // An order of format 2 has no price for each seat. The bank takes all that earlier refunds have left.
+        i128::from(order.amount_minor)
+            - i128::from(order.refunded_minor)
+            - i128::from(order.details.fees_minor)
+    } else {
+        returned.iter().map(|(_, paid)| paid).sum()
     }
 }
 
@@ -127,7 +137,8 @@ fn paid_for(charge: &ChargeDetails) -> i64 {
 fn paid_at(order: &OrderRow) -> Option<u64> {
     let is_paid = !matches!(read_order_state(order), OrderStateName::Paying | OrderStateName::Declined);
     // Money that came late and went back has bought nothing.
-    order.details.paid_at_ms.or((is_paid && !order.details.captured_late).then_some(order.created_at.0))
+    let went_back = order.details.refunds.iter().any(|refund| is_for(refund, RefundReason::LateCapture));
+    order.details.paid_at_ms.or((is_paid && !went_back).then_some(order.created_at.0))
 }
 
 fn completed_refunds(order: &OrderRow) -> impl Iterator<Item = &RefundDetails> {
@@ -259,6 +270,21 @@ mod tests {
         assert_eq!(sums(&order, 0..9), [(String::new(), 3, 3, 250, 0)]);
         order.details.refunds = vec![refund(&[3], 40, "BUYER", 8), refund(&[1, 2], 210, "BUYER", 8)];
         assert_eq!(sums(&order, 0..9), [(String::new(), 3, 3, 250, 0)]);
+    }
+
+    #[test]
+    fn format_2_order_that_was_captured_late_and_kept_its_seats_is_counted() {
+        let mut late = order(Vec::new());
+        late.details = OrderDetails { captured_late: true, ..OrderDetails::default() };
+        assert_eq!(sums(&late, 0..9), [(String::new(), 3, 0, 0, 250)]);
+        assert_eq!(list_movements(&late).iter().map(|movement| movement.amount_minor).sum::<i128>(), 250);
+    }
+
+    #[test]
+    fn format_2_deposit_that_is_reverted_after_a_refund_keeps_nothing() {
+        let mut order = order(vec![refund(&[3], 40, "BUYER", 7), refund(&[1, 2], 0, "DEPOSIT_REVERTED", 8)]);
+        order.details.charges.clear();
+        assert_eq!(kept_by_reports(&order), 0);
     }
 
     #[test]

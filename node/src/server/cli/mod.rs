@@ -1,16 +1,29 @@
 //! The command line.
 
 mod audit;
+mod demo;
 mod reconcile;
 mod serve;
 
 use clap::{Parser, Subcommand};
 
+use earlybird_engine::Form;
+
 use std::process::ExitCode;
+use std::sync::LazyLock;
+
+/// The release on the first line, where scripts look for it, and its storage formats on the second.
+static VERSION: LazyLock<String> = LazyLock::new(|| {
+    let (oldest, newest) = (Form::OLDEST.number(), Form::NEWEST.number());
+    format!(
+        "{}\nreads formats {oldest} to {newest}; writes format {newest}, or an older one with store.form_max",
+        env!("CARGO_PKG_VERSION")
+    )
+});
 
 /// A seat reservation engine for on-sales where far more people than seats press "buy" at once.
 #[derive(Debug, Parser)]
-#[command(name = "earlybird", version, arg_required_else_help = true)]
+#[command(name = "earlybird", version = VERSION.as_str(), arg_required_else_help = true)]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -20,6 +33,9 @@ pub struct Cli {
 enum Command {
     /// Replays the journals of a store that no node uses, and checks what must always hold
     Audit(audit::AuditArgs),
+    /// Sells out an arena on this machine: runs `rush demo` with the same flags
+    #[command(disable_help_flag = true)]
+    Demo(demo::DemoArgs),
     /// Serves: gRPC for frontends, HTTP for metrics and probes
     Serve(serve::ServeArgs),
     /// Compares orders with the payment provider's books, through a node that serves
@@ -32,6 +48,7 @@ impl Cli {
     pub fn run(self) -> ExitCode {
         match self.command {
             Command::Audit(args) => audit::run(&args),
+            Command::Demo(args) => demo::run(&args),
             Command::Reconcile(args) => reconcile::run(&args),
             Command::Serve(args) => serve::run(args),
         }

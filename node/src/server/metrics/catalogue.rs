@@ -156,6 +156,12 @@ fn register_labelled() {
         "kind",
         kinds,
     );
+    register_counters(
+        "earlybird_reconcile_differences_total",
+        "differences that reconciliations found and did not repair, by kind",
+        "kind",
+        kinds,
+    );
     describe_gauge!(
         "earlybird_payment_differences",
         Unit::Count,

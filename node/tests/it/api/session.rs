@@ -101,9 +101,6 @@ async fn every_command_is_answered_as_a_unary_call_is() {
         request_id: request_id(),
         ..Default::default()
     };
-    let by_nobody = v1::RefundOrderRequest { buyer_id: String::new(), ..refund.clone() };
-    let Message::Error(refused) = session.send(Command::RefundOrder(by_nobody)).await else { panic!() };
-    assert_eq!(refused.reason, Reason::InvalidField, "administrators are recorded, but not in sessions");
     let Message::Order(order) = session.send(Command::RefundOrder(refund)).await else { panic!() };
     assert_eq!(order.state(), v1::order::State::Refunded);
     let Message::Hold(released) = session.send(Command::ReleaseHold(release_request(&best))).await else {

@@ -114,6 +114,14 @@ async fn too_much_is_refused_and_what_was_accepted_goes_on() {
 
 /// Asks for pages of seats and reads none of them. Returns the length of a page, too.
 async fn leave_pages_unread(server: &Server) -> (Vec<http::Response<Body>>, usize) {
+    leave_pages_unread_as(server, "application/grpc", "*/*").await
+}
+
+async fn leave_pages_unread_as(
+    server: &Server,
+    content_type: &str,
+    accept: &str,
+) -> (Vec<http::Response<Body>>, usize) {
     catalog(server).import_venue(import("arena", ARENA)).await.expect("a good plan");
     let list =
         v1::ListSeatsRequest { parent: "venues/arena".into(), page_size: 10_000, ..Default::default() };
@@ -125,7 +133,10 @@ async fn leave_pages_unread(server: &Server) -> (Vec<http::Response<Body>>, usiz
     let mut unread = Vec::new();
     for _ in 0..10 {
         let body = Body::new(Full::new(Bytes::from(frame.clone())));
-        unread.push(channel.clone().oneshot(request("Catalog/ListSeats", body)).await.expect("an answer"));
+        let mut request = request("Catalog/ListSeats", body);
+        request.headers_mut().insert("content-type", content_type.parse().expect("a header"));
+        request.headers_mut().insert("accept", accept.parse().expect("a header"));
+        unread.push(channel.clone().oneshot(request).await.expect("an answer"));
     }
     let seats = catalog(server).list_seats(list).await.expect("a page").into_inner();
     (unread, seats.encoded_len())
@@ -136,6 +147,16 @@ async fn what_is_not_read_counts_until_it_is() {
     let server = server().await;
     let (unread, page_bytes) = leave_pages_unread(&server).await;
     until_taken(&server, |bytes| bytes > 9 * page_bytes).await;
+    drop(unread);
+    until_taken(&server, |bytes| bytes == 0).await;
+}
+
+#[tokio::test]
+async fn unread_text_response_counts_with_its_base64_copy() {
+    let server = server().await;
+    let (unread, page_bytes) =
+        leave_pages_unread_as(&server, "application/grpc-web+proto", "application/grpc-web-text").await;
+    until_taken(&server, |bytes| bytes > 22 * page_bytes).await;
     drop(unread);
     until_taken(&server, |bytes| bytes == 0).await;
 }

@@ -10,6 +10,7 @@ mod console;
 mod import;
 mod memory;
 mod metrics;
+mod older_clients;
 mod organisers;
 mod ports;
 mod process;

@@ -60,6 +60,7 @@ pub(super) fn check_spec(
             refunds,
             returns,
             deposit_ttl_ms,
+            extension: None,
         },
         hold_ack_memory: hold_ack == Ok(v1::HoldAck::Memory),
         capacity: layout.capacity() as u32,

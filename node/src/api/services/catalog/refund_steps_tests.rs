@@ -98,6 +98,7 @@ fn sale(refunds: RefundPolicy) -> State {
         refunds,
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
+        extension: None,
     };
     State::new(Arc::new(layout), Arc::new(settings))
 }

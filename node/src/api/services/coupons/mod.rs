@@ -59,6 +59,13 @@ impl Api {
         wire_campaign(&row)
     }
 
+    /// Whether a stored campaign has `--` in its id, but is not confined to the organiser that this would name.
+    async fn predates_organisers(&self, id: &str) -> Result<bool, Problem> {
+        let Some(organiser) = organiser_of_campaign(id) else { return Ok(false) };
+        let terms = self.node.coupons.terms(&id.into()).await?;
+        Ok(terms.is_some_and(|terms| !terms.is_confined_to(organiser)))
+    }
+
     async fn list_campaigns(
         &self,
         caller: &Caller,
@@ -175,7 +182,9 @@ impl Coupons for Services {
         if let Some(campaign) = &mut request.campaign {
             let id = names::campaign("campaign.name", &campaign.name)?.to_owned();
             caller.may_see(&id)?;
-            keep_to_own(&caller, &id, campaign)?;
+            if caller.organiser().is_some() || !self.0.predates_organisers(&id).await? {
+                keep_to_own(&caller, &id, campaign)?;
+            }
         }
         self.0.update_campaign(request).await.map(Response::new)
     }

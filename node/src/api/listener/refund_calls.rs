@@ -1,0 +1,79 @@
+//! Lets an administrator's `Session` make unary calls of `RefundOrder`.
+//!
+//! A session's commands bypass the admin log. Made as a unary call, an administrator's refund is recorded before it is
+//! acknowledged, and also when the client hangs up.
+
+use std::convert::Infallible;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use earlybird_proto::v1;
+use earlybird_proto::v1::orders_client::OrdersClient;
+use http::{Extensions, Request, Response};
+use tonic::Status;
+use tonic::body::Body;
+use tonic::metadata::MetadataMap;
+use tower::Service;
+use tower::util::BoxCloneSyncService;
+
+use crate::api::auth::Caller;
+use crate::cluster::FORWARDED;
+
+const SESSION: &str = "/earlybird.v1.Seating/Session";
+
+/// Calls `RefundOrder` behind the gate, as the caller of a session.
+#[derive(Clone)]
+pub(crate) struct RefundCalls {
+    service: BoxCloneSyncService<Request<Body>, Response<Body>, Infallible>,
+    metadata: MetadataMap,
+    caller: Option<Caller>,
+}
+
+impl RefundCalls {
+    pub(crate) async fn refund_order(
+        self,
+        refund: v1::RefundOrderRequest,
+        timeout: Duration,
+    ) -> Result<v1::Order, Status> {
+        let mut extensions = Extensions::new();
+        if let Some(caller) = self.caller {
+            extensions.insert(caller);
+        }
+        let mut request = tonic::Request::from_parts(self.metadata, extensions, refund);
+        request.set_timeout(timeout);
+        OrdersClient::new(self.service).refund_order(request).await.map(tonic::Response::into_inner)
+    }
+}
+
+/// Gives each session of an administrator its [`RefundCalls`].
+#[derive(Clone)]
+pub(super) struct WithRefundCalls<S>(pub(super) S);
+
+impl<S> Service<Request<Body>> for WithRefundCalls<S>
+where
+    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible> + Clone + Send + Sync + 'static,
+    S::Future: Send + 'static,
+{
+    type Response = Response<Body>;
+    type Error = Infallible;
+    type Future = S::Future;
+
+    fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        self.0.poll_ready(context)
+    }
+
+    fn call(&mut self, mut request: Request<Body>) -> Self::Future {
+        if request.uri().path() == SESSION {
+            let caller = request.extensions().get::<Caller>().cloned();
+            if caller.as_ref().is_none_or(|caller| caller.require_admin().is_ok()) {
+                let mut headers = request.headers().clone();
+                // A node that forwards such a command is of an older release, and has not recorded it.
+                headers.remove(FORWARDED);
+                let (service, metadata) =
+                    (BoxCloneSyncService::new(self.0.clone()), MetadataMap::from_headers(headers));
+                request.extensions_mut().insert(RefundCalls { service, metadata, caller });
+            }
+        }
+        self.0.call(request)
+    }
+}
