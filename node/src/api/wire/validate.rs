@@ -155,7 +155,7 @@ pub fn display_name(field: &'static str, name: &str) -> Result<(), Problem> {
 /// # Errors
 /// `INVALID_FIELD` for `field` when there is none of that code.
 pub fn currency_code(field: &'static str, code: &str) -> Result<(), Problem> {
-    if code.len() != 3 || iso_currency::Currency::from_code(code).is_none() {
+    if earlybird_text::money::currency_decimals(code).is_none() {
         return Err(Problem::invalid_field(field, "must be an ISO 4217 code such as KRW"));
     }
     Ok(())

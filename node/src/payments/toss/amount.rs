@@ -1,6 +1,6 @@
 //! Converts amounts: this server counts in minor units, the provider in units of the currency. 10.50 dollars are 1,050 here.
 
-use iso_currency::Currency;
+use earlybird_text::money::currency_decimals;
 use serde_json::Number;
 
 /// 2^53: beyond it not every whole number has a floating-point form.
@@ -8,7 +8,7 @@ const EXACT_MAX: f64 = 9_007_199_254_740_992.0;
 
 /// Ten to the power of the currency's decimals; none for a currency that is not known.
 fn minor_per_unit(currency: &str) -> Option<i64> {
-    10_i64.checked_pow(Currency::from_code(currency)?.exponent().unwrap_or(0).into())
+    10_i64.checked_pow(currency_decimals(currency)?)
 }
 
 /// The provider's amount in minor units; none when it is not a whole number of them, or too large.

@@ -1,0 +1,1 @@
+//! Imports seating plans.

@@ -1,0 +1,1 @@
+//! Reads tables from CSV and xlsx files as spreadsheets save them.

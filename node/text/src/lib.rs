@@ -1,0 +1,5 @@
+//! Text as people type and save it. The server and `earlybirdctl` share these rules.
+
+pub mod encoding;
+pub mod money;
+pub mod names;

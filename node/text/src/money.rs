@@ -1,0 +1,116 @@
+//! Amounts of money in major units, as people and spreadsheets write them. The decimals of a currency come from ISO 4217.
+
+use iso_currency::Currency;
+
+/// Why a text is not an amount.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum AmountError {
+    #[error("{0:?} is not an ISO 4217 currency code")]
+    Currency(String),
+    #[error("{0:?} is not an amount; write digits with an optional decimal point, such as 1250 or 25.50")]
+    Syntax(String),
+    #[error("{text:?} has too many decimals: {currency} has {decimals}")]
+    Decimals { text: String, currency: String, decimals: u32 },
+    #[error("{0:?} is too large")]
+    TooLarge(String),
+}
+
+/// The number of decimals of a currency; none for an unknown code. Units without a minor unit, such as gold, have 0.
+#[must_use]
+pub fn currency_decimals(currency: &str) -> Option<u32> {
+    Some(Currency::from_code(currency)?.exponent().unwrap_or(0).into())
+}
+
+/// Every currency code with its decimals, in alphabetical order.
+pub fn all_currencies() -> impl Iterator<Item = (String, u32)> {
+    let letters = || 'A'..='Z';
+    let codes = letters()
+        .flat_map(move |a| letters().flat_map(move |b| letters().map(move |c| String::from_iter([a, b, c]))));
+    codes.filter_map(|code| currency_decimals(&code).map(|decimals| (code, decimals)))
+}
+
+/// An amount in major units, with all its decimals and no grouping: 2550 in USD is `25.50`. An unknown currency has no
+/// decimals.
+#[must_use]
+pub fn format_amount(amount_minor: impl Into<i128>, currency: &str) -> String {
+    let (amount_minor, decimals) = (amount_minor.into(), currency_decimals(currency).unwrap_or(0));
+    if decimals == 0 {
+        return amount_minor.to_string();
+    }
+    let (sign, size, unit) =
+        (if amount_minor < 0 { "-" } else { "" }, amount_minor.unsigned_abs(), 10_u128.pow(decimals));
+    format!("{sign}{}.{:02$}", size / unit, size % unit, decimals as usize)
+}
+
+/// The reverse of [`format_amount`]. Grouping is refused, because `1,250` and `1.250` differ between countries.
+///
+/// # Errors
+/// See [`AmountError`].
+pub fn parse_amount(text: &str, currency: &str) -> Result<i64, AmountError> {
+    let decimals = currency_decimals(currency).ok_or_else(|| AmountError::Currency(currency.to_owned()))?;
+    let trimmed = text.trim();
+    let (sign, digits) = trimmed.strip_prefix('-').map_or(("", trimmed), |digits| ("-", digits));
+    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+    if whole.is_empty() || !whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit()) {
+        return Err(AmountError::Syntax(text.to_owned()));
+    }
+    if fraction.len() > decimals as usize {
+        return Err(AmountError::Decimals { text: text.to_owned(), currency: currency.to_owned(), decimals });
+    }
+    format!("{sign}{whole}{fraction:0<0$}", decimals as usize)
+        .parse()
+        .map_err(|_| AmountError::TooLarge(text.to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn amounts_have_the_decimals_of_iso_4217() {
+        for (minor, currency, text) in [
+            (2_550, "USD", "25.50"),
+            (-5, "EUR", "-0.05"),
+            (50_000_000, "IDR", "500000.00"),
+            (99_000, "KRW", "99000"),
+            (1_005, "KWD", "1.005"),
+        ] {
+            assert_eq!(format_amount(minor, currency), text);
+        }
+        assert_eq!(parse_amount(" 600000 ", "IDR"), Ok(60_000_000));
+        assert_eq!(parse_amount("25.5", "USD"), Ok(2_550));
+    }
+
+    #[test]
+    fn every_currency_round_trips() {
+        assert!(all_currencies().count() > 150);
+        let mut state = 36_i64;
+        for (currency, _) in all_currencies() {
+            let drawn = (0..64).map(|shift| {
+                state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+                state >> shift
+            });
+            for minor in drawn.chain([0, i64::MIN, i64::MAX]) {
+                assert_eq!(
+                    parse_amount(&format_amount(minor, &currency), &currency),
+                    Ok(minor),
+                    "{currency}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn ambiguous_or_impossible_amount_is_refused() {
+        for (text, currency, cause) in [
+            ("1,250", "USD", "not an amount"),
+            ("", "USD", "not an amount"),
+            ("1.250", "EUR", "EUR has 2"),
+            ("99.000", "KRW", "KRW has 0"),
+            ("99999999999999999999", "KRW", "too large"),
+            ("1", "WON", "ISO 4217"),
+        ] {
+            assert!(parse_amount(text, currency).unwrap_err().to_string().contains(cause), "{text}");
+        }
+    }
+}
