@@ -976,10 +976,10 @@ pub struct ShowDate {
     /// ISO 4217 code of the prices.
     #[prost(string, tag = "5")]
     pub currency_code: ::prost::alloc::string::String,
-    /// What a seat of the cheapest category costs, in minor units.
+    /// The price of the cheapest seat, in minor units. `seat_prices` count; categories without seats do not.
     #[prost(int64, tag = "6")]
     pub price_min_minor: i64,
-    /// What a seat of the dearest category costs, in minor units.
+    /// The price of the most expensive seat, in minor units.
     #[prost(int64, tag = "7")]
     pub price_max_minor: i64,
     /// How many seats are free. Until somebody has looked at a performance that was at rest when it came to a show, seats that are out of the
@@ -1046,17 +1046,17 @@ pub struct DeleteShowResponse {}
 /// Request of `SearchShows`. What is not set is any.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SearchShowsRequest {
-    /// Words that are all in `title`, `artist` or `genre`, as wholes or parts, in small or capital letters; at most 200 characters, of which
-    /// the first ten words count. In Korean, spaces do not count.
+    /// Words that are all in `title`, `artist` or `genre`, as wholes or parts; at most 200 characters, of which the first ten words count.
+    /// Letter case, accents and character width are ignored, and so are spaces in Korean.
     #[prost(string, tag = "1")]
     pub text: ::prost::alloc::string::String,
     /// Words that are all in the name of the venue, as for `text`.
     #[prost(string, tag = "2")]
     pub place: ::prost::alloc::string::String,
-    /// Only shows of this genre, in small or capital letters.
+    /// Only shows of this genre. Letter case, accents and character width are ignored.
     #[prost(string, tag = "3")]
     pub genre: ::prost::alloc::string::String,
-    /// Only shows of this organiser, in small or capital letters.
+    /// Only shows of this organiser, compared as `genre` is.
     #[prost(string, tag = "4")]
     pub organiser: ::prost::alloc::string::String,
     /// Only dates at or after this time; when not set, those that are to come.
@@ -2237,8 +2237,8 @@ pub struct ListOrdersRequest {
     /// Only orders that are in one of these states; all when empty.
     #[prost(enumeration = "order::State", repeated, tag = "7")]
     pub states: ::prost::alloc::vec::Vec<i32>,
-    /// Only orders with this text in `buyer_id`, `payment_key` or the `{performance}`, in small or capital letters; at most 200
-    /// characters.
+    /// Only orders with this text in `buyer_id`, `payment_key` or the `{performance}`; at most 200 characters. Letter case, accents and
+    /// character width are ignored.
     #[prost(string, tag = "8")]
     pub text: ::prost::alloc::string::String,
     /// Whether the oldest come first, and not the newest.
@@ -4205,10 +4205,10 @@ pub mod admin_client {
 /// A member.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Member {
-    /// The buyer's id: 1 to 64 bytes, no control characters.
+    /// The buyer's id: 1 to 64 bytes, without control characters, a byte order mark, or spaces or invisible characters around it.
     #[prost(string, tag = "1")]
     pub member_id: ::prost::alloc::string::String,
-    /// The grade that presales name, such as `vip`: at most 32 bytes, kept in lower case. Empty for none.
+    /// The grade that presales name, such as `vip`: at most 32 bytes, kept trimmed and in lower case. Empty for none.
     #[prost(string, tag = "2")]
     pub grade: ::prost::alloc::string::String,
     /// The date of birth, such as `2004-02-29`. Empty if it is not known.
