@@ -20,7 +20,8 @@ use tracing_subscriber::prelude::*;
 /// `POST /sim/down?for_ms=…` takes it away for a while, `POST /sim/payments/{key}/deposit` and `/revert` play the bank.
 ///
 /// A payment key chooses its own fate, too: `sim.REJECT_CARD_PAYMENT.x` is declined, `sim.silent-done.x` captured without an
-/// answer, `sim.cancel-PROVIDER_ERROR-2.x` has two refunds fail, `sim.virtual-account.x` waits for a deposit.
+/// answer, `sim.cancel-PROVIDER_ERROR-2.x` has two refunds fail, `sim.virtual-account.x` waits for a deposit. Payments are in
+/// won, unless the key begins with `sim.USD.` or `sim.JPY.`.
 #[derive(Debug, Parser)]
 #[command(name = "toss-sim", version)]
 pub(crate) struct Arguments {

@@ -4,8 +4,9 @@
 //! idempotency keys, virtual accounts and webhooks. It goes wrong as the provider may, by chance ([`Behaviour`]) or on
 //! demand ([`fault::directive`]); and it has books that can be compared with the shop's to the last unit.
 //!
-//! Amounts are whole units of a currency without decimals, such as KRW.
+//! The provider's API has amounts in major units ([`amount`]). The books under `/sim/ledger` have minor units.
 
+pub mod amount;
 pub mod answer;
 mod api;
 pub mod code;

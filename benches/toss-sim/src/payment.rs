@@ -3,8 +3,12 @@
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 
+use crate::amount::Amount;
 use crate::code::ErrorCode;
 use crate::ids::{OrderId, PaymentKey, TransactionKey};
+
+/// The currencies that the provider takes. The first is the default.
+pub const CURRENCIES: [&str; 3] = ["KRW", "USD", "JPY"];
 
 /// Where a payment is in its life.
 ///
@@ -61,9 +65,9 @@ pub struct Payment {
     pub method: Method,
     pub status: Status,
     /// What was asked for, in units of the currency.
-    pub total_amount: i64,
+    pub total_amount: Amount,
     /// What of it has not gone back.
-    pub balance_amount: i64,
+    pub balance_amount: Amount,
     /// When the buyer opened the window.
     #[serde(with = "time::serde::rfc3339")]
     pub requested_at: OffsetDateTime,
@@ -122,13 +126,13 @@ pub struct Cancel {
     pub transaction_key: TransactionKey,
     /// Why, in the shop's words.
     pub cancel_reason: String,
-    pub cancel_amount: i64,
+    pub cancel_amount: Amount,
     #[serde(with = "time::serde::rfc3339")]
     pub canceled_at: OffsetDateTime,
     /// Whether it has arrived.
     pub cancel_status: CancelStatus,
     /// What can still go back after it.
-    pub refundable_amount: i64,
+    pub refundable_amount: Amount,
 }
 
 /// Why a payment was declined.
@@ -159,7 +163,7 @@ pub struct Transaction {
     /// ISO 4217 code.
     pub currency: String,
     /// How much was moved; negative when it went back.
-    pub amount: i64,
+    pub amount: Amount,
 }
 
 impl Payment {
@@ -170,15 +174,20 @@ impl Payment {
             || (self.status == Status::Canceled && self.approved_at.is_some())
     }
 
-    /// What was captured, whether or not it went back since.
+    /// What was captured, in minor units, whether or not it went back since.
     #[must_use]
     pub fn captured_amount(&self) -> i64 {
-        if self.is_captured() { self.total_amount } else { 0 }
+        self.minor_if_captured(self.total_amount)
     }
 
     /// What of that went back.
     #[must_use]
     pub fn refunded_amount(&self) -> i64 {
-        if self.is_captured() { self.total_amount - self.balance_amount } else { 0 }
+        self.minor_if_captured(self.total_amount - self.balance_amount)
+    }
+
+    /// The ledger refuses amounts that are no whole number of minor units.
+    fn minor_if_captured(&self, amount: Amount) -> i64 {
+        amount.to_minor(&self.currency).filter(|_| self.is_captured()).unwrap_or(0)
     }
 }

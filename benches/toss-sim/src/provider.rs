@@ -22,7 +22,7 @@ use crate::fault::{Attempts, Behaviour, Fault, Luck, Operation};
 use crate::idempotency::{Claim, IdempotencyKeys, KeptAnswer, Scope};
 use crate::ids::{OrderId, PaymentKey};
 use crate::ledger::{CancelRequest, ConfirmRequest, Ledger, Lives, Session, Window};
-use crate::payment::{Method, Payment, Transaction};
+use crate::payment::{CURRENCIES, Method, Payment, Transaction};
 use crate::time::now;
 use crate::webhook::{Event, Webhooks};
 
@@ -202,7 +202,8 @@ impl Provider {
         }
         let directives = Directives::of(&request.payment_key);
         let method = if directives.is_virtual_account { Method::VirtualAccount } else { Method::Card };
-        self.ledger.lock().open_unless_known(request, method, now())
+        let currency = directives.currency.unwrap_or(CURRENCIES[0]);
+        self.ledger.lock().open_unless_known(request, method, currency, now())
     }
 
     fn draw_fate(&self, operation: Operation, payment: &PaymentKey) -> Fate {

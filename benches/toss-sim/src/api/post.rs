@@ -7,6 +7,7 @@ use http::{HeaderMap, Uri};
 use serde::de::DeserializeOwned;
 
 use super::{Shop, auth, show_outcome};
+use crate::amount::Amount;
 use crate::answer::{Answer, Outcome};
 use crate::code::ErrorCode;
 use crate::idempotency::Scope;
@@ -28,7 +29,8 @@ pub(super) async fn confirm(
     body: Bytes,
 ) -> Response {
     let order = parse::<ConfirmRequest>(&body).and_then(|request| {
-        let is_valid = request.payment_key.is_valid() && request.order_id.is_valid() && request.amount > 0;
+        let is_valid =
+            request.payment_key.is_valid() && request.order_id.is_valid() && request.amount > Amount::ZERO;
         if is_valid { Ok(Order::Confirm(request)) } else { Err(ErrorCode::INVALID_REQUEST) }
     });
     answer_post(&shop, &hangup, &uri, &headers, order).await

@@ -7,6 +7,7 @@
 //!  sim.cancel-reset-done.8c1f            the first refund is done, and its connection reset
 //!  sim.silent-late-500.8c1f              no answer; captured half a second later
 //!  sim.virtual-account.8c1f              paid into a virtual account
+//!  sim.USD.8c1f                          paid in dollars, not in won; also `JPY`
 //!  sim.delay-1500.8c1f                   every call takes 1.5 s
 //! ```
 //!
@@ -18,6 +19,7 @@ use std::time::Duration;
 use super::{Fault, Operation};
 use crate::code::ErrorCode;
 use crate::ids::PaymentKey;
+use crate::payment::CURRENCIES;
 
 /// What begins a key that has directives.
 const START: &str = "sim.";
@@ -29,6 +31,8 @@ const TIME_MS_MAX: u64 = 600_000;
 pub struct Directives {
     /// Whether it is paid into a virtual account.
     pub is_virtual_account: bool,
+    /// The currency that the buyer has paid in, if the key names one.
+    pub currency: Option<&'static str>,
     /// How long every call takes, if that is said.
     pub delay: Option<Duration>,
     faults: Vec<Directive>,
@@ -50,6 +54,8 @@ impl Directives {
         for step in steps.split('.') {
             if step == "virtual-account" {
                 directives.is_virtual_account = true;
+            } else if let Some(currency) = CURRENCIES.into_iter().find(|currency| *currency == step) {
+                directives.currency = Some(currency);
             } else if let Some(delay) = step.strip_prefix("delay-").and_then(milliseconds) {
                 directives.delay = Some(delay);
             } else if let Some(directive) = Directive::parse(step) {

@@ -4,6 +4,7 @@ use serde::Deserialize;
 use time::OffsetDateTime;
 
 use super::{Ledger, Lives};
+use crate::amount::Amount;
 use crate::code::ErrorCode;
 use crate::ids::{PaymentKey, TransactionKey};
 use crate::payment::{Cancel, CancelStatus, Method, Payment, Status};
@@ -22,7 +23,7 @@ const HOLDER_CHARS_MAX: usize = 60;
 pub struct CancelRequest {
     pub cancel_reason: String,
     /// How much, in units of the currency; none is all that is left.
-    pub cancel_amount: Option<i64>,
+    pub cancel_amount: Option<Amount>,
     /// Where a deposit goes back to.
     pub refund_receive_account: Option<RefundAccount>,
 }
@@ -77,7 +78,8 @@ impl Ledger {
             return Err(ErrorCode::INVALID_REFUND_ACCOUNT_INFO);
         }
         let amount = request.cancel_amount.unwrap_or(payment.balance_amount);
-        if amount <= 0 || amount > payment.balance_amount {
+        let is_payable = amount.to_minor(&payment.currency).is_some_and(|minor| minor > 0);
+        if !is_payable || amount > payment.balance_amount {
             return Err(ErrorCode::NOT_CANCELABLE_AMOUNT);
         }
         Ok(self.give_back(payment, amount, &request.cancel_reason, now, lives))
@@ -94,14 +96,14 @@ impl Ledger {
             return Err(ErrorCode::NOT_ALLOWED_PARTIAL_REFUND_WAITING_DEPOSIT);
         }
         payment.status = Status::Canceled;
-        payment.balance_amount = 0;
+        payment.balance_amount = Amount::ZERO;
         let cancel = Cancel {
             transaction_key: TransactionKey::from(format!("closed-{}", payment.payment_key).as_str()),
             cancel_reason: request.cancel_reason.clone(),
             cancel_amount: payment.total_amount,
             canceled_at: shown(now),
             cancel_status: CancelStatus::Done,
-            refundable_amount: 0,
+            refundable_amount: Amount::ZERO,
         };
         payment.cancels.get_or_insert_default().push(cancel);
         Ok(self.record_payment(payment, None))
@@ -110,13 +112,14 @@ impl Ledger {
     fn give_back(
         &mut self,
         mut payment: Payment,
-        amount: i64,
+        amount: Amount,
         reason: &str,
         now: OffsetDateTime,
         lives: &Lives,
     ) -> &Payment {
-        payment.balance_amount -= amount;
-        payment.status = if payment.balance_amount == 0 { Status::Canceled } else { Status::PartialCanceled };
+        payment.balance_amount = payment.balance_amount - amount;
+        payment.status =
+            if payment.balance_amount == Amount::ZERO { Status::Canceled } else { Status::PartialCanceled };
         let transaction = self.make_transaction(&mut payment, -amount, now);
         let is_there = lives.cancel_takes.is_zero();
         let cancel = Cancel {
@@ -147,6 +150,7 @@ mod tests {
 
     fn check(ledger: &mut Ledger, amount: Option<i64>, expected: Result<(Status, i64), ErrorCode>) {
         let result = ledger.cancel(&key("key-1"), &cancellation(amount), true, moment(1), &LIVES);
+        let expected = expected.map(|(status, balance)| (status, Amount::from(balance)));
         assert_eq!(result.map(|payment| (payment.status, payment.balance_amount)), expected, "{amount:?}");
     }
 
@@ -162,8 +166,14 @@ mod tests {
         check(&mut ledger, None, Err(ErrorCode::ALREADY_CANCELED_PAYMENT));
         let payment = ledger.by_key(&key("key-1"), moment(1), &LIVES).expect("a payment");
         let cancels = payment.cancels.as_ref().expect("cancels");
-        assert_eq!(cancels.iter().map(|cancel| cancel.cancel_amount).collect::<Vec<_>>(), [30, 50, 20]);
-        assert_eq!(cancels.iter().map(|cancel| cancel.refundable_amount).collect::<Vec<_>>(), [70, 20, 0]);
+        assert_eq!(
+            cancels.iter().map(|cancel| cancel.cancel_amount).collect::<Vec<_>>(),
+            [30, 50, 20].map(Amount::from)
+        );
+        assert_eq!(
+            cancels.iter().map(|cancel| cancel.refundable_amount).collect::<Vec<_>>(),
+            [70, 20, 0].map(Amount::from)
+        );
         let totals = ledger.totals();
         assert_eq!((totals.captured_amount, totals.refunded_amount, totals.balance_amount), (100, 100, 0));
     }

@@ -3,8 +3,8 @@
 use serde::Deserialize;
 use time::OffsetDateTime;
 
-use super::session::won;
 use super::{Ledger, Lives, Session};
+use crate::amount::Amount;
 use crate::code::ErrorCode;
 use crate::ids::{OrderId, PaymentKey};
 use crate::payment::{Failure, Method, Payment, Status, VirtualAccount};
@@ -17,7 +17,7 @@ pub struct ConfirmRequest {
     pub payment_key: PaymentKey,
     pub order_id: OrderId,
     /// What the shop believes it costs, in units of the currency.
-    pub amount: i64,
+    pub amount: Amount,
 }
 
 impl Ledger {
@@ -29,6 +29,7 @@ impl Ledger {
         &mut self,
         request: &ConfirmRequest,
         method: Method,
+        currency: &str,
         now: OffsetDateTime,
     ) -> Result<(), ErrorCode> {
         if self.payments.contains_key(&request.payment_key) {
@@ -38,7 +39,7 @@ impl Ledger {
             payment_key: request.payment_key.clone(),
             order_id: request.order_id.clone(),
             amount: request.amount,
-            currency: won(),
+            currency: currency.to_owned(),
             method,
             is_authenticated: true,
         };
@@ -132,7 +133,7 @@ mod tests {
         assert_eq!(ledger.totals().captured_amount, 100);
         let shown = ledger.by_order(&order("order-1"), moment(5), &LIVES).expect("a payment");
         assert_eq!(shown.payment_key, key("key-1"), "the captured one");
-        assert_eq!(shown.balance_amount, 100);
+        assert_eq!(shown.balance_amount, Amount::from(100));
     }
 
     #[test]

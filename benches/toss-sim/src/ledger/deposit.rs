@@ -97,7 +97,7 @@ mod tests {
         let closed = ledger.cancel(&key("key-1"), &cancellation(None), true, moment(1), &LIVES);
         let closed = closed.expect("closed");
         assert_eq!(closed.status, Status::Canceled);
-        assert_eq!(closed.cancels.as_ref().map(|cancels| cancels[0].cancel_amount), Some(100));
+        assert_eq!(closed.cancels.as_ref().map(|cancels| cancels[0].cancel_amount), Some(100.into()));
         assert!(ledger.deposit(&key("key-1"), moment(2), &LIVES).is_err());
         assert_eq!(ledger.totals().captured_amount, 0);
     }

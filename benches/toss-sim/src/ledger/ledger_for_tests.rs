@@ -32,7 +32,7 @@ pub(super) fn session(payment_key: &str, order_id: &str, amount: i64) -> Session
     Session {
         payment_key: key(payment_key),
         order_id: order(order_id),
-        amount,
+        amount: amount.into(),
         currency: "KRW".to_owned(),
         method: Method::Card,
         is_authenticated: true,
@@ -48,9 +48,10 @@ pub(super) fn ledger_with(sessions: &[Session]) -> Ledger {
 }
 
 pub(super) fn confirmation(payment_key: &str, order_id: &str, amount: i64) -> ConfirmRequest {
-    ConfirmRequest { payment_key: key(payment_key), order_id: order(order_id), amount }
+    ConfirmRequest { payment_key: key(payment_key), order_id: order(order_id), amount: amount.into() }
 }
 
 pub(super) fn cancellation(cancel_amount: Option<i64>) -> CancelRequest {
+    let cancel_amount = cancel_amount.map(Into::into);
     CancelRequest { cancel_reason: "cannot come".to_owned(), cancel_amount, refund_receive_account: None }
 }

@@ -19,6 +19,7 @@ use std::path::Path;
 use foldhash::HashMap;
 use time::OffsetDateTime;
 
+use crate::amount::Amount;
 use crate::idempotency::KeptAnswer;
 use crate::ids::{OrderId, PaymentKey, TransactionKey};
 use crate::payment::{Cancel, CancelStatus, Payment, Status, Transaction};
@@ -115,7 +116,7 @@ impl Ledger {
     }
 
     /// Money moved: `payment` is as it is afterwards.
-    fn make_transaction(&self, payment: &mut Payment, amount: i64, now: OffsetDateTime) -> Transaction {
+    fn make_transaction(&self, payment: &mut Payment, amount: Amount, now: OffsetDateTime) -> Transaction {
         let key = TransactionKey::from(format!("txsim{:010}", self.transactions.len() + 1).as_str());
         payment.last_transaction_key = Some(key.clone());
         Transaction {

@@ -5,9 +5,10 @@ use time::OffsetDateTime;
 use uuid::Uuid;
 
 use super::Ledger;
+use crate::amount::Amount;
 use crate::code::ErrorCode;
 use crate::ids::{OrderId, PaymentKey};
-use crate::payment::{Method, Payment, Receipt, Status};
+use crate::payment::{CURRENCIES, Method, Payment, Receipt, Status};
 use crate::time::shown;
 
 /// Name of the shop.
@@ -22,7 +23,7 @@ pub struct Session {
     pub payment_key: PaymentKey,
     pub order_id: OrderId,
     /// What it costs, in units of the currency.
-    pub amount: i64,
+    pub amount: Amount,
     /// ISO 4217 code.
     #[serde(default = "won")]
     pub currency: String,
@@ -33,8 +34,8 @@ pub struct Session {
     pub is_authenticated: bool,
 }
 
-pub(super) fn won() -> String {
-    "KRW".to_owned()
+fn won() -> String {
+    CURRENCIES[0].to_owned()
 }
 
 fn yes() -> bool {
@@ -48,7 +49,8 @@ impl Ledger {
     /// [`ErrorCode::INVALID_REQUEST`] when a field has a wrong form, [`ErrorCode::ALREADY_PROCESSED_PAYMENT`] when there is
     /// a payment of this key.
     pub fn open(&mut self, session: Session, now: OffsetDateTime) -> Result<&Payment, ErrorCode> {
-        if !session.payment_key.is_valid() || !session.order_id.is_valid() || session.amount <= 0 {
+        let is_payable = session.amount.to_minor(&session.currency).is_some_and(|minor| minor > 0);
+        if !session.payment_key.is_valid() || !session.order_id.is_valid() || !is_payable {
             return Err(ErrorCode::INVALID_REQUEST);
         }
         if self.payments.contains_key(&session.payment_key) {

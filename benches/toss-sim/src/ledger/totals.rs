@@ -6,7 +6,7 @@ use super::Ledger;
 use crate::ids::{OrderId, PaymentKey};
 use crate::payment::{Payment, Status};
 
-/// Sums over payments. Amounts are in units of the currency.
+/// Sums over payments. Amounts are in minor units, such as won or cents, of whichever currency each payment has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Totals {
     /// Payments that were ever opened.
@@ -33,7 +33,7 @@ pub struct Line {
     pub order_id: OrderId,
     pub payment_key: PaymentKey,
     pub status: Status,
-    /// What was captured, in units of the currency.
+    /// What was captured, in minor units.
     pub captured_amount: i64,
     /// What of that went back.
     pub refunded_amount: i64,

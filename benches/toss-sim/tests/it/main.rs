@@ -2,6 +2,7 @@
 
 mod cancels;
 mod confirms;
+mod currencies;
 mod faults;
 mod idempotency;
 mod load;
