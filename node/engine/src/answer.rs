@@ -15,7 +15,7 @@ pub enum Answer {
         /// Whether best available chose the seats, and if so whether they are side by side.
         together: Option<bool>,
     },
-    /// A hold lives longer.
+    /// A hold lives longer, before format 9. While holds wait, the deadline is in [`crate::State::hold_time`].
     Extended { hold: HoldId, seats: Seats, deadline: Timestamp },
     /// A hold was given back.
     Released {
@@ -49,4 +49,6 @@ pub enum Answer {
     Unblocked,
     /// What a timer, a payment provider or an administrator told was noted.
     Done,
+    /// A hold lives longer. From format 9 on, the answer has all that the reply needs, so a retry does not depend on the state.
+    ExtendedUntil { hold: HoldId, seats: Seats, expires_at: Timestamp, is_offer: bool },
 }

@@ -235,6 +235,12 @@ pub enum Event {
     },
     /// Orders that were declined long ago leave the memory, by number. From form 6 on.
     OrdersForgotten { orders: Box<[OrderId]> },
+    /// The virtual account is to be closed. The order is PAYING until the provider has answered. From format 9 on.
+    DepositCancelled {
+        order: OrderId,
+        /// Why, in the caller's words; may be empty.
+        note: Box<str>,
+    },
 }
 
 /// How it came that a waiter was drawn.
@@ -365,6 +371,7 @@ impl Event {
             Self::RestEnded { .. } => "rest_ended",
             Self::SettlementAwaited { .. } => "settlement_awaited",
             Self::OrdersForgotten { .. } => "orders_forgotten",
+            Self::DepositCancelled { .. } => "deposit_cancelled",
         }
     }
 }

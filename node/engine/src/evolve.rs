@@ -34,6 +34,7 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     for other in others {
         apply(other, Found::default());
     }
+    state.has_withheld_offers |= entry.extension.as_ref().is_some_and(|extension| extension.withholds_offers);
     let limits = state.settings().limits;
     // From form 4 on requests are forgotten only at a later request, at the end of the sale, and with orders that their answers may name.
     let forgets_requests = matches!(asked_for, Event::RequestsForgotten | Event::OrdersForgotten { .. });
@@ -91,6 +92,7 @@ impl Application<'_> {
                 self.payment_begun(*order, *hold, *amount_minor, payment_key, coupon.as_ref(), charges)
             }
             Event::DepositAwaited { order, deadline } => self.deposit_awaited(*order, *deadline),
+            Event::DepositCancelled { order, .. } => self.deposit_cancelled(*order),
             Event::SettlementAwaited { order, deadline } => self.settlement_awaited(*order, *deadline),
             Event::PaymentConfirmed { order, receipt } => self.payment_confirmed(*order, receipt),
             Event::PaymentDeclined { order, reason, freed } => self.payment_declined(*order, reason, *freed),
@@ -147,18 +149,22 @@ impl Application<'_> {
                 self.sale_resumed();
                 Answer::Done
             }
-            Event::TermsChanged { terms } => {
-                let last_hold = HoldId(self.state.holds.accepted());
-                let last_order = self.state.orders.last_id();
-                let limit = self.state.settings().limits.seats_per_buyer_max;
-                self.state.terms_in_force.change(terms.settings.clone(), last_hold, last_order);
-                if limit != terms.settings.limits.seats_per_buyer_max {
-                    self.state.sort_all_lots();
-                }
-                self.state.terms = Some(Arc::new(Terms::clone(terms)));
-                Answer::Done
-            }
+            Event::TermsChanged { terms } => self.terms_changed(terms),
         }
+    }
+
+    fn terms_changed(&mut self, terms: &Terms) -> Answer {
+        let last_hold = HoldId(self.state.holds.accepted());
+        let last_order = self.state.orders.last_id();
+        let limit = self.state.settings().limits.seats_per_buyer_max;
+        self.state.terms_in_force.change(terms.settings.clone(), last_hold, last_order);
+        if limit != terms.settings.limits.seats_per_buyer_max {
+            self.state.sort_all_lots();
+        }
+        self.state.terms = Some(Arc::new(terms.clone()));
+        // The same entry makes the withheld offers, or withholds them again.
+        self.state.has_withheld_offers = false;
+        Answer::Done
     }
 
     /// FREE → HELD.
@@ -192,7 +198,16 @@ impl Application<'_> {
         let hold = self.state.holds.get_mut(slot);
         hold.deadline = deadline;
         hold.extensions += 1;
-        Answer::Extended { hold: id, seats: hold.seats.clone(), deadline }
+        let (seats, is_offer) = (hold.seats.clone(), hold.is_offer);
+        if self.state.form < Form::V9 {
+            return Answer::Extended { hold: id, seats, deadline };
+        }
+        Answer::ExtendedUntil {
+            hold: id,
+            seats,
+            expires_at: self.state.lapses_at(self.at, deadline),
+            is_offer,
+        }
     }
 
     /// HELD → FREE.

@@ -13,11 +13,29 @@ use prost::Message;
 
 /// Fields of a journal entry and of its events.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct EntryExtension {}
+pub struct EntryExtension {
+    /// The sale is over, so the entry leaves a seat free that a waiter would have been offered.
+    #[prost(bool, tag = "1")]
+    pub withholds_offers: bool,
+    /// By how much the entry's time was ahead of the true time. Set only if the sale is over by the first and open by the second.
+    #[prost(uint64, tag = "2")]
+    pub clock_lead_ms: u64,
+    /// How long the time of holds has stood still in the current pause. Set for offers, extensions and the end of the pause, because
+    /// the change feed reads each entry without the state.
+    #[prost(uint64, tag = "3")]
+    pub holds_waited_ms: u64,
+}
 
 /// Fields of a snapshot.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct SnapshotExtension {}
+pub struct SnapshotExtension {
+    /// Whether an entry has withheld offers since the terms last changed.
+    #[prost(bool, tag = "1")]
+    pub has_withheld_offers: bool,
+    /// The orders whose deposits were cancelled, ascending.
+    #[prost(uint64, repeated, tag = "2")]
+    pub cancelled_deposits: Vec<u64>,
+}
 
 /// Fields of [`crate::Settings`], in every record that stores them.
 #[derive(Clone, PartialEq, Eq, Message)]

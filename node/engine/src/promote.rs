@@ -12,6 +12,8 @@
 //!
 //! A waiter is eligible while they have fewer seats than `seats_per_buyer_max`. Waiters who are not are passed over and
 //! keep their place. Between entries, therefore, nobody who waits for a free seat is eligible (I7).
+//!
+//! `commands/sale_end.rs` removes the offers again once the last phase has closed.
 
 use foldhash::fast::FixedState;
 use hashbrown::{HashMap, HashSet};

@@ -47,6 +47,9 @@ impl State {
         if let RefundBy::Buyer(buyer) = by {
             require_holder(&self.buyers.get(order.buyer).name, buyer)?;
         }
+        if let (OrderStateName::Paying, Some(deadline)) = (order.state, order.deposit_deadline) {
+            return Err(Rejection::DepositAwaited { deadline });
+        }
         if order.state != OrderStateName::Paid {
             return Err(Rejection::OrderState(order.state));
         }

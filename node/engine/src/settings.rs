@@ -1,5 +1,6 @@
 //! What a performance is configured with: phases, limits and prices.
 
+use earlybird_text::names::find_name;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -113,6 +114,12 @@ impl Settings {
         found.price_minor_by_category.get(category).copied()?
     }
 
+    /// Whether the last phase has closed.
+    #[must_use]
+    pub fn is_sale_over(&self, now: Timestamp) -> bool {
+        self.phases.last().is_none_or(|phase| phase.closes_at <= now)
+    }
+
     /// When the last presale ends, if there is one: from then on nobody is asked for a grade.
     #[must_use]
     pub fn presales_end(&self) -> Option<Timestamp> {
@@ -172,7 +179,7 @@ impl Audience {
     fn admits(&self, grade: Option<&Grade>) -> bool {
         match self {
             Self::General => true,
-            Self::Presale(members) => grade.is_some_and(|grade| members.contains(grade)),
+            Self::Presale(members) => grade.is_some_and(|grade| find_name(members, &grade.0).is_some()),
         }
     }
 }

@@ -183,8 +183,17 @@ impl State {
             past_terms: self.terms_in_force.past.iter().map(|past| PastTerms::clone(past)).collect(),
             is_deleted: self.is_deleted,
             last_paused_hold: self.last_paused_hold.0,
-            extension: None,
+            extension: self.snapshot_extension(),
         }
+    }
+
+    fn snapshot_extension(&self) -> Option<Box<SnapshotExtension>> {
+        let cancelled = self.orders.iter().filter(|(_, order)| order.is_deposit_cancelled);
+        let extension = SnapshotExtension {
+            has_withheld_offers: self.has_withheld_offers,
+            cancelled_deposits: cancelled.map(|(id, _)| id.0).collect(),
+        };
+        (extension != SnapshotExtension::default()).then(|| Box::new(extension))
     }
 
     /// The state that made a snapshot. `settings` are those that the performance was created with.
@@ -233,6 +242,7 @@ impl State {
         restoration.state.pause = snapshot.pause;
         restoration.state.last_paused_hold = HoldId(snapshot.last_paused_hold);
         restoration.add_orders(snapshot.orders, &snapshot.order_jumps)?;
+        restoration.add_extension(&snapshot.extension.unwrap_or_default())?;
         restoration.add_holds(snapshot.holds)?;
         restoration.add_waitlists(&snapshot.waitlists)?;
         ensure(snapshot.blocked.is_sorted_by(|a, b| a < b), "blocked seats are not in order")?;
@@ -301,6 +311,7 @@ impl Restoration {
                 coupon: order.coupon,
                 decline_reason: order.decline_reason,
                 deposit_deadline: order.deposit_deadline,
+                is_deposit_cancelled: false,
                 settle_by: order.settle_by,
                 captured_late: order.captured_late,
                 refunds: Vec::new(),
@@ -316,6 +327,17 @@ impl Restoration {
             self.claim(&seats_left, Claim::Sold(id.into()))?;
         }
         ensure(jumps.next().is_none(), "numbers are left out before no order")
+    }
+
+    fn add_extension(&mut self, extension: &SnapshotExtension) -> Result<(), CorruptSnapshot> {
+        self.state.has_withheld_offers = extension.has_withheld_offers;
+        for id in extension.cancelled_deposits.iter().copied().map(OrderId) {
+            let has_deposit =
+                self.state.orders.find(id).is_some_and(|order| order.deposit_deadline.is_some());
+            ensure(has_deposit, "a cancelled deposit has no order")?;
+            self.state.orders.get_mut(id).is_deposit_cancelled = true;
+        }
+        Ok(())
     }
 
     fn add_holds(&mut self, holds: Vec<SnapshotHold>) -> Result<(), CorruptSnapshot> {

@@ -62,6 +62,8 @@ pub struct State {
     pub(crate) last_paused_hold: HoldId,
     /// The terms as they were changed last; none while those of the creation hold.
     pub(crate) terms: Option<Arc<Terms>>,
+    /// Whether free seats may have eligible waiters, because the sale was over when the seats came back. From format 9 on.
+    pub(crate) has_withheld_offers: bool,
 }
 
 /// An interruption of the sale: nobody can hold seats or join a waitlist.
@@ -194,6 +196,8 @@ impl State {
         match (self.cancelled_at, &self.pause) {
             (Some(_), _) => Err(Rejection::PerformanceCancelled),
             (None, Some(pause)) => Err(Rejection::SalePaused { reason: pause.reason.clone() }),
+            // A clock that is set back must not reopen the sale: a buyer could take a free seat ahead of its waiters.
+            (None, None) if self.has_withheld_offers => Err(Rejection::SaleNotOpen { opens_at: None }),
             (None, None) => self.settings().require_open_phase(now, grade),
         }
     }
@@ -224,6 +228,7 @@ impl State {
             pause: None,
             last_paused_hold: HoldId(0),
             terms: None,
+            has_withheld_offers: false,
             layout,
             terms_in_force: TermsInForce { settings, past: Arc::default() },
         }

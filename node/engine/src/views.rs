@@ -218,7 +218,7 @@ impl State {
         self.buyers.find(buyer).map_or(0, |buyer| buyer.claims)
     }
 
-    /// Whether the buyer has something here for which they need their name: a hold, or a refund under way, and a ticket or a place in line
+    /// Whether the buyer has something here for which they need their name: a hold, or a refund under way, and a ticket
     /// until the performance `has_begun`. A ticket of a cancelled one is money that is still to be given back.
     #[must_use]
     pub fn has_business(&self, buyer: &BuyerId, has_begun: bool) -> bool {
@@ -226,8 +226,9 @@ impl State {
             |refund: RefundView<'_>| self.order(refund.order).is_some_and(|order| order.buyer == buyer);
         let is_over = has_begun && self.cancelled_at.is_none();
         self.buyers.find(buyer).is_some_and(|record| {
-            let has_more = record.claims > 0 || !record.waits.is_empty();
-            !record.holds.is_empty() || (has_more && !is_over) || self.pending_refunds().any(is_refunded)
+            !record.holds.is_empty()
+                || (record.claims > 0 && !is_over)
+                || self.pending_refunds().any(is_refunded)
         })
     }
 
@@ -240,6 +241,12 @@ impl State {
     #[must_use]
     pub fn order(&self, order: OrderId) -> Option<OrderView<'_>> {
         self.orders.find(order).map(|record| self.order_view(order, record))
+    }
+
+    /// Whether [`crate::Action::CancelDeposit`] was accepted for the order.
+    #[must_use]
+    pub fn is_deposit_cancelled(&self, order: OrderId) -> bool {
+        self.orders.find(order).is_some_and(|order| order.is_deposit_cancelled)
     }
 
     /// The number of the last order; 0 if there is none.

@@ -27,12 +27,13 @@ pub enum CommandKind {
     PauseSale,
     ResumeSale,
     DeletePerformance,
+    CancelDeposit,
     /// A message of a session that is no valid command.
     Invalid,
 }
 
 impl CommandKind {
-    const ALL: [(Self, &str); 15] = [
+    const ALL: [(Self, &str); 16] = [
         (Self::HoldSeats, "hold_seats"),
         (Self::HoldBestAvailable, "hold_best_available"),
         (Self::ExtendHold, "extend_hold"),
@@ -47,6 +48,7 @@ impl CommandKind {
         (Self::PauseSale, "pause_sale"),
         (Self::ResumeSale, "resume_sale"),
         (Self::DeletePerformance, "delete_performance"),
+        (Self::CancelDeposit, "cancel_deposit"),
         (Self::Invalid, "invalid"),
     ];
 
@@ -67,6 +69,7 @@ impl CommandKind {
             Action::PauseSale { .. } => Self::PauseSale,
             Action::ResumeSale => Self::ResumeSale,
             Action::DeletePerformance => Self::DeletePerformance,
+            Action::CancelDeposit { .. } => Self::CancelDeposit,
             // Methods that make one of these are not counted as commands; most are the node's own.
             Action::ExpireHold { .. }
             | Action::RenewOffer { .. }

@@ -6,6 +6,7 @@
 //! ```
 
 mod begin_payment;
+mod cancel_deposit;
 
 use earlybird_engine::{
     Action, BuyerId, CategoryIndex, Command, Grade, Layout, RefundBy, Rejection, RequestId, RequestStamp,
@@ -169,6 +170,7 @@ pub(crate) fn buyer_of(action: &Action) -> Option<&BuyerId> {
         | Action::JoinWaitlist { buyer, .. }
         | Action::LeaveWaitlist { buyer, .. } => Some(buyer),
         Action::BeginRefund { by: RefundBy::Buyer(buyer), .. } => Some(buyer),
+        Action::CancelDeposit { buyer, .. } => buyer.as_ref(),
         _ => None,
     }
 }
@@ -186,6 +188,7 @@ pub(crate) fn take_buyer(action: Action) -> Option<BuyerId> {
         | Action::JoinWaitlist { buyer, .. }
         | Action::LeaveWaitlist { buyer, .. } => Some(buyer),
         Action::BeginRefund { by: RefundBy::Buyer(buyer), .. } => Some(buyer),
+        Action::CancelDeposit { buyer, .. } => buyer,
         _ => None,
     }
 }
@@ -194,8 +197,8 @@ fn find_name(names: &[Box<str>], wanted: &str, what: &'static str) -> Result<Opt
     if wanted.is_empty() {
         return Ok(None);
     }
-    let found = (0..).zip(names).find(|(_, name)| &***name == wanted);
-    found.map(|(index, _)| Some(index)).ok_or(Rejection::UnknownFilter { what })
+    let found = earlybird_text::names::find_name(names, wanted);
+    found.and_then(|index| u16::try_from(index).ok()).map(Some).ok_or(Rejection::UnknownFilter { what })
 }
 
 /// A request about one performance that becomes a [`CheckedRequest`].

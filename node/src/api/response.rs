@@ -40,6 +40,10 @@ pub(crate) fn write_reply(shard: &Shard, now: Timestamp, buyer: Option<BuyerId>,
                 HoldParts { hold, seats: &seats, deadline, offer: false, state: v1::hold::State::Active };
             ApiReply::Hold(v1::Hold { together, ..hold.to_wire(info, &terms, now, buyer_id) })
         }
+        Answer::ExtendedUntil { hold, seats, expires_at: deadline, is_offer: offer } => {
+            let hold = HoldParts { hold, seats: &seats, deadline, offer, state: v1::hold::State::Active };
+            ApiReply::Hold(hold.to_wire(info, &terms, now, buyer_id))
+        }
         Answer::Extended { hold, seats, deadline } => {
             let (offer, deadline) = shard.read_state(|state| {
                 let offer = state.hold(hold).is_some_and(|hold| hold.is_offer);

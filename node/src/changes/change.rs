@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use earlybird_engine::{
-    Entry, Event, Form, HoldId, OrderId, RefundId, SeatCharge, SeatIndex, Timestamp, decode_entry,
+    Entry, Event, Form, HoldId, Millis, OrderId, RefundId, SeatCharge, SeatIndex, Timestamp, decode_entry,
 };
 use earlybird_persistence::{
     CommitPlace, CommittedRow, JournalRecord, PEOPLE, PerformanceId, PersonChange, Sequence,
@@ -93,6 +93,7 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
         ("", Some(_)) => BY_CALLER,
         (name, _) => name,
     };
+    let holds_waited = Millis(entry.extension.as_ref().map_or(0, |extension| extension.holds_waited_ms));
     let id = format!("{performance}/changes/{}-{place}", entry.sequence);
     Some(Change {
         // A database that was restored from a backup gives its places out again, but at other times. Entries of older forms keep the ids by
@@ -101,7 +102,7 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
         change_time: Some(time::timestamp(entry.at.0)),
         performance: performance.to_owned(),
         caused_by: cause.to_owned(),
-        ..describe_event(performance, event)?
+        ..describe_event(performance, event, holds_waited)?
     })
 }
 
@@ -152,7 +153,8 @@ pub(crate) fn parse_place(text: &str) -> Option<ChangePlace> {
     numbers.all(|at| at.parse::<u64>().is_ok()).then_some(place)
 }
 
-fn describe_event(performance: &str, event: &Event) -> Option<Change> {
+/// `holds_waited` is how long the time of holds had stood still: the deadlines of events do not include it.
+fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Option<Change> {
     let of_type = |kind: Type| Change { r#type: kind.into(), ..Change::default() };
     let of_hold = |kind, hold: &HoldId| Change { hold: names::of_hold(performance, hold), ..of_type(kind) };
     let of_order =
@@ -169,12 +171,12 @@ fn describe_event(performance: &str, event: &Event) -> Option<Change> {
         Event::Offered { hold, buyer, seat, deadline, draw } => Change {
             buyer_id: buyer.0.to_string(),
             seats: vec![seat.0],
-            expire_time: wire_time(*deadline),
+            expire_time: wire_time(deadline.plus(holds_waited)),
             waited_for: draw.map(|draw| draw.waited_for.0),
             ..of_hold(Type::Offered, hold)
         },
         Event::Extended { hold, deadline } => {
-            Change { expire_time: wire_time(*deadline), ..of_hold(Type::Extended, hold) }
+            Change { expire_time: wire_time(deadline.plus(holds_waited)), ..of_hold(Type::Extended, hold) }
         }
         Event::Released { hold } => of_hold(Type::Released, hold),
         Event::Expired { hold } => of_hold(Type::Lapsed, hold),
@@ -191,6 +193,9 @@ fn describe_event(performance: &str, event: &Event) -> Option<Change> {
         },
         Event::DepositAwaited { order, deadline } => {
             Change { expire_time: wire_time(*deadline), ..of_order(Type::AwaitingDeposit, order) }
+        }
+        Event::DepositCancelled { order, note } => {
+            Change { reason: note.to_string(), ..of_order(Type::CancellingDeposit, order) }
         }
         Event::PaymentConfirmed { order, .. } | Event::LateSold { order, .. } => of_order(Type::Paid, order),
         Event::PaymentDeclined { order, reason, freed } => {
@@ -216,8 +221,13 @@ fn describe_event(performance: &str, event: &Event) -> Option<Change> {
         Event::Blocked { seats } => Change { seats: seat_numbers(seats), ..of_type(Type::Blocked) },
         Event::Unblocked { seats } => Change { seats: seat_numbers(seats), ..of_type(Type::Unblocked) },
         Event::PerformanceCancelled => of_type(Type::Cancelled),
-        Event::SalePaused { reason, .. } => Change { reason: reason.to_string(), ..of_type(Type::Paused) },
-        Event::SaleResumed => of_type(Type::Resumed),
+        Event::SalePaused { reason, holds_wait } => {
+            Change { reason: reason.to_string(), holds_wait: *holds_wait, ..of_type(Type::Paused) }
+        }
+        Event::SaleResumed => {
+            let hold_shift = (holds_waited.0 > 0).then(|| time::duration(holds_waited.0.cast_signed()));
+            Change { hold_shift, ..of_type(Type::Resumed) }
+        }
         Event::TermsChanged { .. } => of_type(Type::Updated),
         Event::PerformanceDeleted => of_type(Type::Deleted),
         // An order that waits for this has been told as PAYING.
@@ -275,7 +285,8 @@ mod tests {
     #[test]
     fn each_way_that_a_hold_ends_has_its_type() {
         let events = [Event::Released { hold: HoldId(1) }, Event::Expired { hold: HoldId(2) }];
-        let types = events.map(|event| describe_event("performances/a", &event).map(|told| told.r#type()));
+        let types =
+            events.map(|event| describe_event("performances/a", &event, Millis(0)).map(|told| told.r#type()));
         assert_eq!(types, [Some(Type::Released), Some(Type::Lapsed)]);
     }
 

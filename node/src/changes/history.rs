@@ -127,6 +127,7 @@ impl HistorySearch {
             Event::PaymentConfirmed { order, .. }
             | Event::PaymentDeclined { order, .. }
             | Event::DepositAwaited { order, .. }
+            | Event::DepositCancelled { order, .. }
             | Event::SettlementAwaited { order, .. }
             | Event::LateSold { order, .. } => Claim::Order(*order),
             Event::RefundBegun { refund, order, seats, .. } => self.add_refund(*refund, *order, seats),

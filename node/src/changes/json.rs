@@ -24,6 +24,8 @@ pub(crate) fn write_json(change: &Change) -> Value {
         ("waited_for", change.waited_for.map(Value::from)),
         ("coupon", text(&change.coupon)),
         ("charges", (!change.charges.is_empty()).then(|| change.charges.iter().map(write_charge).collect())),
+        ("holds_wait", change.holds_wait.then_some(Value::Bool(true))),
+        ("hold_shift", change.hold_shift.map(|shift| shift.to_string().into())),
     ];
     write_object(fields)
 }
@@ -69,7 +71,9 @@ mod tests {
             Kind::Int64 => Field::I64(-7),
             Kind::String => Field::String("text \"quoted\"".into()),
             Kind::Enum(_) => Field::EnumNumber(8),
-            Kind::Message(other) if other.name() != "Timestamp" => Field::Message(fill(other)),
+            Kind::Message(other) if !matches!(other.name(), "Timestamp" | "Duration") => {
+                Field::Message(fill(other))
+            }
             Kind::Message(time) => {
                 let mut message = DynamicMessage::new(time.clone());
                 message.set_field_by_name("seconds", Field::I64(1_800_000_000));

@@ -4,7 +4,7 @@
 //!  provider issues an account ──► row in the store ──► AwaitDeposit, durable ──► parked
 //!      parked ──webhook, an hour, the deadline──► read the record ──paid──► ConfirmPayment
 //!                                                  │ dead, closed ──► DeclinePayment
-//!                                                  │ deadline passed, performance cancelled ──► close the account, read again
+//!                                                  │ deadline passed, order or performance cancelled ──► close the account, read again
 //!                                                  └ still waiting, time-out ──► parked
 //!
 //!  the bank takes a deposit back ──► close the account ──closed──► RevertDeposit
@@ -36,6 +36,8 @@ use crate::sale::shard::Shard;
 const ASK_EVERY: Duration = Duration::from_secs(3_600);
 /// Deadline of an account for which the provider gives none: the performance's own deadline applies.
 pub(super) const NO_DEADLINE: Timestamp = Timestamp(i64::MAX as u64);
+/// The decline reason of an order that `CancelDeposit` has ended.
+pub(super) const DEPOSIT_CANCELLED: &str = "DEPOSIT_CANCELLED";
 
 /// The engine's answer to an issued account.
 enum AwaitOutcome {
@@ -82,7 +84,7 @@ impl Payments {
         guard.set_stage(TaskStage::Parked);
         let (mut pause, mut backoff) = (ASK_EVERY, self.provider_backoff());
         loop {
-            // 3. Close the account once its deadline has passed or the performance was cancelled.
+            // 3. Close the account once its deadline has passed or the order or the performance was cancelled.
             let (deadline, reason) = self.deposit_deadline(performance, bill).await?;
             let left = time_left(self.clock.now(), deadline);
             if left.is_zero() {
@@ -142,6 +144,7 @@ impl Payments {
             let deadline = read_deposit_deadline(shard, bill.order)?;
             shard.read_state(|state| {
                 Some(match state.cancelled_at() {
+                    _ if state.is_deposit_cancelled(bill.order) => (Timestamp(0), DEPOSIT_CANCELLED),
                     Some(_) => (Timestamp(0), "PERFORMANCE_CANCELLED"),
                     None => (deadline, "DEPOSIT_NOT_PAID"),
                 })

@@ -76,7 +76,7 @@ pub use gateway::{
 };
 pub use merchant_accounts::MerchantAccounts;
 pub use no_gateway::OffGateway;
-pub(crate) use provider::open_gateway;
+pub(crate) use provider::{check_gateway_keys, open_gateway};
 pub use reference::{order_reference, order_reference_prefix};
 pub use toss::TossGateway;
 
@@ -222,6 +222,19 @@ impl Payments {
         Ok(())
     }
 
+    /// Waits until the payment of an order has ended whose deposit was cancelled. A caller may give up waiting.
+    pub(crate) async fn wait_for_closed_account(self: &Arc<Self>, shard: &Shard, order: OrderId) {
+        let mut stage = self.wake_payment(shard, order);
+        while stage.changed().await.is_ok() {}
+    }
+
+    /// Has the payment of an order read the order again, if it is parked.
+    fn wake_payment(self: &Arc<Self>, shard: &Shard, order: OrderId) -> watch::Receiver<TaskStage> {
+        let task = Task::Payment(shard.performance().id.clone(), order);
+        self.tasks.wake_task(&task);
+        self.start_task(task, true)
+    }
+
     /// Has all payments of a performance that wait for deposits check whether it was cancelled, or starts sooner.
     pub(crate) fn wake_deposits(&self, performance: &PerformanceId) {
         self.tasks.wake_parked_payments(performance);
@@ -252,6 +265,7 @@ impl Payments {
         let task = match due {
             DueSettlement::Payment(order) => Task::Payment(id, order),
             DueSettlement::Refund(refund) => Task::Refund(id, refund),
+            DueSettlement::CancelledDeposit(order) => return drop(self.wake_payment(shard, order)),
         };
         self.start_task(task, false);
     }

@@ -7,6 +7,7 @@ use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundState, S
 use earlybird_persistence::{HoldId, HoldToken, PerformanceId};
 
 use super::bill::{Bill, read_bill};
+use super::deposit::DEPOSIT_CANCELLED;
 use super::journal::JournalOutcome;
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer};
 use super::reference::{REVERSION_MARK, order_reference, refund_mark};
@@ -30,10 +31,12 @@ impl Payments {
         let look = |shard: &Arc<Shard>| {
             shard.read_state(|state| {
                 let bill = read_bill(performance, state, order, OrderStateName::Paying)?;
-                Some((bill, state.is_payment_returned(order)))
+                Some((bill, state.is_payment_returned(order), state.is_deposit_cancelled(order)))
             })
         };
-        let Ok(Some((mut bill, is_returned))) = self.read_shard(performance, look).await else { return };
+        let Ok(Some((mut bill, is_returned, is_cancelled))) = self.read_shard(performance, look).await else {
+            return;
+        };
         crash_here_in_tests("pay-begun");
         // 2. Charge it, until the provider's answer is definite.
         let first = if is_returned {
@@ -61,7 +64,9 @@ impl Payments {
                 }
             }
             ChargeAnswer::Declined(reason) => {
-                let reason = reason.into();
+                // After a restart the account may be closed already, and the provider's record does not say why.
+                let reason =
+                    if is_cancelled && !is_wrong_amount { DEPOSIT_CANCELLED.into() } else { reason.into() };
                 self.write_to_journal(performance, Action::DeclinePayment { order, reason }).await;
             }
             // Step 3 ends with neither. Should it, the order stays as it is, and its next activation settles it.

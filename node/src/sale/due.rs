@@ -16,6 +16,8 @@ const WAITING_PER_CALL_MAX: usize = 8;
 pub(crate) enum DueSettlement {
     Payment(OrderId),
     Refund(RefundId),
+    /// The virtual account of the order is to be closed.
+    CancelledDeposit(OrderId),
 }
 
 /// Counts the payments and refunds of each organiser that wait for the provider. Each has a task, also after its caller has hung up.
@@ -42,6 +44,7 @@ impl DueBacklog {
         match due {
             DueSettlement::Payment(_) => count_in(&self.payments, performance),
             DueSettlement::Refund(_) => count_in(&self.refunds, performance),
+            DueSettlement::CancelledDeposit(_) => None,
         }
     }
 

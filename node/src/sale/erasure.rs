@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use earlybird_engine::{CodecError, Form, OrderView, RefundState, rename_buyer};
+use earlybird_engine::{Action, CodecError, Form, OrderView, RefundState, rename_buyer};
 use earlybird_persistence::{
     BuyerId, Erasure, JobProgress, JobRow, PerformanceId, Sequence, Store, StoreError, new_alias,
 };
@@ -26,7 +26,7 @@ use earlybird_proto::names;
 
 use super::directory::{ActivateError, Directory};
 use super::ownership::JournalForm;
-use super::reply::Unavailable;
+use super::reply::{Failure, Unavailable};
 use super::shard::Shard;
 use crate::jobs::{Arguments, JobKind, Step, StepError, expect_arguments};
 
@@ -181,6 +181,10 @@ impl BuyerErasureJob {
                 "{performance} cannot be read: {what}; mend it, and start the job again"
             )),
         })?;
+        if has_business(&shard, buyer) || is_owed_money(&*self.store, &shard, buyer).await? {
+            return Ok(ErasureOutcome::StillNeeded);
+        }
+        leave_waitlists(&shard, buyer).await?;
         let plan = plan_erasure(&*self.store, &shard, buyer).await?;
         if plan.erasure.rows.is_empty() {
             return Ok(ErasureOutcome::NotNamed);
@@ -190,6 +194,23 @@ impl BuyerErasureJob {
         let erasing = tokio::spawn(async move { erase_suspended(&directory, &*store, plan).await });
         erasing.await.unwrap_or_else(|error| Err(StepError::Retry(error.to_string())))
     }
+}
+
+/// Ends the buyer's waitlist entries. Under an alias they would get offers that no buyer can accept.
+async fn leave_waitlists(shard: &Shard, buyer: &BuyerId) -> Result<(), StepError> {
+    let buyer = earlybird_engine::BuyerId::from(buyer.as_str());
+    let seats: Vec<_> = shard.read_state(|state| state.waits_of(&buyer).collect());
+    for seat in seats {
+        let leave = Action::LeaveWaitlist { buyer: buyer.clone(), seat };
+        match shard.submit_and_wait(leave.into(), None).await {
+            // A rejection means that the buyer has left meanwhile, or was offered the seat.
+            Ok(_) | Err(Failure::Rejected(_)) => {}
+            Err(failure) => {
+                return Err(StepError::Retry(format!("cannot end a waitlist entry: {failure:?}")));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// What is to be erased, as far as the journal was read while the sale went on.
@@ -233,6 +254,9 @@ async fn erase_suspended(
     // 2. Leave the name where the buyer will come back with it.
     if has_business(shard, &erasure.buyer) || is_owed_money(store, shard, &erasure.buyer).await? {
         return Ok(ErasureOutcome::StillNeeded);
+    }
+    if shard.read_state(|state| state.waits_of(&erasure.buyer.as_str().into()).next().is_some()) {
+        return Err(StepError::Retry("the buyer has joined a waitlist meanwhile".to_owned()));
     }
 
     // 3. Erase it in the store.

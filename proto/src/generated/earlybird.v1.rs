@@ -414,7 +414,8 @@ pub struct SalePhase {
     /// First moment of the window.
     #[prost(message, optional, tag = "3")]
     pub open_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// First moment after the window.
+    /// First moment after the window. While it is the same as `start_time`, it follows when that changes, and so does the `open_time` of a
+    /// phase that opens at the same moment.
     #[prost(message, optional, tag = "4")]
     pub close_time: ::core::option::Option<::prost_types::Timestamp>,
     /// Whether buyers may join waitlists in this window.
@@ -559,6 +560,38 @@ pub struct ListPerformancesResponse {
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
 }
+/// Request of `ValidateVenue`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ValidateVenueRequest {
+    /// The venue, with its `name`.
+    #[prost(message, optional, tag = "1")]
+    pub venue: ::core::option::Option<Venue>,
+    /// The fields to check, as in `UpdateVenue`.
+    #[prost(message, optional, tag = "2")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Whether the venue is still to be imported.
+    #[prost(bool, tag = "3")]
+    pub is_new: bool,
+}
+/// Response of `ValidateVenue`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateVenueResponse {}
+/// Request of `ValidatePerformance`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ValidatePerformanceRequest {
+    /// The performance, with its `name`.
+    #[prost(message, optional, tag = "1")]
+    pub performance: ::core::option::Option<Performance>,
+    /// The fields to change, as in `UpdatePerformance`. Not set for a new performance.
+    #[prost(message, optional, tag = "2")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// The venue as it will be. Only `categories`, `capacity` and `time_zone` are read.
+    #[prost(message, optional, tag = "3")]
+    pub venue: ::core::option::Option<Venue>,
+}
+/// Response of `ValidatePerformance`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidatePerformanceResponse {}
 /// When the reply to a hold leaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -918,6 +951,62 @@ pub mod catalog_client {
                 .insert(GrpcMethod::new("earlybird.v1.Catalog", "ListPerformances"));
             self.inner.unary(req, path, codec).await
         }
+        /// Checks the id and the fields of a venue, and changes nothing. It needs the role `admin`. It does not read a seating plan.
+        ///
+        /// Errors: those of `ImportVenue` for a new venue, and of `UpdateVenue` for an existing one.
+        /// Promise: as of a moment ago.
+        pub async fn validate_venue(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ValidateVenueRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ValidateVenueResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Catalog/ValidateVenue",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ValidateVenue"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Checks a new or changed performance, and changes nothing. It needs the role `admin`. The venue does not have to exist yet.
+        ///
+        /// Errors: those of `CreatePerformance` for a new performance, and of `UpdatePerformance` for an existing one.
+        /// Promise: as of a moment ago.
+        pub async fn validate_performance(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ValidatePerformanceRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ValidatePerformanceResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Catalog/ValidatePerformance",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ValidatePerformance"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// A show.
@@ -1148,6 +1237,22 @@ pub struct SearchShowsResponse {
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
 }
+/// Request of `ValidateShow`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ValidateShowRequest {
+    /// The whole show as it will be, with its `name`.
+    #[prost(message, optional, tag = "1")]
+    pub show: ::core::option::Option<Show>,
+    /// Whether the show is still to be created.
+    #[prost(bool, tag = "2")]
+    pub is_new: bool,
+    /// Names of performances that will be created before the show. They may be among its `dates`.
+    #[prost(string, repeated, tag = "3")]
+    pub planned_performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Response of `ValidateShow`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateShowResponse {}
 /// Generated client implementations.
 pub mod shows_client {
     #![allow(
@@ -1369,6 +1474,34 @@ pub mod shows_client {
                 .insert(GrpcMethod::new("earlybird.v1.Shows", "SearchShows"));
             self.inner.unary(req, path, codec).await
         }
+        /// Checks a new or changed show, and changes nothing. It needs the role `admin`.
+        ///
+        /// Errors: those of `CreateShow` for a new show, and of `UpdateShow` for an existing one.
+        /// Promise: as of a moment ago.
+        pub async fn validate_show(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ValidateShowRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ValidateShowResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Shows/ValidateShow",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Shows", "ValidateShow"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// A place in the queue of a seat.
@@ -1534,6 +1667,9 @@ pub mod waitlist_client {
     /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
     /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
     /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
+    ///
+    /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
+    /// `UpdatePerformance` reopens the sale.
     #[derive(Debug, Clone)]
     pub struct WaitlistClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -1787,7 +1923,7 @@ pub struct Order {
     /// Why the provider declined, if it did; it stays when the money was captured after all. Beside the provider's own codes:
     /// `PAYMENT_OF_ANOTHER_ORDER` and `PAYMENT_OF_ANOTHER_AMOUNT`, the payment of that key is not for this order, and what was
     /// captured in another amount is another order's or goes back; `PAYMENT_RETURNED`, its money goes back by an earlier order;
-    /// `NOT_SETTLED`, nobody has called `SettlePayment` in time.
+    /// `NOT_SETTLED`, nobody has called `SettlePayment` in time; `DEPOSIT_CANCELLED`, by `CancelDeposit`.
     #[prost(string, tag = "12")]
     pub decline_reason: ::prost::alloc::string::String,
     /// `coupons/{coupon}` that was used; empty for none.
@@ -2295,6 +2431,22 @@ pub struct RefundOrderRequest {
     #[prost(bool, tag = "9")]
     pub paid_by_provider: bool,
 }
+/// Request of `CancelDeposit`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CancelDepositRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The owner of the order. Empty when an administrator cancels it.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Why, in the caller's words; at most 200 characters. The change `CANCELLING_DEPOSIT` carries it.
+    #[prost(string, tag = "3")]
+    pub reason: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
 /// Request of `QuoteRefund`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct QuoteRefundRequest {
@@ -2697,6 +2849,39 @@ pub mod orders_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("earlybird.v1.Orders", "QuoteRefund"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Cancels an order that is `AWAITING_DEPOSIT`. The provider closes the virtual account first, and then the seats are released. The
+        /// state of the returned order is the outcome:
+        ///
+        /// - `DECLINED`: the order is cancelled, with the `decline_reason` `DEPOSIT_CANCELLED`. Its hold is over and its coupon can be used again.
+        /// - `PAID`: the deposit arrived before the account was closed. `RefundOrder` gives it back.
+        /// - `AWAITING_DEPOSIT`: the provider has not answered yet. The server keeps trying, also after a restart: ask `GetOrder`.
+        ///
+        /// Cancelling a cancelled order changes nothing and returns the order. An administrator's call is recorded in the admin log.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`: the order awaits
+        /// no deposit; `OLDER_NODES`).
+        /// Promise: durable.
+        pub async fn cancel_deposit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CancelDepositRequest>,
+        ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Orders/CancelDeposit",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Orders", "CancelDeposit"));
             self.inner.unary(req, path, codec).await
         }
     }
@@ -7123,7 +7308,7 @@ pub struct Change {
     /// In minor units of the performance's currency.
     #[prost(int64, tag = "11")]
     pub amount_minor: i64,
-    /// Until when.
+    /// Until when. For a hold it is the deadline that `ListHolds` gives at `change_time`; see `holds_wait`.
     #[prost(message, optional, tag = "12")]
     pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
     /// Why.
@@ -7141,6 +7326,13 @@ pub struct Change {
     /// Of `PAYING`: what each seat is sold for, in the order in which `HELD` or `OFFERED` has told the `seats` of the hold.
     #[prost(message, repeated, tag = "17")]
     pub charges: ::prost::alloc::vec::Vec<change::Charge>,
+    /// Of `PAUSED`: no hold expires until `RESUMED`.
+    #[prost(bool, tag = "18")]
+    pub holds_wait: bool,
+    /// Of `RESUMED`, after a pause with `holds_wait`: the length of the pause. Add it to the `expire_time` of every open hold. If the hold was
+    /// `OFFERED` or `EXTENDED` during the pause, add only the time since that change.
+    #[prost(message, optional, tag = "19")]
+    pub hold_shift: ::core::option::Option<::prost_types::Duration>,
 }
 /// Nested message and enum types in `Change`.
 pub mod change {
@@ -7238,6 +7430,8 @@ pub mod change {
         CouponReturned = 29,
         /// A coupon was not used in time, or was taken back.
         CouponExpired = 30,
+        /// `CancelDeposit` was called for an `order`, with this `reason`. `DECLINED` follows, or `PAID` if the deposit arrives first.
+        CancellingDeposit = 31,
     }
     impl Type {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -7277,6 +7471,7 @@ pub mod change {
                 Self::CouponUsed => "COUPON_USED",
                 Self::CouponReturned => "COUPON_RETURNED",
                 Self::CouponExpired => "COUPON_EXPIRED",
+                Self::CancellingDeposit => "CANCELLING_DEPOSIT",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -7313,6 +7508,7 @@ pub mod change {
                 "COUPON_USED" => Some(Self::CouponUsed),
                 "COUPON_RETURNED" => Some(Self::CouponReturned),
                 "COUPON_EXPIRED" => Some(Self::CouponExpired),
+                "CANCELLING_DEPOSIT" => Some(Self::CancellingDeposit),
                 _ => None,
             }
         }

@@ -55,7 +55,7 @@ fn check_lots(state: &State, findings: &mut Findings) {
     findings.require(lots == expected, "I7", || format!("{lots} lots, where {expected} are to be had"));
 }
 
-/// Nobody waits for what they have, and nobody who may have a free seat still waits for it.
+/// Nobody waits for what they have, and nobody who may have a free seat still waits for it, unless the sale is over.
 fn check_waiter(
     state: &State,
     seat: SeatIndex,
@@ -71,7 +71,7 @@ fn check_waiter(
     findings.require(owner != Some(slot), "I6", || format!("the owner of seat {seat} waits for it"));
     let claims = state.buyers.find_slot(slot).map_or(0, |buyer| buyer.claims);
     let eligible = claims < state.settings().limits.seats_per_buyer_max;
-    findings.require(!(claim == Claim::Free && eligible), "I7", || {
+    findings.require(!(claim == Claim::Free && eligible) || state.has_withheld_offers, "I7", || {
         format!("seat {seat} is free although a waiter with {claims} seats may have it")
     });
 }

@@ -42,7 +42,7 @@ pub(super) fn decide(
         return Err(Rejection::OrderState(order.state));
     }
     let has_begun = starts_at.is_some_and(|starts_at| starts_at <= true_time);
-    let could_hold = !has_begun && is_sale_open(state, true_time, order);
+    let could_hold = !has_begun && !state.has_withheld_offers && is_sale_open(state, true_time, order);
     if (has_coupon || order.coupon.is_none()) && may_have_seats(state, now, id, order, could_hold) {
         // Nobody waits for what they have (I6). While the seats rested, the buyer may have joined their waitlists.
         let buyer = state.buyers.get(order.buyer);

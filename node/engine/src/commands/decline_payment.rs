@@ -7,8 +7,8 @@ use crate::event::Events;
 use crate::promote::give_back;
 use crate::{Chance, Event, OrderId, Rejection, State, Timestamp};
 
-/// The deadline of the hold stays what it was: the buyer has the time that is left, or none. Where the performance was
-/// cancelled meanwhile, there is nothing left to hold.
+/// The deadline of the hold stays what it was: the buyer has the time that is left, or none. Where the performance or the
+/// deposit was cancelled meanwhile, there is nothing left to hold.
 pub(super) fn decide(
     state: &State,
     now: Timestamp,
@@ -18,7 +18,8 @@ pub(super) fn decide(
 ) -> Result<Events, Rejection> {
     let order = paying_order(state, id)?;
     let hold = state.holds.find(order.hold).expect("an order in payment has its hold");
-    let freed = state.hold_time(now) >= hold.deadline || state.cancelled_at.is_some();
+    let freed =
+        state.hold_time(now) >= hold.deadline || state.cancelled_at.is_some() || order.is_deposit_cancelled;
     let declined = Event::PaymentDeclined { order: id, reason: reason.into(), freed };
     if !freed {
         return Ok(smallvec![declined]);

@@ -5,6 +5,7 @@ mod begin_outside_payment;
 mod begin_payment;
 mod begin_refund;
 mod block;
+mod cancel_deposit;
 mod cancel_performance;
 mod capture_late;
 mod change_terms;
@@ -28,6 +29,7 @@ mod release_hold;
 mod renew_offer;
 mod resume_sale;
 mod revert_deposit;
+mod sale_end;
 pub(crate) mod shape;
 mod unblock;
 
@@ -35,8 +37,8 @@ pub use forget_orders::OldOrders;
 
 use crate::event::Events;
 use crate::{
-    Answer, BuyerId, CategoryIndex, Chance, CouponUse, Entry, Form, Grade, HoldId, Millis, OrderId, Receipt,
-    RefundId,
+    Answer, BuyerId, CategoryIndex, Chance, CouponUse, Entry, EntryExtension, Event, Form, Grade, HoldId,
+    Millis, OrderId, Receipt, RefundId,
 };
 use crate::{
     Rejection, RequestStamp, SeatIndex, Seats, Sequence, State, Terms, Ticket, Timestamp, ZoneIndex,
@@ -59,13 +61,18 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
     if state.is_deleted {
         return Err(Rejection::PerformanceDeleted);
     }
-    let events = match decide_events(state, now, command) {
+    let true_time = Timestamp(now.0.saturating_sub(command.clock_lead.0));
+    let mut events = match decide_events(state, now, true_time, command) {
         Err(Rejection::HoldNotFound) if command.request.is_some() => {
             let answer = begin_payment::answer_again(state, &command.action);
             return answer.map(Decision::Replay).ok_or(Rejection::HoldNotFound);
         }
+        // The command has had its effect already, under another request id.
+        Ok(events) if events.is_empty() => return Ok(Decision::Replay(Answer::Done)),
         decided => decided?,
     };
+    let withholds_offers = sale_end::withhold_offers(state, true_time, &mut events);
+    let extension = write_extension(state, now, true_time, &events, withholds_offers);
     let store_away_since = match &command.action {
         Action::RenewOffer { hold } => state.hold(*hold).map(|offer| offer.created_at),
         _ => None,
@@ -77,7 +84,7 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         request: command.request.map(|stamp| stamp.in_form(state.next_form())),
         by: command.by.clone(),
         store_away_since,
-        extension: None,
+        extension,
         events,
     };
     // Only old forms leave something out. Asking first spares the others a copy of the entry, which takes a twentieth of a hold's time.
@@ -87,9 +94,39 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
     Ok(Decision::Commit(entry()))
 }
 
-fn decide_events(state: &State, now: Timestamp, command: &Command) -> Result<Events, Rejection> {
+/// The fields that format 9 adds to an entry. None if all have their defaults.
+fn write_extension(
+    state: &State,
+    now: Timestamp,
+    true_time: Timestamp,
+    events: &[Event],
+    withholds_offers: bool,
+) -> Option<Box<EntryExtension>> {
+    if state.next_form() < Form::V9 {
+        return None;
+    }
+    let closes_early = sale_end::is_over(state, now, events) && !sale_end::is_over(state, true_time, events);
+    let tells_deadline =
+        |event: &Event| matches!(event, Event::Offered { .. } | Event::Extended { .. } | Event::SaleResumed);
+    let extension = EntryExtension {
+        withholds_offers,
+        clock_lead_ms: if closes_early { now.since(true_time).0 } else { 0 },
+        holds_waited_ms: if events.iter().any(tells_deadline) {
+            now.since(state.hold_time(now)).0
+        } else {
+            0
+        },
+    };
+    (extension != EntryExtension::default()).then(|| Box::new(extension))
+}
+
+fn decide_events(
+    state: &State,
+    now: Timestamp,
+    true_time: Timestamp,
+    command: &Command,
+) -> Result<Events, Rejection> {
     let chance = command.chance;
-    let true_time = Timestamp(now.0.saturating_sub(command.clock_lead.0));
     match &command.action {
         Action::Hold { buyer, grade, seats } => {
             state.require_open_phase(true_time, grade.as_ref())?;
@@ -103,6 +140,7 @@ fn decide_events(state: &State, now: Timestamp, command: &Command) -> Result<Eve
         Action::ExtendHold { buyer, hold } => extend_hold::decide(state, now, buyer, *hold),
         Action::ReleaseHold { buyer, hold } => release_hold::decide(state, now, chance, buyer, *hold),
         Action::ExpireHold { hold } => expire_hold::decide(state, now, chance, *hold),
+        Action::RenewOffer { .. } if sale_end::is_over(state, true_time, &[]) => Err(Rejection::NotDue),
         Action::RenewOffer { hold } => renew_offer::decide(state, now, *hold),
         Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon } => {
             let (amount_minor, coupon) = (*amount_minor, coupon.as_ref());
@@ -123,6 +161,9 @@ fn decide_events(state: &State, now: Timestamp, command: &Command) -> Result<Eve
             begin_outside_payment::decide(state, now, buyer, *hold, &payment, *settle_within)
         }
         Action::AwaitDeposit { order, deadline } => await_deposit::decide(state, now, *order, *deadline),
+        Action::CancelDeposit { buyer, order, note } => {
+            cancel_deposit::decide(state, buyer.as_ref(), *order, note)
+        }
         Action::ConfirmPayment { order, receipt } => {
             confirm_payment::decide(state, now, chance, *order, receipt)
         }
@@ -253,6 +294,14 @@ pub enum Action {
         /// When the account closes, by the provider.
         deadline: Timestamp,
     },
+    /// Have the virtual account of an order closed, and then its seats released.
+    CancelDeposit {
+        /// The owner of the order; none for an administrator.
+        buyer: Option<BuyerId>,
+        order: OrderId,
+        /// Why, in the caller's words.
+        note: Box<str>,
+    },
     /// The provider has captured the money.
     ConfirmPayment { order: OrderId, receipt: Receipt },
     /// The provider has declined.
@@ -381,108 +430,4 @@ pub enum Decision {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing::{Stage, hold};
-    use crate::{Form, Limits, Millis, RequestId, caller_name, evolve};
-
-    fn request(id: u8, fingerprint: u64, action: Action) -> Command {
-        Command { request: Some(RequestStamp { id: RequestId([id; 16]), fingerprint }), ..action.into() }
-    }
-
-    fn send(stage: &mut Stage, command: &Command) -> Result<Answer, Rejection> {
-        Ok(match decide(&stage.state, stage.now, command)? {
-            Decision::Commit(entry) => evolve(&mut stage.state, &entry, &mut Vec::new()),
-            Decision::Replay(answer) => answer,
-        })
-    }
-
-    /// I8.
-    #[test]
-    fn a_repeated_request_gets_the_same_answer_and_changes_nothing() {
-        let mut stage = Stage::new(Limits::default());
-        let command = request(1, 7, hold("ann", &[1]));
-        let answer = send(&mut stage, &command);
-        stage.must(Action::ReleaseHold { buyer: "ann".into(), hold: HoldId(1) });
-        let before = stage.state.clone();
-        assert_eq!(send(&mut stage, &command), answer);
-        assert!(stage.state == before);
-        let other = request(1, 8, hold("ann", &[2]));
-        assert_eq!(send(&mut stage, &other), Err(Rejection::RequestIdReused));
-    }
-
-    /// I8, also once the request is forgotten: who repeats it must not take for lost what they have bought.
-    #[test]
-    fn a_forgotten_payment_is_answered_with_its_order() {
-        let mut stage = Stage::new(Limits { requests_remembered_max: 0, ..Limits::default() });
-        let hold = stage.hold("ann", &[1]);
-        let pay = |buyer: &str, payment_key: &str| {
-            let (buyer, payment_key) = (buyer.into(), payment_key.into());
-            let (tickets, amount_minor, coupon) = (Box::default(), 100, None);
-            request(1, 7, Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon })
-        };
-        let answer = send(&mut stage, &pay("ann", "key"));
-        assert_eq!(answer, Ok(Answer::PaymentBegun { order: OrderId(1), amount_minor: 100 }));
-        stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
-        let before = stage.state.clone();
-        assert_eq!(send(&mut stage, &pay("ann", "key")), answer);
-        for other in [pay("ben", "key"), pay("ann", "another key")] {
-            assert_eq!(send(&mut stage, &other), Err(Rejection::HoldNotFound));
-        }
-        assert!(stage.state == before);
-    }
-
-    /// I8, also where the same request would ask for too many seats by now.
-    #[test]
-    fn a_repeated_request_is_not_judged_by_later_terms() {
-        let mut stage = Stage::new(Limits::default());
-        let command = request(1, 7, hold("ann", &[1, 2]));
-        let answer = send(&mut stage, &command);
-        let mut settings = stage.state.settings().clone();
-        settings.limits.seats_per_hold_max = 1;
-        let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings };
-        stage.must(Action::ChangeTerms { terms: Box::new(terms) });
-        assert_eq!(send(&mut stage, &command), answer);
-    }
-
-    #[test]
-    fn a_caller_is_named_where_the_form_can_say_it() {
-        let mut stage = Stage::new(Limits::default());
-        for (seat, form, expected) in [(1, Form::V2, ""), (2, Form::V3, "admin:kim")] {
-            stage.state.write_in_form(form);
-            let seats = [SeatIndex(seat)].into_iter().collect();
-            let command = Command { by: caller_name("admin", "kim"), ..Action::Block { seats }.into() };
-            let Ok(Decision::Commit(entry)) = decide(&stage.state, stage.now, &command) else {
-                panic!("the seat is free")
-            };
-            assert_eq!(&*entry.by, expected);
-            evolve(&mut stage.state, &entry, &mut Vec::new());
-        }
-    }
-
-    #[test]
-    fn a_rejected_request_may_be_tried_again() {
-        let mut stage = Stage::new(Limits::default());
-        let id = stage.hold("ann", &[1]);
-        let command = request(1, 7, hold("ben", &[1]));
-        assert!(send(&mut stage, &command).is_err());
-        stage.must(Action::ReleaseHold { buyer: "ann".into(), hold: id });
-        assert!(send(&mut stage, &command).is_ok());
-    }
-
-    #[test]
-    fn answers_are_forgotten_by_age_and_by_number() {
-        let limits =
-            Limits { requests_remembered_max: 2, request_memory_ms: Millis(100), ..Limits::default() };
-        let mut stage = Stage::new(limits);
-        for number in 1..=3 {
-            assert!(send(&mut stage, &request(number, 7, hold("ann", &[number.into()]))).is_ok());
-        }
-        // The first is decided afresh, and finds its own seat taken; the others are remembered.
-        assert!(send(&mut stage, &request(1, 7, hold("ann", &[1]))).is_err());
-        assert!(send(&mut stage, &request(2, 7, hold("ann", &[2]))).is_ok());
-        stage.pass(Millis(100));
-        assert!(send(&mut stage, &request(4, 7, hold("ben", &[9]))).is_ok());
-        assert!(send(&mut stage, &request(3, 7, hold("ann", &[3]))).is_err());
-    }
-}
+mod decide_tests;

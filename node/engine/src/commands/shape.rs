@@ -41,6 +41,7 @@ pub(super) fn check(state: &State, action: &Action) -> Result<(), Rejection> {
         | Action::BeginPayment { .. }
         | Action::BeginOutsidePayment { .. }
         | Action::AwaitDeposit { .. }
+        | Action::CancelDeposit { .. }
         | Action::ConfirmPayment { .. }
         | Action::DeclinePayment { .. }
         | Action::CaptureLate { .. }

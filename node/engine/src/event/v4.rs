@@ -179,7 +179,9 @@ macro_rules! convert_events {
             fn from(event: Event) -> Self {
                 match event {
                     $(Event::$same { $($field),* } => Self::$same { $($field),* },)*
-                    Event::OrdersForgotten { .. } => unreachable!("that is not decided in form 4"),
+                    Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } => {
+                        unreachable!("that is not decided in form 4")
+                    }
                     Event::TermsChanged { terms } => {
                         Self::TermsChanged { terms: Box::new((*terms).into()) }
                     }

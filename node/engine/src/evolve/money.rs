@@ -43,6 +43,7 @@ impl Application<'_> {
             coupon: coupon.cloned(),
             decline_reason: None,
             deposit_deadline: None,
+            is_deposit_cancelled: false,
             settle_by: None,
             captured_late: false,
             refunds: Vec::new(),
@@ -63,6 +64,12 @@ impl Application<'_> {
         order.deposit_deadline = Some(deadline);
         let buyer = order.buyer;
         self.state.buyers.get_mut(buyer).unpaid_deposits += 1;
+        Answer::Done
+    }
+
+    /// The order stays PAYING until the provider has closed the account.
+    pub(super) fn deposit_cancelled(&mut self, id: OrderId) -> Answer {
+        self.change_order(id).is_deposit_cancelled = true;
         Answer::Done
     }
 

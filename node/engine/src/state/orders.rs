@@ -47,6 +47,8 @@ pub(crate) struct Order {
     pub(crate) decline_reason: Option<Box<str>>,
     /// By when a virtual account must be, or had to be, paid.
     pub(crate) deposit_deadline: Option<Timestamp>,
+    /// Whether its buyer or an administrator has asked to close the virtual account. From format 9 on.
+    pub(crate) is_deposit_cancelled: bool,
     /// By when the caller must say, or had to, what became of the money; none where the provider is asked.
     pub(crate) settle_by: Option<Timestamp>,
     /// Whether it was captured after it was declined.

@@ -24,7 +24,7 @@ const BUYERS: [(&str, &[&str]); 7] = [
     ("Catalog", &["GetVenue", "ListVenues", "ListSeats", "GetPerformance", "ListPerformances"]),
     ("Coupons", &["ClaimCoupon", "GetCoupon", "ListCoupons", "QuotePrice"]),
     ("Members", &["GetMember"]),
-    ("Orders", &["PayHold", "GetOrder", "ListOrders", "RefundOrder", "QuoteRefund"]),
+    ("Orders", &["PayHold", "GetOrder", "ListOrders", "RefundOrder", "QuoteRefund", "CancelDeposit"]),
     (
         "Seating",
         &[
@@ -90,6 +90,8 @@ const ORGANISERS: [(&str, &[&str]); 12] = [
             "ListSeats",
             "ListVenues",
             "UpdateVenue",
+            "ValidatePerformance",
+            "ValidateVenue",
         ],
     ),
     // The cursors of `ReadChanges` name what others sell.
@@ -119,6 +121,7 @@ const ORGANISERS: [(&str, &[&str]); 12] = [
         "Orders",
         &[
             "BeginPayment",
+            "CancelDeposit",
             "GetOrder",
             "ListOrders",
             "PayHold",
@@ -143,7 +146,7 @@ const ORGANISERS: [(&str, &[&str]); 12] = [
             "WatchSeatMap",
         ],
     ),
-    ("Shows", &["CreateShow", "DeleteShow", "GetShow", "SearchShows", "UpdateShow"]),
+    ("Shows", &["CreateShow", "DeleteShow", "GetShow", "SearchShows", "UpdateShow", "ValidateShow"]),
     (
         "Waitlist",
         &["GetWaitlistEntry", "JoinWaitlist", "LeaveWaitlist", "ListWaitlistEntries", "WatchOffers"],

@@ -75,6 +75,7 @@ impl Problem {
             | Rejection::InvalidDiscount { .. }
             | Rejection::RefundDeadlinePassed { .. }
             | Rejection::InvalidFee { .. }
+            | Rejection::DepositAwaited { .. }
             | Rejection::OrderState(_)) => about_money(money),
             plain @ (Rejection::WaitlistNotOpen
             | Rejection::HoldNotFound
@@ -82,7 +83,6 @@ impl Problem {
             | Rejection::NotHolder
             | Rejection::AmountOverflow
             | Rejection::VirtualAccountNotAllowed
-            | Rejection::DepositAwaited { .. }
             | Rejection::RefundNotAllowed
             | Rejection::RefundAccountRequired
             | Rejection::PerformanceCancelled
@@ -125,6 +125,10 @@ fn about_money(rejection: Rejection) -> Problem {
             .with_fact("paid_minor", paid_minor.to_string()),
         Rejection::OrderState(state) => {
             Problem::new(Reason::OrderState, message).with_fact("state", state_text(state))
+        }
+        Rejection::DepositAwaited { .. } => {
+            let message = "the order awaits its deposit, so there is nothing to refund: call CancelDeposit to cancel it";
+            Problem::new(Reason::OrderState, message).with_fact("state", state_text(OrderStateName::Paying))
         }
         other => without_facts(&other),
     }

@@ -40,8 +40,8 @@ use crate::runtime::per_organiser::PerOrganiser;
 use crate::runtime::time::to_store;
 use crate::runtime::traces;
 
-/// A buyer's method that administrators call, too: they give back what its buyer did not ask for.
-const REFUND: &str = "Orders/RefundOrder";
+/// Methods for buyers that administrators call, too, on any buyer's order.
+const SHARED_METHODS: [&str; 2] = ["Orders/RefundOrder", "Orders/CancelDeposit"];
 
 /// How the text of a request tells that it is for a buyer.
 const FOR_BUYER: &str = ", buyer_id: ";
@@ -181,7 +181,7 @@ pub(super) fn recorded_methods() -> HashMap<String, RecordedMethod> {
     for method in all_methods(&description) {
         let changes = method.changes();
         let DescribedMethod { name, path, access, descriptor } = method;
-        let is_for_buyers = name == REFUND;
+        let is_for_buyers = SHARED_METHODS.contains(&name.as_str());
         if is_for_buyers || (changes && access.role == Role::Admin) {
             methods.insert(path, RecordedMethod { name, is_for_buyers, text: text_of(descriptor) });
         }

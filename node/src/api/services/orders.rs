@@ -191,6 +191,20 @@ impl Orders for Services {
         self.0.run_mutation(request, settle).await
     }
 
+    async fn cancel_deposit(
+        &self,
+        request: Request<v1::CancelDepositRequest>,
+    ) -> Result<Response<v1::Order>, Status> {
+        let (_, order) = names::order("name", &request.get_ref().name)?;
+        let settle = async |DecidedMutation { shard, expires_at, .. }: DecidedMutation| {
+            // The node goes on closing the account after the caller's deadline.
+            let closing = self.0.node.payments.wait_for_closed_account(&shard, order);
+            let _ = tokio::time::timeout_at(expires_at, closing).await;
+            self.0.order_now(&shard, order).await.map(Response::new)
+        };
+        self.0.run_mutation(request, settle).await
+    }
+
     async fn quote_refund(
         &self,
         request: Request<v1::QuoteRefundRequest>,

@@ -27,6 +27,7 @@ enum FingerprintedMethod {
     UpdatePerformance = 13,
     DeletePerformance = 14,
     BeginPayment = 15,
+    CancelDeposit = 16,
 }
 
 /// Makes fingerprints, with one buffer for all of them.
@@ -135,6 +136,7 @@ fingerprint! {
         body.add_text(&it.name).add_text(&it.buyer_id).add_seats(&it.seats).add_text(&it.reason).add_later_number(it.fee_minor)
             .add_account(it.refund_account.as_ref()).add_later_text(if it.paid_outside { "paid outside" } else { "" })
             .add_later_text(if it.paid_by_provider { "paid by provider" } else { "" });
+    CancelDepositRequest as CancelDeposit: |body, it| body.add_text(&it.name).add_text(&it.buyer_id).add_text(&it.reason);
     BlockSeatsRequest as BlockSeats: |body, it| body.add_text(&it.performance).add_seats(&it.seats);
     UnblockSeatsRequest as UnblockSeats: |body, it| body.add_text(&it.performance).add_seats(&it.seats);
     PauseSaleRequest as PauseSale: |body, it|

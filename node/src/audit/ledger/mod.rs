@@ -9,7 +9,7 @@
 //!       ├──► returns    rests and draws of freed seats  I5 I6 I7
 //!       ├──► requests   what had its effect             I8
 //!       └──► timing     epochs, lateness                I5 I9
-//!  after each entry: nobody eligible waits for a free seat (I7), the sums are right (I11)
+//!  after each entry: nobody eligible waits for a free seat unless the sale is over (I7), the sums are right (I11)
 //! ```
 //!
 //! After a violation the ledger goes on as well as it can, so one fault may cause several violations.
@@ -80,6 +80,10 @@ pub(super) struct Ledger {
     at: Timestamp,
     /// The form of the current entry.
     form: Form,
+    /// The time by which sale phases close: that of the current entry, less the lead of the node's clock.
+    true_time: Timestamp,
+    /// Whether offers were withheld since the terms last changed. The sale then stays over, also if the clock is set back.
+    has_withheld_offers: bool,
     /// Since when the store had taken nothing before it, if that delayed it.
     store_away_since: Option<Timestamp>,
     /// Seats that may have to be offered to a waiter after the current entry: they became free, or the limits have changed.
@@ -111,6 +115,8 @@ impl Ledger {
             sequence: 0,
             at: Timestamp(0),
             form: Form::OLDEST,
+            true_time: Timestamp(0),
+            has_withheld_offers: false,
             store_away_since: None,
             seats_to_offer: Vec::new(),
             places_to_offer: Vec::new(),
@@ -122,6 +128,8 @@ impl Ledger {
         self.sequence = entry.sequence.0;
         self.at = entry.at;
         self.form = entry.form;
+        let extension = entry.extension.as_deref().cloned().unwrap_or_default();
+        self.true_time = Timestamp(entry.at.0.saturating_sub(extension.clock_lead_ms));
         self.store_away_since = entry.store_away_since;
         self.returns.begin_entry(&entry.events);
         self.timing.record_epoch(epoch, entry.at, findings);
@@ -134,6 +142,7 @@ impl Ledger {
         for event in &entry.events {
             self.apply_event(event, findings);
         }
+        self.has_withheld_offers |= extension.withholds_offers && self.is_sale_over();
         self.require_rest(findings);
         self.require_nobody_eligible_waits(findings);
         self.require_sums(findings);
@@ -173,6 +182,7 @@ impl Ledger {
             }
             Event::Offered { hold, buyer, seat, deadline, draw } => {
                 let buyer = self.buyers.number_of(buyer);
+                self.require_sale_not_over(*hold, findings);
                 self.require_draw(*seat, draw.is_some(), findings);
                 match draw {
                     Some(draw) => self.offer_by_draw(*seat, buyer, *draw, findings),
@@ -185,6 +195,7 @@ impl Ledger {
             }
             // Nobody could hear of the offer while the store was away.
             Event::Extended { hold, deadline } if self.store_away_since.is_some() => {
+                self.require_sale_not_over(*hold, findings);
                 self.renew_offer(*hold, *deadline, findings);
             }
             Event::Extended { hold, deadline } => self.extend_hold(*hold, *deadline, findings),
@@ -225,6 +236,7 @@ impl Ledger {
                 self.require_open(findings);
                 self.settings = Arc::new(terms.settings.clone());
                 self.begins_at = terms.start_time;
+                self.has_withheld_offers = false;
                 self.reconsider_waiters();
             }
             money => self.apply_money_event(money, findings),
@@ -240,6 +252,7 @@ impl Ledger {
                 self.begin_payment(*order, *hold, &payment, findings);
             }
             Event::DepositAwaited { order, deadline } => self.await_deposit(*order, *deadline, findings),
+            Event::DepositCancelled { order, .. } => self.cancel_deposit(*order, findings),
             Event::SettlementAwaited { order, deadline } => {
                 self.await_settlement(*order, *deadline, findings);
             }

@@ -31,6 +31,7 @@ pub(super) struct Order {
     pub(super) coupon: Option<CouponUse>,
     pub(super) decline_reason: Option<Box<str>>,
     pub(super) deposit_deadline: Option<Timestamp>,
+    pub(super) is_deposit_cancelled: bool,
     pub(super) settle_by: Option<Timestamp>,
     pub(super) captured_late: bool,
     /// Whether the engine has it no more. Nothing can become of it then, and its row stays.

@@ -54,6 +54,7 @@ impl Ledger {
             coupon: payment.coupon.cloned(),
             decline_reason: None,
             deposit_deadline: None,
+            is_deposit_cancelled: false,
             settle_by: None,
             captured_late: false,
             is_forgotten: false,
@@ -125,6 +126,17 @@ impl Ledger {
         let paying = OrderStateName::Paying;
         if let Some(order) = self.change_order(id, paying, paying, Rule::PaymentInTime, findings) {
             order.deposit_deadline = Some(deadline);
+        }
+    }
+
+    pub(super) fn cancel_deposit(&mut self, id: OrderId, findings: &mut Findings) {
+        let paying = OrderStateName::Paying;
+        if let Some(order) = self.change_order(id, paying, paying, Rule::PaymentInTime, findings) {
+            let is_awaited = order.deposit_deadline.is_some() && !order.is_deposit_cancelled;
+            findings.require(Rule::PaymentInTime, is_awaited, || {
+                format!("order {id} is cancelled, and awaits no deposit")
+            });
+            order.is_deposit_cancelled = true;
         }
     }
 
@@ -207,10 +219,10 @@ impl Ledger {
             return;
         };
         order.decline_reason = Some(reason.into());
-        let (hold_id, coupon) = (order.hold, order.coupon.clone());
+        let (hold_id, coupon, is_cancelled) = (order.hold, order.coupon.clone(), order.is_deposit_cancelled);
         self.return_coupon(id, coupon.as_ref());
         let Some(mut hold) = self.require_hold(hold_id, findings) else { return };
-        let is_over = self.hold_time() >= hold.deadline || self.cancelled;
+        let is_over = self.hold_time() >= hold.deadline || self.cancelled || is_cancelled;
         findings.require(Rule::HoldInTime, freed == is_over, || {
             format!(
                 "the payment of hold {hold_id} is declined, due at {} and freed: {freed}",

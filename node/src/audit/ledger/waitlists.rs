@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use earlybird_engine::{BuyerId, SeatIndex};
+use earlybird_engine::{BuyerId, Form, HoldId, SeatIndex};
 use hashbrown::HashMap;
 
 use super::buyers::{Buyer, BuyerNumber};
@@ -140,10 +140,25 @@ impl Ledger {
         });
     }
 
-    /// Checks, after an entry, that no eligible buyer waits for a free seat.
+    /// Whether offers have ended. Before format 9 they never do.
+    pub(super) fn is_sale_over(&self) -> bool {
+        let is_ahead = self.settings.phases.iter().any(|phase| self.true_time < phase.closes_at);
+        self.form >= Form::V9 && (self.has_withheld_offers || !is_ahead)
+    }
+
+    pub(super) fn require_sale_not_over(&self, offer: HoldId, findings: &mut Findings) {
+        findings.require(Rule::NobodyPassedOver, !self.is_sale_over(), || {
+            format!("hold {offer} is offered after the last phase has closed")
+        });
+    }
+
+    /// Checks, after an entry, that no eligible buyer waits for a free seat, unless the sale is over.
     pub(super) fn require_nobody_eligible_waits(&mut self, findings: &mut Findings) {
-        let is_wanted =
-            |seat: SeatIndex| self.seats.owner(seat) == Some(SeatOwner::Nobody) && self.queues.len(seat) > 0;
+        let is_wanted = |seat: SeatIndex| {
+            !self.is_sale_over()
+                && self.seats.owner(seat) == Some(SeatOwner::Nobody)
+                && self.queues.len(seat) > 0
+        };
         let of_seats = self.seats_to_offer.iter().filter(|seat| is_wanted(**seat)).map(|&seat| {
             (seat, self.queues.waiters_before(seat, u64::MAX).find(|&waiter| self.is_eligible(waiter)))
         });

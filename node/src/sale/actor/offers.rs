@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::{
-    Action, Answer, BuyerId, Command, Decision, Entry, Event, HoldView, State, Timestamp, decide,
+    Action, BuyerId, Command, Decision, Entry, Event, HoldView, State, Timestamp, decide,
 };
 use smallvec::SmallVec;
 use tokio::time::Instant;
@@ -43,17 +43,17 @@ impl ActorState {
         let mut decided = Vec::new();
         for (buyer, news) in shard.take_late_offers() {
             let OfferNews::Offered { hold, seat, .. } = news else { continue };
-            let renew = Command::from(Action::RenewOffer { hold });
+            let renew = Command { clock_lead: shard.clock_lead(), ..Action::RenewOffer { hold }.into() };
             let Ok(Decision::Commit(entry)) = decide(&state, now, &renew) else {
-                // Older nodes could not read why it goes on, or it is paid already. If it has ended, its buyer was told so.
+                // Older nodes could not read why it goes on, the sale is over, or it is paid already. If it has ended, its buyer was told so.
                 if state.hold(hold).is_some() {
                     shard.publish_offer_news(&buyer, news);
                 }
                 continue;
             };
-            let (mut renewed, answer) = self.apply_entry(&mut state, &entry, instant);
-            if let Answer::Extended { deadline, .. } = answer {
-                let deadline = state.lapses_at(now, deadline);
+            let (mut renewed, _) = self.apply_entry(&mut state, &entry, instant);
+            if let Some(offer) = state.hold(hold) {
+                let deadline = state.lapses_at(now, offer.deadline);
                 renewed.news.push((buyer, OfferNews::Offered { hold, seat, deadline }));
             }
             decided.push(renewed);

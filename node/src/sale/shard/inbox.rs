@@ -76,6 +76,7 @@ fn urgency_of(action: &Action) -> Urgency {
         | Action::BeginOutsidePayment { .. }
         | Action::ReleaseHold { .. }
         | Action::BeginRefund { .. }
+        | Action::CancelDeposit { .. }
         | Action::PauseSale { .. }
         | Action::ResumeSale
         | Action::DeletePerformance

@@ -49,9 +49,9 @@ pub(crate) fn project_entry(
     for event in &entry.events {
         let (order, seats) = match event {
             Event::PaymentBegun { order, .. } => (*order, ChangedSeats::Order(SeatGuard::Take)),
-            Event::PaymentConfirmed { order, .. } | Event::DepositAwaited { order, .. } => {
-                (*order, ChangedSeats::None)
-            }
+            Event::PaymentConfirmed { order, .. }
+            | Event::DepositAwaited { order, .. }
+            | Event::DepositCancelled { order, .. } => (*order, ChangedSeats::None),
             Event::PaymentDeclined { order, .. } => (*order, ChangedSeats::Order(SeatGuard::Free)),
             Event::LateSold { order, .. } => (*order, ChangedSeats::Order(SeatGuard::Take)),
             Event::RefundBegun { order, .. }
@@ -101,6 +101,7 @@ fn due_settlement(state: &State, event: &Event) -> Option<DueSettlement> {
             let is_open = |view: &OrderView<'_>| view.state == OrderStateName::Paying;
             state.order(*order).filter(is_open).map(|_| DueSettlement::Payment(*order))
         }
+        Event::DepositCancelled { order, .. } => Some(DueSettlement::CancelledDeposit(*order)),
         Event::RefundBegun { refund, .. } | Event::RefundAccountGiven { refund, .. } => {
             let is_open = |view: &RefundView<'_>| *view.state == RefundState::Pending;
             state.refund(*refund).filter(is_open).map(|_| DueSettlement::Refund(*refund))

@@ -91,6 +91,28 @@ pub mod catalog_server {
             tonic::Response<crate::v1::ListPerformancesResponse>,
             tonic::Status,
         >> + Send;
+        /// Checks the id and the fields of a venue, and changes nothing. It needs the role `admin`. It does not read a seating plan.
+        ///
+        /// Errors: those of `ImportVenue` for a new venue, and of `UpdateVenue` for an existing one.
+        /// Promise: as of a moment ago.
+        fn validate_venue(
+            &self,
+            request: tonic::Request<crate::v1::ValidateVenueRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ValidateVenueResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Checks a new or changed performance, and changes nothing. It needs the role `admin`. The venue does not have to exist yet.
+        ///
+        /// Errors: those of `CreatePerformance` for a new performance, and of `UpdatePerformance` for an existing one.
+        /// Promise: as of a moment ago.
+        fn validate_performance(
+            &self,
+            request: tonic::Request<crate::v1::ValidatePerformanceRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ValidatePerformanceResponse>,
+            tonic::Status,
+        >> + Send;
     }
     /// Venues and performances. Mutations need the role `admin`.
     #[derive(Debug)]
@@ -574,6 +596,98 @@ pub mod catalog_server {
                     };
                     Box::pin(fut)
                 }
+                "/earlybird.v1.Catalog/ValidateVenue" => {
+                    #[allow(non_camel_case_types)]
+                    struct ValidateVenueSvc<T: Catalog>(pub Arc<T>);
+                    impl<
+                        T: Catalog,
+                    > tonic::server::UnaryService<crate::v1::ValidateVenueRequest>
+                    for ValidateVenueSvc<T> {
+                        type Response = crate::v1::ValidateVenueResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ValidateVenueRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Catalog>::validate_venue(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ValidateVenueSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.Catalog/ValidatePerformance" => {
+                    #[allow(non_camel_case_types)]
+                    struct ValidatePerformanceSvc<T: Catalog>(pub Arc<T>);
+                    impl<
+                        T: Catalog,
+                    > tonic::server::UnaryService<crate::v1::ValidatePerformanceRequest>
+                    for ValidatePerformanceSvc<T> {
+                        type Response = crate::v1::ValidatePerformanceResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                crate::v1::ValidatePerformanceRequest,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Catalog>::validate_performance(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ValidatePerformanceSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -666,6 +780,17 @@ pub mod shows_server {
             request: tonic::Request<crate::v1::SearchShowsRequest>,
         ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::SearchShowsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Checks a new or changed show, and changes nothing. It needs the role `admin`.
+        ///
+        /// Errors: those of `CreateShow` for a new show, and of `UpdateShow` for an existing one.
+        /// Promise: as of a moment ago.
+        fn validate_show(
+            &self,
+            request: tonic::Request<crate::v1::ValidateShowRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ValidateShowResponse>,
             tonic::Status,
         >> + Send;
     }
@@ -971,6 +1096,51 @@ pub mod shows_server {
                     };
                     Box::pin(fut)
                 }
+                "/earlybird.v1.Shows/ValidateShow" => {
+                    #[allow(non_camel_case_types)]
+                    struct ValidateShowSvc<T: Shows>(pub Arc<T>);
+                    impl<
+                        T: Shows,
+                    > tonic::server::UnaryService<crate::v1::ValidateShowRequest>
+                    for ValidateShowSvc<T> {
+                        type Response = crate::v1::ValidateShowResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ValidateShowRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Shows>::validate_show(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ValidateShowSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -1086,6 +1256,9 @@ pub mod waitlist_server {
     /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
     /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
     /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
+    ///
+    /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
+    /// `UpdatePerformance` reopens the sale.
     #[derive(Debug)]
     pub struct WaitlistServer<T> {
         inner: Arc<T>,
@@ -1549,6 +1722,22 @@ pub mod orders_server {
             tonic::Response<crate::v1::QuoteRefundResponse>,
             tonic::Status,
         >> + Send;
+        /// Cancels an order that is `AWAITING_DEPOSIT`. The provider closes the virtual account first, and then the seats are released. The
+        /// state of the returned order is the outcome:
+        ///
+        /// - `DECLINED`: the order is cancelled, with the `decline_reason` `DEPOSIT_CANCELLED`. Its hold is over and its coupon can be used again.
+        /// - `PAID`: the deposit arrived before the account was closed. `RefundOrder` gives it back.
+        /// - `AWAITING_DEPOSIT`: the provider has not answered yet. The server keeps trying, also after a restart: ask `GetOrder`.
+        ///
+        /// Cancelling a cancelled order changes nothing and returns the order. An administrator's call is recorded in the admin log.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`: the order awaits
+        /// no deposit; `OLDER_NODES`).
+        /// Promise: durable.
+        fn cancel_deposit(
+            &self,
+            request: tonic::Request<crate::v1::CancelDepositRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
     }
     /// Orders: a hold being paid, paid, or refunded.
     #[derive(Debug)]
@@ -1972,6 +2161,51 @@ pub mod orders_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = QuoteRefundSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.Orders/CancelDeposit" => {
+                    #[allow(non_camel_case_types)]
+                    struct CancelDepositSvc<T: Orders>(pub Arc<T>);
+                    impl<
+                        T: Orders,
+                    > tonic::server::UnaryService<crate::v1::CancelDepositRequest>
+                    for CancelDepositSvc<T> {
+                        type Response = crate::v1::Order;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::CancelDepositRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Orders>::cancel_deposit(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CancelDepositSvc(inner);
                         let codec = crate::server_codec::ServerCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

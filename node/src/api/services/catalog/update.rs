@@ -23,7 +23,7 @@ use crate::catalog::{PerformanceChanges, PerformanceInfo, PerformanceSpec};
 use crate::sale::reply::Failure;
 
 /// What the mask may name.
-const FIELDS: [&str; 11] = [
+pub(super) const FIELDS: [&str; 11] = [
     "display_name",
     "start_time",
     "prices",
@@ -94,7 +94,7 @@ fn wire_present(info: &PerformanceInfo, state: &State) -> v1::Performance {
 }
 
 /// The terms that follow on those of `present`, with these fields of `wanted`.
-fn change_terms(
+pub(super) fn change_terms(
     present: &v1::Performance,
     wanted: &v1::Performance,
     fields: &[String],
@@ -117,6 +117,7 @@ fn change_terms(
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }
+    move_phases_with_start(&mut changed, present.start_time);
     // Refunds that end with the beginning go on doing so, and so do those that end on a day before it: then the time was the server's,
     // also where a caller sends back what was shown.
     let by_day = present.refund_policy.as_ref().filter(|policy| policy.close_before_start.is_some());
@@ -133,6 +134,20 @@ fn change_terms(
     wrong.into_result(Reason::InvalidPerformance)?;
     let PerformanceSpec { display_name, start_time, settings, .. } = spec;
     Ok(Terms { revision, display_name, start_time, settings })
+}
+
+/// Keeps a phase that closed at the former start closing at the start. A phase that takes over at that moment, such as a sale at the door,
+/// opens at the new start, so that the two neither overlap nor leave a gap.
+fn move_phases_with_start(performance: &mut v1::Performance, former_start: Option<prost_types::Timestamp>) {
+    let v1::Performance { start_time, phases, .. } = performance;
+    let closes_at_start = phases.iter().any(|phase| phase.close_time == former_start);
+    if former_start.is_none() || start_time.is_none() || !closes_at_start {
+        return;
+    }
+    let times = phases.iter_mut().flat_map(|phase| [&mut phase.open_time, &mut phase.close_time]);
+    for time in times.filter(|time| **time == former_start) {
+        *time = *start_time;
+    }
 }
 
 #[cfg(test)]
