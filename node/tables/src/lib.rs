@@ -1,1 +1,24 @@
-//! Reads tables from CSV and xlsx files as spreadsheets save them.
+//! Reads tables from CSV and xlsx files as spreadsheets save them. Rows are streamed, so memory does not grow with
+//! their number. The accepted forms are described in `docs/operations/member-import.md`.
+
+mod cell;
+mod code_page;
+mod csv_file;
+mod decode;
+mod error;
+mod escape;
+mod header;
+mod numbers;
+mod seat_list;
+mod table;
+#[cfg(test)]
+mod tests;
+mod xlsx_file;
+
+pub use cell::{Cell, TableRow};
+pub use code_page::TextEncoding;
+pub use error::{RowFault, TableError};
+pub use escape::{escape_controls, is_terminal_control, quote_csv_text};
+pub use header::{Column, Header};
+pub use seat_list::{ListedSeat, read_seat_list};
+pub use table::{TableOptions, read_table};

@@ -1,0 +1,63 @@
+//! Cells and rows, independent of the file format.
+
+use earlybird_text::names::is_invisible;
+use jiff::civil::Date;
+
+/// The longest text that is kept of a cell. Longer cells are an error only in a column that is read.
+const CELL_BYTES_MAX: usize = 256;
+/// Columns further to the right are ignored.
+pub(crate) const COLUMNS_MAX: usize = 1_024;
+
+/// The value of a cell.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Cell {
+    #[default]
+    Empty,
+    /// Text without surrounding spaces, or a number with a decimal point.
+    Text(String),
+    /// A value that an xlsx file stores as a date.
+    Date(Date),
+    /// A value that cannot be used, with the cause.
+    Unusable(String),
+}
+
+impl Cell {
+    pub(crate) fn from_text(text: &str) -> Self {
+        // Fixed-width exports pad with NUL.
+        match text.trim_matches(|c: char| c.is_whitespace() || c == '\0' || is_invisible(c)) {
+            "" => Self::Empty,
+            text if text.len() > CELL_BYTES_MAX => {
+                Self::Unusable(format!("is longer than {CELL_BYTES_MAX} bytes"))
+            }
+            text => Self::Text(text.to_owned()),
+        }
+    }
+
+    /// The text of the cell; empty for an empty cell.
+    ///
+    /// # Errors
+    /// The cell has no text. The cause reads as the rest of a sentence that starts with the column's name.
+    pub fn text(&self) -> Result<&str, String> {
+        match self {
+            Self::Empty => Ok(""),
+            Self::Text(text) => Ok(text),
+            Self::Date(date) => Err(format!("is stored as the date {date}; format the column as text")),
+            Self::Unusable(cause) => Err(cause.clone()),
+        }
+    }
+}
+
+/// A row that is not empty, with all its cells.
+pub(crate) struct RawRow {
+    pub(crate) line: u64,
+    pub(crate) cells: Vec<Cell>,
+}
+
+/// A row below the header.
+#[derive(Debug)]
+pub struct TableRow<const N: usize> {
+    /// The line of a CSV file on which the row starts, or the row number in a sheet. Counted from 1.
+    pub line: u64,
+    /// One cell for each requested column, or the cause why the row does not fit the header.
+    pub cells: Result<[Cell; N], String>,
+}
