@@ -1,1 +1,36 @@
-//! Imports seating plans.
+//! Imports seating plans and seat lists, and ranks their seats. The server and `earlybirdctl` share this crate.
+//!
+//! ```text
+//! JSON plan ─────── json.rs ──────┐
+//!                                 ├─► Plan ── import.rs ──► Venue ── front.rs, ranking.rs ──► Venue with ranked seats
+//! CSV or xlsx ───── seat_list.rs ─┘
+//! ```
+
+mod areas;
+mod bounds;
+mod error;
+mod fields;
+mod file;
+mod front;
+mod front_labels;
+mod geometry;
+mod hints;
+mod import;
+mod json;
+mod name_index;
+mod plan;
+mod ranking;
+mod seat_list;
+mod unlabelled_front;
+mod venue;
+mod warnings;
+mod wheelchairs;
+
+pub use areas::{AreaText, VenueArea};
+pub use bounds::{PLAN_BYTES_MAX, SEATS_MAX};
+pub use error::PlanError;
+pub use hints::{FrontPoint, NamedFront, SeatingHints};
+pub use import::{ImportedPlan, import_plan};
+pub use ranking::{apply_hints, check_hints, seat_score};
+pub use venue::{RowLabels, SeatLabel, SeatView, SharedLayout, Venue, VenueExtension};
+pub use wheelchairs::mark_wheelchair_places;

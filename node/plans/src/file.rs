@@ -1,0 +1,39 @@
+//! Tells what kind of file a plan is, by its content.
+
+use earlybird_text::encoding::{decode_text, detect_unicode};
+
+use crate::bounds::PLAN_BYTES_MAX;
+use crate::error::PlanError;
+use crate::json::read_json;
+use crate::plan::Plan;
+use crate::seat_list::read_seat_list;
+
+/// Reads a JSON plan, or a seat list as CSV or xlsx. The size is checked first.
+pub(crate) fn read_plan(file: &[u8]) -> Result<Plan, PlanError> {
+    if file.len() > PLAN_BYTES_MAX {
+        return Err(PlanError::document(format!(
+            "the seating plan has {} bytes; at most {PLAN_BYTES_MAX} (32 MiB) are accepted",
+            file.len()
+        )));
+    }
+    if file.starts_with(b"%PDF") {
+        return Err(PlanError::unsupported("a PDF"));
+    }
+    if file.starts_with(b"\x89PNG") || file.starts_with(b"\xff\xd8\xff") {
+        return Err(PlanError::unsupported("a picture"));
+    }
+    // Zero bytes are the other half of ASCII characters in UTF-16.
+    let content = &file[detect_unicode(file).map_or(0, |(_, mark_bytes)| mark_bytes)..];
+    let mut signs = content.iter().filter(|byte| !byte.is_ascii_whitespace() && **byte != 0);
+    match (signs.next(), signs.next()) {
+        (None, _) => {
+            Err(PlanError::document("the seating plan is empty; a JSON object or a seat list is expected"))
+        }
+        // A seat list can start with a title in square brackets.
+        (Some(b'{'), _) | (Some(b'['), Some(b'{' | b'[' | b']')) => {
+            read_json(&decode_text(file).map_err(|error| PlanError::document(error.to_string()))?)
+        }
+        (Some(b'<'), Some(b'?' | b'!' | b's' | b'h')) => Err(PlanError::unsupported("XML, SVG or HTML")),
+        _ => read_seat_list(file),
+    }
+}

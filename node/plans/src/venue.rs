@@ -1,0 +1,148 @@
+//! A venue: the layout that the engine sells from, and the labels that people read. The serialised fields are stored, and frozen.
+
+use std::sync::Arc;
+
+use earlybird_engine::{Layout, SeatIndex};
+use prost::Message;
+use serde::{Deserialize, Serialize};
+
+use crate::areas::VenueArea;
+use crate::hints::SeatingHints;
+use crate::plan::Point;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Venue {
+    pub display_name: Box<str>,
+    pub layout: SharedLayout,
+    /// Labels of the rows, by [`earlybird_engine::RowIndex`].
+    pub row_labels: Vec<Box<str>>,
+    /// Labels of the seats, by [`SeatIndex`].
+    pub seat_labels: Vec<SeatLabel>,
+    /// What is drawn beside the seats. It is stored apart: releases before could not read a venue that has it.
+    #[serde(skip)]
+    pub areas: Vec<VenueArea>,
+    /// Fields that format 8 does not have.
+    #[serde(skip)]
+    pub extension: Option<Box<VenueExtension>>,
+}
+
+/// The label of a seat, and where it is drawn.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SeatLabel {
+    /// `seat_guid` of the plan.
+    pub guid: Box<str>,
+    /// `seat_number` of the plan.
+    pub number: Box<str>,
+    /// Horizontal position in hundredths of the plan's unit, growing to the right.
+    pub x_hundredths: i32,
+    /// Vertical position in hundredths of the plan's unit, growing downwards.
+    pub y_hundredths: i32,
+}
+
+/// A layout that all performances at a venue share.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SharedLayout(pub Arc<Layout>);
+
+impl From<Layout> for SharedLayout {
+    fn from(layout: Layout) -> Self {
+        Self(Arc::new(layout))
+    }
+}
+
+impl Serialize for SharedLayout {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.0.serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for SharedLayout {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Layout::deserialize(deserializer).map(Self::from)
+    }
+}
+
+/// Fields of a venue that format 8 does not have.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct VenueExtension {
+    /// As the plan or the import request named them.
+    #[prost(message, optional, tag = "1")]
+    pub hints: Option<SeatingHints>,
+    /// Of the rows that have any, by their first seat.
+    #[prost(message, repeated, tag = "2")]
+    pub labels: Vec<RowLabels>,
+}
+
+/// How a ticket names a row and its seats. `%s` stands for the number.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct RowLabels {
+    #[prost(uint32, tag = "1")]
+    pub first_seat: u32,
+    #[prost(uint32, tag = "2")]
+    pub seats: u32,
+    #[prost(string, tag = "3")]
+    pub row_label: String,
+    #[prost(string, tag = "4")]
+    pub seat_label: String,
+}
+
+impl Venue {
+    /// Number of seats.
+    #[must_use]
+    pub fn capacity(&self) -> usize {
+        self.seat_labels.len()
+    }
+
+    /// Zone, row label, category and label of a seat; none when there is no such seat.
+    #[must_use]
+    pub fn seat(&self, seat: SeatIndex) -> Option<SeatView<'_>> {
+        let (layout, index) = (&self.layout.0, seat.as_usize());
+        let place = layout.seats.get(index)?;
+        let row = layout.rows.get(place.row.0 as usize)?;
+        Some(SeatView {
+            label: self.seat_labels.get(index)?,
+            is_for_wheelchair: place.is_for_wheelchair,
+            zone: layout.zones.get(usize::from(row.zone.0))?,
+            row: self.row_labels.get(place.row.0 as usize)?,
+            category: layout.categories.get(usize::from(place.category.0))?,
+        })
+    }
+
+    /// The front and the wheelchair categories that were named for the import.
+    #[must_use]
+    pub fn hints(&self) -> SeatingHints {
+        self.extension.as_ref().and_then(|extension| extension.hints.clone()).unwrap_or_default()
+    }
+
+    /// A seat's row and number as its plan words them, such as "Tisch 3" and "Platz 1". Each is empty if the plan has no
+    /// wording for it.
+    #[must_use]
+    pub fn worded_labels(&self, seat: SeatIndex) -> (String, String) {
+        let rows = self.extension.as_ref().map_or(&[][..], |extension| &extension.labels);
+        let row = rows[..rows.partition_point(|row| row.first_seat <= seat.0)].last();
+        match (row.filter(|row| seat.0 - row.first_seat < row.seats), self.seat(seat)) {
+            (Some(row), Some(view)) => {
+                (row.row_label.replace("%s", view.row), row.seat_label.replace("%s", &view.label.number))
+            }
+            _ => Default::default(),
+        }
+    }
+
+    /// The position of each seat.
+    pub(crate) fn points(&self) -> Vec<Point> {
+        self.seat_labels
+            .iter()
+            .map(|seat| Point::from_hundredths((seat.x_hundredths, seat.y_hundredths)))
+            .collect()
+    }
+}
+
+/// A seat as people know it.
+#[derive(Clone, Copy, Debug)]
+pub struct SeatView<'venue> {
+    /// Labels and position.
+    pub label: &'venue SeatLabel,
+    pub zone: &'venue str,
+    pub row: &'venue str,
+    pub category: &'venue str,
+    pub is_for_wheelchair: bool,
+}

@@ -1,0 +1,56 @@
+//! Collects what an import accepts but an operator should look at. All cases of one kind make one warning.
+
+use std::collections::BTreeMap;
+
+/// Cases that one warning lists.
+const LISTED_MAX: usize = 100;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Warning {
+    RepeatedGuid,
+    RepeatedLabel,
+    NoCategory,
+    UndeclaredCategory,
+    RepeatedCategory,
+    AreaLeftOut,
+}
+
+impl Warning {
+    fn describe(self) -> &'static str {
+        match self {
+            Self::RepeatedGuid => "repeated seat_guid; each seat is imported",
+            Self::RepeatedLabel => "seats with the same zone, row and number; their tickets look alike",
+            Self::NoCategory => {
+                "rows with seats that have no category; those seats are in the category \"General\""
+            }
+            Self::UndeclaredCategory => "categories that seats use but the plan does not list; each is added",
+            Self::RepeatedCategory => "categories that are listed twice; each is imported once",
+            Self::AreaLeftOut => "areas that cannot be drawn and are left out",
+        }
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct Warnings(BTreeMap<Warning, (usize, Vec<String>)>);
+
+impl Warnings {
+    pub(crate) fn add(&mut self, warning: Warning, case: impl FnOnce() -> String) {
+        let (count, listed) = self.0.entry(warning).or_default();
+        *count += 1;
+        if listed.len() < LISTED_MAX {
+            listed.push(case());
+        }
+    }
+
+    pub(crate) fn into_lines(self) -> Vec<String> {
+        let line = |(warning, (count, listed)): (Warning, (usize, Vec<String>))| {
+            let more = if count > listed.len() {
+                format!(", and {} more", count - listed.len())
+            } else {
+                String::new()
+            };
+            format!("{} ({count}): {}{more}", warning.describe(), listed.join(", "))
+        };
+        self.0.into_iter().map(line).collect()
+    }
+}
