@@ -1,8 +1,9 @@
 // The pages of the shop. They work without scripts, but for the seat map.
 
 import { randomUUID } from "node:crypto";
+import { formatAmount, formatMoney } from "../src/money.mjs";
 import { html } from "./html.mjs";
-import { formatMoney, formatTime } from "./words.mjs";
+import { formatTime } from "./words.mjs";
 
 /** Of `Order.State` in the API. */
 const STATES = ["", "PAYING", "PAID", "DECLINED", "REFUNDING", "PARTIALLY_REFUNDED", "REFUNDED", "AWAITING_DEPOSIT"];
@@ -41,15 +42,15 @@ export const message = (visit, text, back = "/") =>
 export function performances(visit, rows) {
   const { words } = visit;
   const number = count => count.toLocaleString(words.language);
-  const link = ({ performance, phase, venue, counts }, title) => {
-    const cheapest = performance.prices.reduce((least, { amountMinor }) => (amountMinor < least ? amountMinor : least), performance.prices[0].amountMinor) + performance.bookingFeeMinor;
+  const link = ({ performance, phase, venue, counts, lowestMinor }, title) => {
+    const cheapest = lowestMinor !== null && words.from(formatMoney(lowestMinor + performance.bookingFeeMinor, performance.currencyCode, words.language));
     const isOpen = Number(phase.openTime.seconds) * 1000 <= Date.now();
     return html`
       <li><a href="/${performance.name}">
         ${title}
         <p>${joinFacts(html`<br>`, formatTime(performance.startTime, words, venue), venue?.displayName)}</p>
         <p class="sale">
-          <b>${isOpen ? words.from(formatMoney(cheapest, performance.currencyCode, words.language)) : words.opens(formatTime(phase.openTime, words, venue))}</b>
+          <b>${isOpen ? cheapest : words.opens(formatTime(phase.openTime, words, venue))}</b>
           ${counts && html`<progress max="${performance.capacity}" value="${counts.free}" aria-hidden="true"></progress>
           ${counts.free ? words.left(number(counts.free), number(performance.capacity)) : words.soldOut}`}
         </p>
@@ -126,11 +127,13 @@ function refundTerms(words, show) {
     ${policy.closeTime && html`<p>${words.closes(formatTime(policy.closeTime, words, show.venue))}</p>`}</details>`;
 }
 
-export function payment(visit, { hold, coupon, coupons, quote, toss, seal, failure, ...show }) {
+export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated, seal, failure, ...show }) {
   const { words } = visit;
   const { seconds, nanos } = hold.remaining;
   const payable = money(words, show, quote.payableMinor);
-  const button = html`<button class="main">${quote.payableMinor ? words.payNow(payable) : words.free}</button>`;
+  const { currencyCode } = show.performance;
+  const isPaidLater = !toss && !isSimulated;
+  const button = html`<button class="main">${quote.payableMinor ? (isPaidLater ? words.reserve : words.payNow)(payable) : words.free}</button>`;
   const option = chosen => ({ value, title }) => html`<option value="${value}" ${value === chosen && "selected"}>${title}</option>`;
   // These cost something else than their category says. What, the list of charges tells.
   const ownPrices = new Set((show.performance.seatPrices ?? []).flatMap(({ seats }) => seats));
@@ -141,10 +144,12 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, seal, failu
   };
   const apply = html`<button formaction="/choice/${hold.name}">${words.apply}</button>`;
   const bank = ([key, text], index) =>
-    html`<label><input type="radio" name="paymentKey" value="${key}${randomUUID()}" ${index === 0 && "checked"}>${text}</label>`;
-  const { yes, no, late } = words.banks;
+    html`<label><input type="radio" name="paymentKey" value="sim.${currencyCode}.${key}${randomUUID()}" ${index === 0 && "checked"}>${text}</label>`;
+  const { yes, no, late, transfer } = words.banks;
+  // The provider has virtual accounts in won only.
+  const deposit = show.performance.depositTtl && currencyCode === "KRW" ? [["virtual-account.", transfer]] : [];
   const banks = html`<fieldset class="bank"><legend>${words.bank}</legend><p>${words.bankNote}</p>
-    ${[["", yes], ["sim.REJECT_CARD_PAYMENT.", no], ["sim.silent-done.", late]].map(bank)}</fieldset>`;
+    ${[["", yes], ["REJECT_CARD_PAYMENT.", no], ["silent-done.", late], ...deposit].map(bank)}</fieldset>`;
   return layout(visit, {
     title: words.pay,
     script: html`${toss && html`<script src="https://js.tosspayments.com/v2/standard"></script>`}<script type="module" src="/pay.js"></script>`,
@@ -152,10 +157,10 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, seal, failu
       <h1 class="spoken">${words.pay}</h1>${title(words, show)}
       ${failure !== null && html`<p class="notice" role="alert">${Object.hasOwn(words.failures, failure) ? words.failures[failure] : words.failed}</p>`}
       <p class="clock"><b role="timer" data-remaining="${Number(seconds) * 1000 + nanos / 1e6}"></b> ${words.toPay}</p>
-      <form id="pay" method="post" action="/pay/${hold.name}" ${toss && html`data-client="${toss.clientKey}" data-order="${toss.orderId}" data-title="${show.performance.displayName}" data-currency="${show.performance.currencyCode}"`}>
-        <input type="hidden" name="amount" value="${quote.payableMinor}">
+      <form id="pay" method="post" action="/pay/${hold.name}" ${toss && html`data-client="${toss.clientKey}" data-order="${toss.orderId}" data-title="${show.performance.displayName}" data-currency="${currencyCode}"`}>
+        <input type="hidden" name="amount" value="${formatAmount(quote.payableMinor, currencyCode)}">
         <input type="hidden" name="seal" value="${seal}">
-        ${quote.payableMinor === 0n && html`<input type="hidden" name="paymentKey" value="${randomUUID()}">`}
+        ${(quote.payableMinor === 0n || isPaidLater) && html`<input type="hidden" name="paymentKey" value="${randomUUID()}">`}
         ${tickets(words, show, quote.charges, choice)}
         ${coupons.length > 0
           ? html`<div class="coupon"><label for="coupon">${words.coupon}</label>
@@ -164,7 +169,7 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, seal, failu
           : quote.ticketTypes.length > 1 && html`<noscript>${apply}</noscript>`}
         <div class="sums" role="status">${extras(words, show, quote.charges, quote.discountMinor)}${sum(words.total, payable)}</div>
         ${refundTerms(words, show)}
-        ${quote.payableMinor > 0n && (toss ? html`<div id="methods"></div><div id="agreement"></div><p id="problem" class="notice" role="alert" hidden>${words.failed}</p>` : banks)}
+        ${quote.payableMinor > 0n && (toss ? html`<div id="methods"></div><div id="agreement"></div><p id="problem" class="notice" role="alert" hidden>${words.failed}</p>` : isSimulated ? banks : html`<p>${words.paidLater(currencyCode)}</p>`)}
         <div class="foot">${button}</div>
       </form>
       <p><a href="/${show.performance.name}">${words.back}</a></p>`,
@@ -185,7 +190,9 @@ export function orders(visit, found) {
 /** The simulator names a host that does not exist. */
 const hasReceipt = ({ receiptUrl }) => Boolean(receiptUrl) && !receiptUrl.startsWith("https://receipts.example/");
 
-export function order(visit, { order, lacksSeats, ...show }) {
+const isCancelled = ({ state, declineReason }) => STATES[state] === "DECLINED" && declineReason === "DEPOSIT_CANCELLED";
+
+export function order(visit, { order, lacksSeats, isSimulated, ...show }) {
   const { words } = visit;
   const state = STATES[order.state];
   const canReturn = ["PAID", "PARTIALLY_REFUNDED"].includes(state);
@@ -194,11 +201,13 @@ export function order(visit, { order, lacksSeats, ...show }) {
     return canReturn && html`<label><input type="checkbox" name="seat" value="${seat}">${words.giveBack}</label>`;
   };
   const { virtualAccount: account } = order;
+  const isPaidLater = state === "PAYING" && order.settleDeadline && !isSimulated;
+  const heading = isPaidLater ? words.payBy(formatTime(order.settleDeadline, words, show.venue)) : words.states[isCancelled(order) ? "CANCELLED" : state];
   return layout(visit, {
-    title: words.states[state],
+    title: heading,
     isPassing: PASSING.includes(state),
     body: html`
-      <h1>${words.states[state]}</h1>${title(words, show)}
+      <h1>${heading}</h1>${title(words, show)}
       ${lacksSeats && html`<p class="notice" role="alert">${words.tickFirst}</p>`}
       ${state === "AWAITING_DEPOSIT" && account && sum(words.account, `${account.bankCode} ${account.accountNumber}`)}
       <form action="/refund/${order.name}">
@@ -208,7 +217,22 @@ export function order(visit, { order, lacksSeats, ...show }) {
         ${order.refundedMinor > 0n && sum(words.returned, money(words, show, order.refundedMinor), "small")}
         ${canReturn && html`<button>${words.next}</button>`}
       </form>
+      ${state === "AWAITING_DEPOSIT" && html`<p><a class="button" href="/cancel/${order.name}">${words.cancel}</a></p>`}
       <p>${words.order(order.name.split("/").at(-1))}${hasReceipt(order) && html` · <a href="${order.receiptUrl}">${words.receipt}</a>`}</p>`,
+  });
+}
+
+/** Asks once more before an order that awaits a deposit is cancelled. */
+export function cancellation(visit, { order, ...show }) {
+  const { words } = visit;
+  return layout(visit, {
+    title: words.askCancel,
+    body: html`
+      <h1>${words.askCancel}</h1>${title(words, show)}
+      <p>${words.cancelNote}</p>
+      ${tickets(words, show, order.charges)}
+      <form method="post" action="/cancel/${order.name}"><button class="main">${words.cancel}</button></form>
+      <p><a href="/${order.name}">${words.keepOrder}</a></p>`,
   });
 }
 

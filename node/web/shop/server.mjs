@@ -12,8 +12,10 @@ import { gzip } from "node:zlib";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { Coupon_State } from "../api/earlybird/v1/coupons_pb.js";
 import { Order_State } from "../api/earlybird/v1/orders_pb.js";
+import { parseAmount } from "../src/money.mjs";
 import { connect, readPages, reasonOf, send } from "./api.mjs";
 import * as pages from "./pages.mjs";
+import { SimulatedBank } from "./simulated-bank.mjs";
 import { WORDS } from "./words.mjs";
 
 const here = path => new URL(path, import.meta.url);
@@ -31,6 +33,8 @@ const PACKED_FROM = 1_000;
 const COUNTED_MAX = 50;
 /** Buyers wait no longer for their bank. The payment goes on, and its order tells the end. */
 const PAYMENT_MS_MAX = 3_000;
+/** The currencies that Toss Payments takes. Others are paid by `BeginPayment` and `SettlePayment`. */
+const TOSS_CURRENCIES = ["KRW", "USD", "JPY"];
 /** What the pages may load. The provider's window needs its own hosts, and styles in its markup. */
 const TOSS = "https://*.tosspayments.com";
 const policy = (shop, withToss) => [
@@ -51,6 +55,8 @@ const ROUTES = [
   ["GET", /^\/(performances\/[^/]+\/orders\/\d+)$/, showOrder],
   ["GET", /^\/refund\/(performances\/[^/]+\/orders\/\d+)$/, quoteRefund],
   ["POST", /^\/refund\/(performances\/[^/]+\/orders\/\d+)$/, refund],
+  ["GET", /^\/cancel\/(performances\/[^/]+\/orders\/\d+)$/, askToCancel],
+  ["POST", /^\/cancel\/(performances\/[^/]+\/orders\/\d+)$/, cancelDeposit],
 ];
 
 /**
@@ -60,7 +66,10 @@ const ROUTES = [
  * with a space between them. Times are those of `timeZone` where a venue has no time zone of its own.
  */
 export async function openShop({ node, browsers, token, tossClientKey, pictures = "", timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, host = "127.0.0.1", port, url = `http://127.0.0.1:${port}` }) {
-  const shop = { api: connect(node, token), browsers, tossClientKey, pictures, timeZone, url, seats: new Map() };
+  const api = connect(node, token);
+  // A shop that takes real money must not give seats for simulated money.
+  const bank = tossClientKey ? null : new SimulatedBank(api.orders);
+  const shop = { api, bank, browsers, tossClientKey, pictures, timeZone, url, seats: new Map() };
   const server = createServer((request, response) => {
     // What is no path is no page, and must not end the shop.
     const url = new URL(shop.url + (request.url.startsWith("/") ? request.url : "/none"));
@@ -79,6 +88,7 @@ export async function openShop({ node, browsers, token, tossClientKey, pictures 
   return {
     url,
     close() {
+      bank?.close();
       server.closeAllConnections();
       server.close();
     },
@@ -155,19 +165,36 @@ async function readSeats({ catalog }, parent) {
   return seats.map(({ zone, row, number, category }) => ({ block: names.get(zone), row, number, category }));
 }
 
-/** A venue with its seats. These never change, unlike its name and its time zone. */
-async function readVenue({ api, seats }, name) {
+/** The seats of a venue never change, unlike its name and its time zone. */
+function readCachedSeats({ api, seats }, name) {
   if (!seats.has(name)) seats.set(name, readSeats(api, name).catch(error => (seats.delete(name), Promise.reject(error))));
-  const [{ displayName, timeZone }, ofVenue] = await Promise.all([api.catalog.getVenue({ name }), seats.get(name)]);
+  return seats.get(name);
+}
+
+/** A venue with its seats. */
+async function readVenue(shop, name) {
+  const [{ displayName, timeZone }, ofVenue] = await Promise.all([shop.api.catalog.getVenue({ name }), readCachedSeats(shop, name)]);
   return { displayName, timeZone, seats: ofVenue };
 }
 
 /** A performance, with its venue and the rank of each category's price, by which tickets have their colour. */
 async function readPerformance(shop, name) {
   const performance = await shop.api.catalog.getPerformance({ name });
+  if (!TOSS_CURRENCIES.includes(performance.currencyCode)) shop.bank?.watch(name);
   const amounts = [...new Set(performance.prices.map(price => price.amountMinor))].sort((a, b) => Number(b - a));
   const ranks = new Map(performance.prices.map(({ category, amountMinor }) => [category, amounts.indexOf(amountMinor) % 4]));
   return { performance, ranks, venue: await readVenue(shop, performance.venue) };
+}
+
+/** The lowest price that a seat has. A category may have no seats, and a seat may have a price of its own. */
+function findLowestPrice({ prices, seatPrices }, seats) {
+  const ofCategory = new Map(prices.map(({ category, amountMinor }) => [category, amountMinor]));
+  const own = new Map(seatPrices.flatMap(({ seats, price }) => seats.map(seat => [seat, price.case === "amountMinor" ? price.value : ofCategory.get(price.value)])));
+  const amounts = new Set(own.values());
+  const categories = new Set();
+  for (let seat = 0; seat < seats.length; seat++) if (!own.has(seat)) categories.add(seats[seat].category);
+  for (const category of categories) amounts.add(ofCategory.get(category));
+  return [...amounts].reduce((least, amount) => (amount < least ? amount : least));
 }
 
 /** The shows that have dates to come, by the names of their performances. */
@@ -194,7 +221,8 @@ async function listPerformances({ shop, words }) {
   const venueOf = new Map(venues.map(venue => [venue.name, venue]));
   const dates = await Promise.all(onSale.map(async (date, place) => {
     const seatMap = place < COUNTED_MAX ? await seating.getSeatMap({ performance: date.performance.name }).catch(() => null) : null;
-    return { ...date, venue: venueOf.get(date.performance.venue), counts: seatMap?.counts };
+    const seats = await readCachedSeats(shop, date.performance.venue).catch(() => null);
+    return { ...date, venue: venueOf.get(date.performance.venue), counts: seatMap?.counts, lowestMinor: seats && findLowestPrice(date.performance, seats) };
   }));
   const rows = new Map();
   for (const date of dates) {
@@ -237,8 +265,9 @@ async function showPayment({ shop, words, buyer, seal, form }, name) {
     [coupon, failure] = ["", reasonOf(error)];
     return api.coupons.quotePrice({ hold: name, buyerId: buyer });
   });
-  const toss = shop.tossClientKey && { clientKey: shop.tossClientKey, orderId: `${show.performance.paymentOrderIdPrefix}${name.split("/").at(-1)}` };
-  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, seal: seal(name), coupons: await listCoupons(shop, buyer, performance), failure }) };
+  const isTossCurrency = TOSS_CURRENCIES.includes(show.performance.currencyCode);
+  const toss = shop.tossClientKey && isTossCurrency && { clientKey: shop.tossClientKey, orderId: `${show.performance.paymentOrderIdPrefix}${name.split("/").at(-1)}` };
+  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, isSimulated: !shop.tossClientKey, seal: seal(name), coupons: await listCoupons(shop, buyer, show.performance), failure }) };
 }
 
 /** Why the provider's window has sent a buyer back. */
@@ -262,15 +291,16 @@ function payPage(hold, { coupon, tickets }, failure = {}) {
 }
 
 /** The coupons that a buyer has, and campaigns of which they may take one. */
-async function listCoupons({ api }, buyer, performance) {
+async function listCoupons({ api }, buyer, { name: performance, currencyCode }) {
   const [{ coupons }, { campaigns }] = await Promise.all([api.coupons.listCoupons({ memberId: buyer }), api.coupons.listCampaigns({})]);
   const names = new Map(campaigns.map(campaign => [campaign.name, campaign.displayName]));
+  const ofOtherCurrency = new Set(campaigns.filter(campaign => campaign.currencyCode && campaign.currencyCode !== currencyCode).map(({ name }) => name));
   const taken = new Set(coupons.map(coupon => coupon.campaign));
   const now = BigInt(Math.floor(Date.now() / 1000));
   const isOpen = ({ claimable, claimGrades, endTime, name, performances }) =>
-    claimable && !claimGrades.length && !taken.has(name) && (!endTime || endTime.seconds > now) && (!performances.length || performances.includes(performance));
+    claimable && !claimGrades.length && !taken.has(name) && !ofOtherCurrency.has(name) && (!endTime || endTime.seconds > now) && (!performances.length || performances.includes(performance));
   return [
-    ...coupons.filter(coupon => coupon.state === Coupon_State.ISSUED).map(({ name, campaign }) => ({ value: name, title: names.get(campaign) ?? campaign })),
+    ...coupons.filter(coupon => coupon.state === Coupon_State.ISSUED && !ofOtherCurrency.has(coupon.campaign)).map(({ name, campaign }) => ({ value: name, title: names.get(campaign) ?? campaign })),
     ...campaigns.filter(isOpen).map(({ name, displayName }) => ({ value: name, title: displayName })),
   ];
 }
@@ -295,11 +325,17 @@ async function pay({ shop, buyer, seal, words, form }, hold) {
   // A coupon that was not applied yet changes the price, which the buyer has to see first.
   if (form.get("coupon")?.startsWith("campaigns/")) return choose({ shop, buyer, form }, hold);
   const [paymentKey, choice] = [form.get("paymentKey") ?? "", readChoice(form)];
-  const request = { hold, buyerId: buyer, amountMinor: BigInt(form.get("amount") ?? 0), paymentKey, ...choice };
+  const { currencyCode } = await shop.api.catalog.getPerformance({ name: hold.replace(/\/holds.*/, "") });
+  // In major units, as the provider's window returns it.
+  const amountMinor = parseAmount(form.get("amount") ?? "0", currencyCode);
+  if (amountMinor === null) return payPage(hold, choice, { failure: "AMOUNT_MISMATCH" });
+  const request = { hold, buyerId: buyer, amountMinor, paymentKey, ...choice };
+  const begin = TOSS_CURRENCIES.includes(currencyCode) ? shop.api.orders.payHold : shop.api.orders.beginPayment;
   try {
     // A page that is sent twice pays once.
-    const order = await send(requestId => shop.api.orders.payHold({ ...request, requestId }, { timeoutMs: PAYMENT_MS_MAX }), createUuid(buyer + hold + paymentKey));
-    return goTo(`/${order.name}`);
+    const begun = await send(requestId => begin({ ...request, requestId }, { timeoutMs: PAYMENT_MS_MAX }), createUuid(buyer + hold + paymentKey));
+    const order = (await shop.bank?.settle(begun)) ?? begun;
+    return order.state === Order_State.DECLINED ? payPage(hold, choice, { failure: "PAYMENT_DECLINED" }) : goTo(`/${order.name}`);
   } catch (error) {
     const reason = reasonOf(error);
     // Nobody knows yet whether it was paid. The order is there, and says so.
@@ -326,7 +362,7 @@ async function readOrder({ shop, buyer }, name) {
 }
 
 async function showOrder(visit, name) {
-  return { body: pages.order(visit, await readOrder(visit, name)) };
+  return { body: pages.order(visit, { ...(await readOrder(visit, name)), isSimulated: !visit.shop.tossClientKey }) };
 }
 
 async function quoteRefund(visit, name) {
@@ -344,6 +380,20 @@ async function refund(visit, name) {
   const holder = form.get("holder");
   const refundAccount = holder ? { bankCode: form.get("bank"), accountNumber: form.get("account"), holderName: holder } : undefined;
   const request = { name, buyerId: buyer, seats, reason: "by the buyer", refundAccount };
-  await send(requestId => shop.api.orders.refundOrder({ ...request, requestId }), createUuid(buyer + name + form.get("request")));
+  const order = await send(requestId => shop.api.orders.refundOrder({ ...request, requestId }), createUuid(buyer + name + form.get("request")));
+  await shop.bank?.settle(order);
+  return goTo(`/${name}`);
+}
+
+async function askToCancel(visit, name) {
+  const found = await readOrder(visit, name);
+  return found.order.state === Order_State.AWAITING_DEPOSIT ? { body: pages.cancellation(visit, found) } : goTo(`/${name}`);
+}
+
+async function cancelDeposit({ shop, buyer }, name) {
+  await send(requestId => shop.api.orders.cancelDeposit({ name, buyerId: buyer, reason: "by the buyer", requestId })).catch(error => {
+    // The deposit came first, or the form was sent twice. The order's page says which.
+    if (reasonOf(error) !== "ORDER_STATE") throw error;
+  });
   return goTo(`/${name}`);
 }

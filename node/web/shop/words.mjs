@@ -11,9 +11,14 @@ const en = {
   pay: "Pay for your seats", toPay: "to pay", payNow: sum => `Pay ${sum}`, free: "Take them for nothing", back: "Back to the hall",
   coupon: "Coupon", noCoupon: "None", apply: "Apply", applyFirst: "Press “Apply” to see the new price.", order: number => `Order ${number}`,
   bank: "What should the bank say?", bankNote: "Payments are simulated here. No money moves.",
-  banks: { yes: "Yes", no: "No: the card is declined", late: "Yes, but its answer is lost" },
+  banks: { yes: "Yes", no: "No: the card is declined", late: "Yes, but its answer is lost", transfer: "Later: pay by bank transfer" },
   states: { PAYING: "The payment is being checked. This takes a moment.", PAID: "These seats are yours.", DECLINED: "The payment was declined.",
-    REFUNDING: "Your money is on its way back.", PARTIALLY_REFUNDED: "Some of these seats are still yours.", REFUNDED: "These seats were given back.", AWAITING_DEPOSIT: "We wait for your transfer." },
+    REFUNDING: "Your money is on its way back.", PARTIALLY_REFUNDED: "Some of these seats are still yours.", REFUNDED: "These seats were given back.", AWAITING_DEPOSIT: "We wait for your transfer.",
+    CANCELLED: "This order was cancelled." },
+  cancel: "Cancel the order", askCancel: "Cancel this order?", keepOrder: "Keep the order",
+  cancelNote: "The account is closed and the seats are released. Do not transfer any money afterwards.",
+  reserve: sum => `Reserve for ${sum}`, paidLater: currency => `Online payment is not available in ${currency}. Reserve the seats, then pay the organiser.`,
+  payBy: time => `Pay the organiser by ${time}.`,
   account: "Transfer to", receipt: "Receipt", returned: "Given back", giveBack: "Give this seat back", next: "What do I get back?", tickFirst: "Tick the seats that you want to give back.",
   refunds: "What is kept if you give tickets back", noRefunds: "These tickets cannot be given back.", closes: time => `None can be given back from ${time} on.`,
   days: (afterPayment, beforeStart) => {
@@ -50,9 +55,14 @@ const ko = {
   pay: "좌석 결제", toPay: "안에 결제", payNow: sum => `${sum} 결제`, free: "무료로 받기", back: "좌석표로 돌아가기",
   coupon: "쿠폰", noCoupon: "사용 안 함", apply: "적용", applyFirst: "‘적용’을 누르면 바뀐 금액이 표시됩니다.", order: number => `주문 번호 ${number}`,
   bank: "은행이 어떻게 답할까요?", bankNote: "모의 결제입니다. 실제로 돈이 나가지 않습니다.",
-  banks: { yes: "승인", no: "거절: 사용할 수 없는 카드", late: "승인하지만 응답이 사라짐" },
+  banks: { yes: "승인", no: "거절: 사용할 수 없는 카드", late: "승인하지만 응답이 사라짐", transfer: "나중에: 가상계좌로 입금" },
   states: { PAYING: "결제를 확인하고 있습니다. 잠시만 기다려 주세요.", PAID: "예매가 완료되었습니다.", DECLINED: "결제가 거절되었습니다.",
-    REFUNDING: "환불을 처리하고 있습니다.", PARTIALLY_REFUNDED: "일부 좌석은 그대로 있습니다.", REFUNDED: "좌석을 모두 반환했습니다.", AWAITING_DEPOSIT: "입금을 기다리고 있습니다." },
+    REFUNDING: "환불을 처리하고 있습니다.", PARTIALLY_REFUNDED: "일부 좌석은 그대로 있습니다.", REFUNDED: "좌석을 모두 반환했습니다.", AWAITING_DEPOSIT: "입금을 기다리고 있습니다.",
+    CANCELLED: "주문이 취소되었습니다." },
+  cancel: "주문 취소", askCancel: "주문을 취소할까요?", keepOrder: "주문 유지",
+  cancelNote: "입금 계좌가 닫히고 좌석이 반환됩니다. 취소한 뒤에는 입금하지 마세요.",
+  reserve: sum => `${sum} 예약`, paidLater: currency => `${currency} 온라인 결제는 지원하지 않습니다. 좌석을 예약한 뒤 주최 측에 결제하세요.`,
+  payBy: time => `${time}까지 주최 측에 결제하세요.`,
   account: "입금 계좌", receipt: "영수증", returned: "반환함", giveBack: "이 좌석 반환", next: "환불 금액 보기", tickFirst: "반환할 좌석을 선택하세요.",
   refunds: "취소 수수료", noRefunds: "취소할 수 없는 티켓입니다.", closes: time => `${time}부터는 취소할 수 없습니다.`,
   days: (afterPayment, beforeStart) => {
@@ -78,13 +88,6 @@ const ko = {
 };
 
 export const WORDS = { en, ko };
-
-/** An amount in minor units, as people write it: "₩132,000", "132,000원". */
-export function formatMoney(amount, currency, language) {
-  if (language === "ko" && currency === "KRW") return `${amount.toLocaleString("ko")}원`;
-  const format = new Intl.NumberFormat(language, { style: "currency", currency });
-  return format.format(Number(amount) / 10 ** format.resolvedOptions().maximumFractionDigits);
-}
 
 /** A time of the API, as the clocks of the venue show it: "Saturday 14 November 2026 at 19:00". If it has no time zone, that of the shop counts. Empty when there is no time. */
 export const formatTime = (time, { language, timeZone }, venue) =>

@@ -6,11 +6,12 @@ export const toLocal = (ms: number, timeZone?: string): string =>
   // Swedish writes times in this order.
   new Date(ms).toLocaleString("sv", { dateStyle: "short", timeStyle: "short", timeZone }).replace(" ", "T");
 
-/** The time in milliseconds at which the clocks of a time zone show this. */
-export function fromLocal(text: string, timeZone?: string): number {
+const DAY_MS = 86_400_000;
+
+/** The time in milliseconds at which the clocks of a time zone show this: the earlier one if they show it twice, and null if they skip it. */
+export function fromLocal(text: string, timeZone?: string): number | null {
   const wanted = Date.parse(`${text}Z`);
-  let ms = wanted;
-  // The second round is for days on which clocks are set.
-  for (let round = 0; round < 2; round++) ms += wanted - Date.parse(`${toLocal(ms, timeZone)}Z`);
-  return ms;
+  // The zone's offset from UTC is that of the day before, or that of the day after. The first is the larger when clocks go back.
+  const candidates = [wanted - DAY_MS, wanted + DAY_MS].map(ms => wanted - (Date.parse(`${toLocal(ms, timeZone)}Z`) - ms));
+  return candidates.find(ms => toLocal(ms, timeZone) === text) ?? null;
 }

@@ -306,6 +306,45 @@ test("an operator changes the terms of a sale, and what is not touched stays as 
   assert.deepEqual(page.faults, []);
 });
 
+test("terms are typed in major units, and an unclear amount or a skipped time is refused", async () => {
+  const venue = { name: "venues/club", timeZone: "Europe/Berlin" };
+  await house.api.catalog.updateVenue({ venue, updateMask: { paths: ["time_zone"] }, requestId: randomUUID() });
+  const name = await open("rupiah", { currencyCode: "IDR", bookingFeeMinor: 50n });
+  const page = await openPage(browser, `${house.console}/#/${name}`);
+  await page.getByRole("button", { name: "Change the terms" }).click();
+  const save = async (begins, price) => {
+    await page.getByLabel("Begins").fill(begins);
+    await page.getByLabel("Price of VIP", { exact: true }).fill(price);
+    await page.getByRole("button", { name: "Save the changes" }).click();
+  };
+  await save("2036-03-30T02:30", "600000");
+  await page.getByText("Begins: 2036-03-30 02:30 does not exist in Europe/Berlin.").waitFor();
+  await save("2036-10-26T02:30", "600,000");
+  await page.getByText("Price of VIP: write an amount in IDR without grouping").waitFor();
+  await save("2036-10-26T02:30", "600000");
+  await page.getByRole("button", { name: "Change the terms" }).waitFor();
+  const { startTime, prices, bookingFeeMinor } = await house.api.catalog.getPerformance({ name });
+  assert.deepEqual([Number(startTime.seconds) * 1000, prices[0].amountMinor, bookingFeeMinor], [Date.parse("2036-10-26T02:30+02:00"), 60_000_000n, 50n]);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+test("support finds a buyer without accents, and cancels an order that awaits a deposit", async () => {
+  const name = await open("unpaid", { depositTtl: { seconds: 3_600n, nanos: 0 } });
+  const order = await buy("Özlem", [0], { of: name, paymentKey: `sim.virtual-account.${randomUUID()}` });
+  await eventually("listed order", async () => (await house.api.orders.listOrders({ parent: name })).orders.length);
+  const page = await openPage(browser, `${house.console}/#/${name}`);
+  await page.getByRole("searchbox").waitFor();
+  await find(page, "ozlem");
+  await page.getByRole("heading", { name: "Özlem" }).waitFor();
+  await page.getByRole("button", { name: "Cancel the order" }).click();
+  await page.getByRole("button", { name: "Close the account and release the seats" }).click();
+  await page.locator(".order", { hasText: ", declined" }).waitFor();
+  assert.equal((await house.api.orders.getOrder({ name: order.name })).declineReason, "DEPOSIT_CANCELLED");
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test("a refund is followed to its end", async () => {
   const name = await open("refund");
   // The provider makes the refund, and its answer is lost: the node asks again some seconds later.

@@ -17,12 +17,15 @@ function draw(categories, areas = []) {
 const round = corners => corners.map(corner => corner.map(Math.round));
 
 test("a round stage is drawn, and a turned one", () => {
-  const { areas: [circle, ellipse, turned, ...others] } = draw(["A"], [
+  const { areas: [circle, ellipse, turned, text, ...others] } = draw(["A"], [
     { position: { x: 10, y: 0 }, circle: { radius: 50 } },
     { rotation: 90, ellipse: { radius: { x: 50, y: 20 } } },
     { rotation: 90, rectangle: { width: 50, height: 10 }, text: { text: "STAGE", position: { x: 25, y: 5 } } },
     { text: { text: "only a text", position: { x: 0, y: 0 } } },
+    { text: { text: "" } },
   ]);
+  assert.deepEqual([text.corners, text.text], [[], { text: "only a text", size: 16, x: 100, y: 200 }]);
+  assert.deepEqual(text.box.map(Math.round), [47, 192, 153, 208]);
   assert.deepEqual(others, []);
   assert.equal(circle.corners.length, 48);
   assert.deepEqual(round([0, 12, 24, 36].map(corner => circle.corners[corner])), [[160, 200], [110, 250], [60, 200], [110, 150]]);
@@ -68,4 +71,17 @@ test("the console finds seats as people name them", async () => {
   assert.deepEqual(["106 C 14", "Lower 106 C 14", "lower 106 c 13-14", "Upper 106 C 14"].map(name => names.find(name)), [[1], [1], [0, 1], []]);
   assert.deepEqual(["106 C", "block 106, row C, seat 14", "C 14", "C", "106"].map(name => names.find(name)), [[0, 1], [1], [1], [], []]);
   assert.deepEqual(["106 C열 14번", "row C", "row 106 seat C"].map(name => names.find(name)), [[1], [0, 1], []]);
+});
+
+test("the console ignores case, accents, width and normal form, unless they tell seats apart", async () => {
+  const { SeatNames } = await load("console/seat-names.ts");
+  const { buildHall } = await load("hall/hall.ts");
+  const rows = [["Balcón", "A"], ["Balcón", "Ä"], ["Balcón", "a"], ["Große Loge", "Ø"], ["1층".normalize("NFD"), "가".normalize("NFD")]];
+  const names = new SeatNames(buildHall(rows.map(([zone, row], index) => ({ zone, row, seats: ["1"], categories: [0], x: [0], y: [40 * index] })), ["A"]));
+  for (const [typed, seats] of [
+    ["Balcón A 1", [0]], ["Balcón a 1", [2]], ["BALCÓN ä 1", [1]], ["balcon A 1", [0]], ["ＢＡＬＣＯＮ　Ａ　１", [0]], ["Balcón Ä 1".normalize("NFD"), [1]],
+    ["\ufeffgrosse loge o 1", [3]], ["1층 가열 1번", [4]], ["1층 나열 1번", []],
+  ]) {
+    assert.deepEqual(names.find(typed), seats, typed);
+  }
 });

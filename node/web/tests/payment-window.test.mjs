@@ -1,9 +1,12 @@
 // Paying in the provider's own window, with a stand-in for its script.
 
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { MoneyOutcome } from "../api/earlybird/v1/orders_pb.js";
+import { sell } from "../shop/local.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
-import { checkPage, openShopHouse } from "./house.mjs";
+import { checkPage, openShopHouse, PLANS } from "./house.mjs";
 
 let browser;
 let house;
@@ -36,14 +39,48 @@ const SCRIPT = `window.TossPayments = () => ({ widgets() {
   };
 } });`;
 
-test("whoever does not pay in the provider's window hears why, and can try again", async () => {
-  const page = await openPage(browser, house.url);
+async function openWithWindow(url) {
+  const page = await openPage(browser, url);
   await page.route("https://js.tosspayments.com/**", route => route.fulfill({ contentType: "text/javascript", body: SCRIPT }));
   // The provider refuses payments that were opened for another order or amount.
   await page.exposeFunction("openSession", async session => {
     const opened = await fetch(`${house.provider}/sim/sessions`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(session) });
     assert.ok(opened.ok, await opened.text());
   });
+  return page;
+}
+
+/** Opens the payment page for two seats of 25.55 each. */
+async function holdTwoSeats(currencyCode) {
+  const settings = prices => ({ currencyCode, prices: prices.map(price => ({ ...price, amountMinor: 2_555n })) });
+  const performance = await sell(house.api, join(PLANS, "club.json"), currencyCode.toLowerCase(), currencyCode, settings);
+  const page = await openWithWindow(`${house.url}/${performance}`);
+  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: /^Pay .51\.10/ }).click();
+  await page.waitForURL(/\/pay\//);
+  return page;
+}
+
+test("the provider's window charges dollars, not cents", async () => {
+  const page = await holdTwoSeats("USD");
+  await page.getByText("By card").waitFor();
+  await page.getByRole("button", { name: "Pay $51.10" }).click();
+  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  assert.equal((await (await fetch(`${house.provider}/sim/ledger`)).json()).totals.captured_amount, 5_110);
+  await page.context().close();
+});
+
+test("in a shop that takes real money, an order in euros waits for a cashier", async () => {
+  const page = await holdTwoSeats("EUR");
+  await page.getByRole("button", { name: "Reserve for €51.10" }).click();
+  await page.getByRole("heading", { name: /^Pay the organiser by / }).waitFor();
+  await house.api.orders.settlePayment({ name: new URL(page.url()).pathname.slice(1), outcome: MoneyOutcome.MOVED });
+  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.context().close();
+});
+
+test("whoever does not pay in the provider's window hears why, and can try again", async () => {
+  const page = await openWithWindow(house.url);
   await page.getByRole("link", { name: /Late set/ }).click();
   await page.getByRole("button", { name: "Find the best 2 together" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();

@@ -90,11 +90,3 @@ test("an open map follows pauses, new prices and the end of the sale", async () 
   assert.equal(sale.prices[0].amount, 2_000);
   assert.deepEqual([sale.amountOf(0), sale.amountOf(1)], [70, sale.prices[sale.hall.category[1]].amount]);
 });
-
-test("won are written as `Intl` writes them", async () => {
-  const { formatMoney } = await load("element/words.ts");
-  for (const amount of [0, 999, 1_000, 132_000, -132_000, Number.MAX_SAFE_INTEGER]) {
-    assert.equal(formatMoney(amount, "KRW", "en"), amount.toLocaleString("en", { style: "currency", currency: "KRW" }));
-    assert.equal(formatMoney(amount, "KRW", "ko"), `${amount.toLocaleString("ko")}원`);
-  }
-});

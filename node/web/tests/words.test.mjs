@@ -81,6 +81,21 @@ test("a time is read as it was written, also on days on which clocks are set", a
   }
 });
 
+test("a time that clocks skip is refused, and one that they repeat is the earlier", async () => {
+  const { fromLocal } = await load("time.ts");
+  for (const [text, timeZone, utc] of [
+    ["2027-03-28T02:30", "Europe/Berlin", null],
+    ["2027-03-14T02:00", "America/New_York", null],
+    ["2027-10-03T02:15", "Australia/Lord_Howe", null],
+    ["2011-12-30T12:00", "Pacific/Apia", null],
+    ["2027-10-31T02:30", "Europe/Berlin", "2027-10-31T00:30Z"],
+    ["2027-11-07T01:30", "America/New_York", "2027-11-07T05:30Z"],
+    ["2027-04-04T02:30", "Pacific/Auckland", "2027-04-03T13:30Z"],
+  ]) {
+    assert.equal(fromLocal(text, timeZone), utc && Date.parse(utc), `${text} in ${timeZone}`);
+  }
+});
+
 test("the console has the same words in each language", () => {
   const list = words => Object.entries(words).flatMap(([name, text]) => (typeof text === "object" ? Object.keys(text).map(key => `${name}.${key}`) : name));
   for (const words of Object.values(CONSOLE)) assert.deepEqual(list(words), list(CONSOLE.en));

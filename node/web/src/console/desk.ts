@@ -9,7 +9,7 @@ import { SeatState } from "../seat-state";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
 import { clock, count, explainFailure, money, shorten, STATES, words } from "./format";
-import { findBuyer, findOrder, findOrderOfSeat, NOTHING, type Found } from "./found";
+import { findBuyer, findBuyers, findOrder, findOrderOfSeat, findSimilarBuyers, NOTHING, type Found } from "./found";
 import { History, type Subject } from "./history";
 import { SeatNames } from "./seat-names";
 
@@ -18,8 +18,9 @@ const REFUNDABLE = [Order_State.PAID, Order_State.PARTIALLY_REFUNDED];
 /** Orders in these states go on by themselves. */
 const PASSING = [Order_State.PAYING, Order_State.REFUNDING, Order_State.AWAITING_DEPOSIT];
 
-/** A refund that waits for a second press. */
+/** A refund, or the cancellation of an order that awaits a deposit, that waits for a second press. */
 interface Question {
+  does: "refund" | "cancel-deposit";
   order: string;
   seats: number[];
   yes: string;
@@ -74,14 +75,20 @@ export class Desk {
     const seats = this.seatNames.find(text);
     if (seats.length) return this.openSeats(seats);
     const { api, sale: { performance: { name: parent } } } = this;
-    const [, word, number] = /^(order[s ]*\/?|주문|#)? *(\d+)$/i.exec(text) ?? [];
+    const [, word, number] = /^(order[s ]*\/?|주문|#)? *(\d+)$/i.exec(text.normalize("NFKC")) ?? [];
     this.look([], word ? words.order(number) : text, word ? null : { parent, buyerId: text });
     const found = await this.show(async () => {
       // A mere number may be that of an order, and the name of a buyer as well.
       const [named, ofBuyer] = await Promise.all([number ? findOrder(api, parent, number) : NOTHING, word ? NOTHING : findBuyer(api, parent, text)]);
       return { ...ofBuyer, orders: [...named.orders, ...ofBuyer.orders.filter(order => order.name !== named.orders[0]?.name)] };
     });
-    if (found && !found.orders.length && !found.holds.length && !found.waits.length) this.message = `${words.notFound} ${words.seatExample(this.seatNames.name(0))}`;
+    if (!found || found.orders.length || found.holds.length || found.waits.length) return;
+    const { turn } = this;
+    const buyerIds = word ? [] : await findSimilarBuyers(api, parent, text);
+    if (turn !== this.turn) return;
+    if (!buyerIds.length) return void (this.message = `${words.notFound} ${words.seatExample(this.seatNames.name(0))}`);
+    Object.assign(this, { title: buyerIds.join(", "), subject: buyerIds.length === 1 ? { parent, buyerId: buyerIds[0] } : null });
+    await this.show(() => findBuyers(api, parent, buyerIds));
   }
 
   private async openSeats(seats: number[]) {
@@ -138,7 +145,7 @@ export class Desk {
   private run(event: Event) {
     const button = (event.target as Element).closest<HTMLElement>("[data-do]");
     // The second half of a double click may come down on the answer to the question that the first has asked.
-    if (!button || (button.dataset.do === "refund" && (event as MouseEvent).detail > 1)) return;
+    if (!button || (button.dataset.do === this.asked?.does && (event as MouseEvent).detail > 1)) return;
     const { api, sale: { performance, states }, seats } = this;
     const { do: does = "", order = "" } = button.dataset;
     // Whoever reads a history still waits for what is being looked for.
@@ -151,12 +158,14 @@ export class Desk {
       ask: async () => {
         const quote = await api.orders.quoteRefund({ name: order, seats });
         if (turn !== this.turn) return;
-        this.asked = { order, seats: quote.seats, yes: words.giveBack(money(quote.amountMinor, performance.currencyCode)), needsAccount: quote.refundAccountRequired };
+        this.asked = { does: "refund", order, seats: quote.seats, yes: words.giveBack(money(quote.amountMinor, performance.currencyCode)), needsAccount: quote.refundAccountRequired };
       },
       // The refund of a deposit that began without the buyer, as when the performance was cancelled.
-      account: async () => (this.asked = { order, seats: [], yes: words.sendThere, needsAccount: true }),
+      account: async () => (this.asked = { does: "refund", order, seats: [], yes: words.sendThere, needsAccount: true }),
       keep: async () => (this.asked = null),
       refund: () => this.refund(),
+      "ask-deposit": async () => (this.asked = { does: "cancel-deposit", order, seats: [], yes: words.cancelDepositNow, needsAccount: false }),
+      "cancel-deposit": () => this.changeOrder((name, requestId) => api.orders.cancelDeposit({ name, reason: "by the console", requestId })),
       history: () => this.openHistory(order),
       later: () => this.history.readOn(this.seatNames),
     };
@@ -172,16 +181,22 @@ export class Desk {
   }
 
   private async refund() {
-    const { order: name, seats, needsAccount } = this.asked!;
+    const { seats, needsAccount } = this.asked!;
     const fields = [...this.element.querySelectorAll("input")];
     if (!fields.every(field => field.reportValidity())) return;
     const [bankCode, accountNumber, holderName] = fields.map(field => field.value.trim());
     const refundAccount = needsAccount ? { bankCode, accountNumber, holderName } : undefined;
+    await this.changeOrder((name, requestId) => this.api.orders.refundOrder({ name, seats, reason: "by the console", refundAccount, requestId }));
+  }
+
+  /** Sends the confirmed request, and shows the order that it returns. */
+  private async changeOrder(call: (name: string, requestId: string) => Promise<Order>) {
+    const name = this.asked!.order;
     // A second press must find nothing to press.
     this.asked = null;
     this.render();
     const { turn } = this;
-    const done = await send(requestId => this.api.orders.refundOrder({ name, seats, reason: "by the console", refundAccount, requestId }));
+    const done = await send(requestId => call(name, requestId));
     if (turn !== this.turn) return;
     this.turn++;
     this.found = { ...this.found, orders: this.found.orders.map(each => (each.name === name ? done : each)) };
@@ -227,9 +242,10 @@ export class Desk {
         h("span", {}, clock(createTime))),
       asked?.needsAccount && h("div", { class: "account", "data-key": "account" }, field("bank", words.bankCode, 20), field("number", words.accountNumber, 20), field("holder", words.accountHolder, 60)),
       asked
-        ? h("div", { class: "acts", "data-key": "answers" }, button("refund", asked.yes, { class: "bad" }), button("keep", words.keep))
+        ? h("div", { class: "acts", "data-key": "answers" }, button(asked.does, asked.yes, { class: "bad" }), button("keep", words.keep))
         : h("div", { class: "acts", "data-key": "acts" },
           button("history", words.historyOf.order, { "data-order": name }),
+          state === Order_State.AWAITING_DEPOSIT && button("ask-deposit", words.cancelDeposit, { "data-order": name, class: "bad" }),
           needsAccount && button("account", words.nameAccount, { "data-order": name }),
           !needsAccount && REFUNDABLE.includes(state) && button("ask", this.seats.length ? words.refundSeat : words.refundOrder, { "data-order": name, class: "bad" })));
   }

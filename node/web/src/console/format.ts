@@ -2,7 +2,8 @@
 
 import type { Duration, Timestamp } from "@bufbuild/protobuf/wkt";
 import { explain } from "../element/api";
-import { formatMoney, type Language } from "../element/words";
+import type { Language } from "../element/words";
+import { formatMoney } from "../money.mjs";
 import { SeatState } from "../seat-state";
 import { toMs } from "../time";
 import { WORDS } from "./words";
@@ -22,7 +23,7 @@ export const STATES = [
 ];
 
 export const count = (value: number | bigint): string => (typeof value === "bigint" ? value : Math.round(value)).toLocaleString(language);
-export const money = (amount: number | bigint, currency: string): string => formatMoney(Number(amount), currency, language);
+export const money = (amount: number | bigint, currency: string): string => formatMoney(amount, currency, language);
 
 /** Of all times on the page: the venue's where it is about one performance, else the browser's. */
 let pageZone = "";

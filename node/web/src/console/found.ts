@@ -4,6 +4,7 @@ import type { Order } from "../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../api/earlybird/v1/seating_pb.js";
 import type { WaitlistEntry } from "../../api/earlybird/v1/waitlist_pb.js";
 import { explain, readPages } from "../element/api";
+import { toSearchKey } from "../names";
 import type { ConsoleApi } from "./api";
 
 /** Orders are looked through for the one of a seat, newest first, in pages of the largest size. */
@@ -24,6 +25,22 @@ export async function findBuyer(api: ConsoleApi, parent: string, buyerId: string
     api.orders.listOrders({ parent, buyerId, pageSize: PAGE }), api.seating.listHolds({ parent, buyerId }), api.waitlist.listWaitlistEntries({ parent, buyerId }),
   ]);
   return { orders, holds, waits: entries };
+}
+
+/** The ids of buyers with orders that differ from `typed` only in case, accents, width or normal form. */
+export async function findSimilarBuyers(api: ConsoleApi, parent: string, typed: string): Promise<string[]> {
+  const key = toSearchKey(typed);
+  let pages = 0;
+  const read = async (pageToken: string): Promise<{ orders: Order[]; nextPageToken: string }> =>
+    pages++ < PAGES_MAX ? api.orders.listOrders({ parent, text: typed, pageSize: PAGE, pageToken }) : { orders: [], nextPageToken: "" };
+  // The node also finds parts of ids, and payment keys.
+  return [...new Set(await readPages(read, page => page.orders.map(order => order.buyerId).filter(id => toSearchKey(id) === key), 1))];
+}
+
+/** All that these buyers have. */
+export async function findBuyers(api: ConsoleApi, parent: string, buyerIds: string[]): Promise<Found> {
+  const all = await Promise.all(buyerIds.map(buyerId => findBuyer(api, parent, buyerId)));
+  return { orders: all.flatMap(({ orders }) => orders), holds: all.flatMap(({ holds }) => holds), waits: all.flatMap(({ waits }) => waits) };
 }
 
 export async function findOrder(api: ConsoleApi, parent: string, number: string): Promise<Found> {

@@ -2,21 +2,18 @@
 
 import type { Hall } from "../hall/hall";
 import { shortNames } from "../map/labels";
+import { toNameKey, toSearchKey } from "../names";
+
+/** From strict to loose: a hall may have the rows "a", "A" and "Ä". */
+const KEYS = [(text: string) => text.normalize("NFC"), toNameKey, toSearchKey];
 
 export class SeatNames {
   private readonly blocks: string[];
-  /** The seats of each row, by its own name and the short or the full one of its block. */
-  private readonly rows = new Map<string, number[]>();
+  /** One for each of `KEYS`, built when a search first needs it. */
+  private readonly indexes: SeatIndex[] = [];
 
   constructor(private readonly hall: Hall) {
     this.blocks = shortNames(hall.blocks);
-    hall.row.forEach((label, seat) => {
-      const block = hall.block[seat];
-      const row = normalize(`${this.blocks[block]} ${label}`);
-      const seats = this.rows.get(row);
-      if (seats) seats.push(seat);
-      else this.rows.set(row, [seat]).set(normalize(`${hall.blocks[block].name} ${label}`), this.rows.get(row)!);
-    });
   }
 
   name(seat: number): string {
@@ -26,8 +23,33 @@ export class SeatNames {
 
   /** The seat of this name, all from one number to another ("106 C 10-14"), or all of a row ("106 C"). None if there is no such seat. */
   find(name: string): number[] {
-    const typed = normalize(name);
-    const named = /^(?:block )?(.*?) ?\brow (.+?)(?: seats? (.+))?$/.exec(typed) ?? /^(.*?) ?(\S+)열(?: (\S+)번)?$/.exec(typed);
+    for (const [level, toKey] of KEYS.entries()) {
+      const seats = (this.indexes[level] ??= new SeatIndex(this.hall, this.blocks, toKey)).find(name);
+      if (seats.length) return seats;
+    }
+    return [];
+  }
+}
+
+/** Finds seats whose names have the same key as the typed name. */
+class SeatIndex {
+  /** The seats of each row, by its own name and the short or the full one of its block. */
+  private readonly rows = new Map<string, number[]>();
+
+  constructor(private readonly hall: Hall, private readonly blocks: string[], private readonly toKey: (text: string) => string) {
+    hall.blocks.forEach(({ name, rows }, block) => {
+      for (const { label, first, end } of rows) {
+        const row = this.normalize(`${blocks[block]} ${label}`);
+        const seats = this.rows.get(row) ?? [];
+        for (let seat = first; seat < end; seat++) seats.push(seat);
+        this.rows.set(row, seats).set(this.normalize(`${name} ${label}`), seats);
+      }
+    });
+  }
+
+  find(name: string): number[] {
+    const typed = this.normalize(name);
+    const named = /^(?:block )?(.*?) ?\brow (.+?)(?: seats? (.+))?$/i.exec(typed) ?? /^(.*?) ?(\S+)열(?: (\S+)번)?$/.exec(typed);
     // The only block of a hall need not be named.
     const onlyBlock = this.blocks.length === 1 ? this.blocks[0] : "";
     if (named) return this.findInRow(`${named[1] || onlyBlock} ${named[2]}`, named[3]);
@@ -44,13 +66,15 @@ export class SeatNames {
   /** `row` has the name of its block before its own. */
   private findInRow(row: string, wanted?: string): number[] {
     const { number } = this.hall;
-    const seats = this.rows.get(normalize(row)) ?? [];
+    const seats = this.rows.get(this.normalize(row)) ?? [];
     if (!wanted) return seats;
-    const named = seats.find(seat => normalize(number[seat]) === wanted);
+    const named = seats.find(seat => this.normalize(number[seat]) === wanted);
     if (named !== undefined) return [named];
     const [, from, to] = /^(\d+) ?[-–] ?(\d+)$/.exec(wanted) ?? [];
     return seats.filter(seat => Number(number[seat]) >= Number(from) && Number(number[seat]) <= Number(to)).sort((a, b) => Number(number[a]) - Number(number[b]));
   }
-}
 
-const normalize = (name: string): string => name.toLowerCase().trim().split(/[\s,]+/).join(" ");
+  private normalize(name: string): string {
+    return this.toKey(name).trim().split(/[\s,]+/).join(" ");
+  }
+}

@@ -5,6 +5,7 @@ import type { Performance, Price } from "../../api/earlybird/v1/catalog_pb.js";
 import { send } from "../element/api";
 import { h, update } from "../element/dom";
 import type { Sale } from "../element/sale";
+import { decimalsOf, formatAmount, parseAmount } from "../money.mjs";
 import { fromLocal, toLocal, toMs } from "../time";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
@@ -18,15 +19,11 @@ export class Terms {
   /** As they were when the form was opened; none while it is closed. */
   private before: Performance | null = null;
   private message = "";
-  /** How many digits of an amount are behind the point. */
-  private readonly digits: number;
   /** Of the venue; the browser's if it has none. */
-  private readonly timeZone: string | undefined;
+  private readonly timeZone: string;
 
   constructor(private readonly api: ConsoleApi, sale: Sale) {
-    const format = new Intl.NumberFormat("en", { style: "currency", currency: sale.performance.currencyCode });
-    this.digits = format.resolvedOptions().maximumFractionDigits ?? 0;
-    this.timeZone = sale.venue.timeZone || undefined;
+    this.timeZone = sale.venue.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone;
     this.element.addEventListener("click", event => {
       const does = (event.target as HTMLElement).dataset.do;
       if (does === "open") void this.try(async () => (this.before = await api.catalog.getPerformance({ name: sale.performance.name })));
@@ -53,10 +50,17 @@ export class Terms {
   }
 
   private async save(before: Performance) {
-    const read = (name: string) => this.element.querySelector<HTMLInputElement>(`[name="${name}"]`)!.value;
+    const find = (name: string) => this.element.querySelector<HTMLInputElement>(`[name="${name}"]`)!;
+    const read = (name: string) => find(name).value;
+    const refuse = (name: string, cause: string): never => {
+      find(name).focus();
+      throw new Error(`${find(name).parentElement!.textContent}: ${cause}`);
+    };
+    const parseTime = (name: string) => timestampFromMs(fromLocal(read(name), this.timeZone) ?? refuse(name, words.noSuchTime(read(name).replace("T", " "), this.timeZone)));
     // The field has no seconds, so a time that nobody has touched stays as it is.
-    const readTime = (name: string, time?: Timestamp) => (read(name) === this.toField(time) ? time : read(name) ? timestampFromMs(fromLocal(read(name), this.timeZone)) : undefined);
-    const readAmount = (name: string) => BigInt(Math.round(Number(read(name)) * 10 ** this.digits));
+    const readTime = (name: string, time?: Timestamp) => (read(name) === this.toField(time) ? time : read(name) ? parseTime(name) : undefined);
+    const currency = before.currencyCode;
+    const readAmount = (name: string) => parseAmount(read(name), currency) ?? refuse(name, words.noAmount(currency, decimalsOf(currency), formatAmount(125_050, currency)));
     const readPrices = (name: string, prices: Price[]) => prices.map((price, index) => ({ ...price, amountMinor: readAmount(`${name}-${index}`) }));
     const performance: Performance = {
       ...before,
@@ -76,18 +80,18 @@ export class Terms {
   }
 
   private render() {
-    const { before, digits, message } = this;
+    const { before, message } = this;
     const alert = h("p", { "data-key": "message", role: "alert", hidden: !message }, message);
     if (!before) return update(this.element, [button("open", words.changeTerms), alert]);
     const field = (name: string, text: string, value: string, attributes = {}) =>
       h("label", { "data-key": name }, text, h("input", { name, value, required: true, autocomplete: "off", ...attributes }));
     const time = (name: string, text: string, value?: Timestamp, attributes = {}) => field(name, text, this.toField(value), { type: "datetime-local", ...attributes });
-    const amount = (name: string, text: string, value: bigint) =>
-      field(name, text, (Number(value) / 10 ** digits).toFixed(digits), { type: "number", min: 0, step: (10 ** -digits).toFixed(digits) });
+    // Not a number field: that drops the comma of a typed "25,50" without a word.
+    const amount = (name: string, text: string, value: bigint) => field(name, text, formatAmount(value, before.currencyCode), { inputmode: "decimal" });
     const prices = (name: string, ticketType: string, list: Price[]) =>
       list.map(({ category, amountMinor }, index) => amount(`${name}-${index}`, words.priceOf(category, ticketType), amountMinor));
     update(this.element, [
-      h("h2", {}, words.terms), h("p", {}, words.termsNote(this.timeZone ?? Intl.DateTimeFormat().resolvedOptions().timeZone)),
+      h("h2", {}, words.terms), h("p", {}, words.termsNote(this.timeZone, before.currencyCode)),
       h("div", { class: "fields", "data-key": "fields" },
         field("name", words.displayName, before.displayName, { maxlength: 200 }),
         time("start", words.begins, before.startTime, { required: false }),

@@ -44,6 +44,7 @@ const en = {
     PAYING: "is being paid", PAID: "paid", DECLINED: "declined", REFUNDING: "refund under way", PARTIALLY_REFUNDED: "partly refunded", REFUNDED: "refunded", AWAITING_DEPOSIT: "waits for a deposit",
   } as Named,
   needsAccount: "its refund waits for an account", bankCode: "Bank code", accountNumber: "Account number", accountHolder: "Name of its holder",
+  cancelDeposit: "Cancel the order", cancelDepositNow: "Close the account and release the seats",
   nameAccount: "Name the account", sendThere: "Send the money there", refundSeat: "Refund this seat", refundOrder: "Refund the order", giveBack: (sum: string) => `Give ${sum} back`,
 
   // What has happened.
@@ -53,13 +54,16 @@ const en = {
     HELD: "Held", OFFERED: "Offered", EXTENDED: "Got more time", RELEASED: "Given back", LAPSED: "Time was up", PAYING: "Payment begun", AWAITING_DEPOSIT: "Waits for a deposit",
     PAID: "Paid", DECLINED: "Payment declined", REFUNDING: "Refund begun", REFUND_ACCOUNT_GIVEN: "Account named for the refund", REFUNDED: "Refunded", REFUND_FAILED: "Refund refused",
     WAITING: "Joined the line", LEFT: "Left the line", BLOCKED: "Taken out of the sale", UNBLOCKED: "Put back into the sale", CANCELLED: "Performance cancelled",
-    RESTING: "Came back, and rests", FREED: "Free again",
+    CANCELLING_DEPOSIT: "Cancellation of the order begun", RESTING: "Came back, and rests", FREED: "Free again",
   } as Named,
 
   // How a sale is changed.
   pause: "Pause the sale", resume: "Resume the sale", pauseNow: "Pause it", holdsWait: "Holds keep their time until it goes on", pausedFor: (time: string) => `Paused for ${time}`,
   pauseNote: (holdsWait: boolean) => `Nobody can take a seat. ${holdsWait ? "Holds keep their time" : "Holds end as usual"}, and payments go on.`,
-  changeTerms: "Change the terms", terms: "Terms", termsNote: (timeZone: string) => `They count from the next command on. Times are those of ${timeZone}. A hold keeps its price, and an order its refunds.`, save: "Save the changes",
+  changeTerms: "Change the terms", terms: "Terms", termsNote: (timeZone: string, currency: string) => `They count from the next command on. Times are those of ${timeZone}, and amounts are in ${currency}. A hold keeps its price, and an order its refunds.`, save: "Save the changes",
+  noSuchTime: (time: string, timeZone: string) => `${time} does not exist in ${timeZone}. Clocks skip some times when they go forward.`,
+  noAmount: (currency: string, decimals: number, example: string) =>
+    `write an amount in ${currency} without grouping, with ${decimals ? `a point and at most ${decimals}` : "no"} decimals, such as ${example}.`,
   displayName: "Name", begins: "Begins", generalSale: "The sale", presaleFor: (grades: string) => `The presale for ${grades}`,
   phaseOpens: (phase: string) => `${phase} opens`, phaseCloses: (phase: string) => `${phase} closes`, priceOf: (category: string, ticketType: string) => `Price of ${category}${ticketType && `, ${ticketType}`}`, bookingFee: "Booking fee",
 
@@ -139,6 +143,7 @@ const ko: Words = {
   orderOf: (buyer, seats, sum, state) => `, ${buyer}: ${seats}석, ${sum}, ${state}`,
   orders: { PAYING: "결제 중", PAID: "결제 완료", DECLINED: "결제 거절", REFUNDING: "환불 중", PARTIALLY_REFUNDED: "일부 환불", REFUNDED: "환불 완료", AWAITING_DEPOSIT: "입금 대기" },
   needsAccount: "환불 계좌 대기", bankCode: "은행 코드", accountNumber: "계좌번호", accountHolder: "예금주",
+  cancelDeposit: "주문 취소", cancelDepositNow: "입금 계좌를 닫고 좌석 반환",
   nameAccount: "계좌 입력", sendThere: "이 계좌로 보내기", refundSeat: "이 좌석 환불", refundOrder: "주문 환불", giveBack: sum => `${sum} 환불`,
 
   historyOf: { seat: "이 좌석의 기록", buyer: "이 구매자의 기록", order: "이 주문의 기록" }, laterChanges: "이후 기록",
@@ -147,12 +152,14 @@ const ko: Words = {
     HELD: "선택", OFFERED: "제안", EXTENDED: "시간 연장", RELEASED: "반환", LAPSED: "시간 초과", PAYING: "결제 시작", AWAITING_DEPOSIT: "입금 대기",
     PAID: "결제 완료", DECLINED: "결제 거절", REFUNDING: "환불 시작", REFUND_ACCOUNT_GIVEN: "환불 계좌 입력", REFUNDED: "환불 완료", REFUND_FAILED: "환불 거절",
     WAITING: "대기 시작", LEFT: "대기 취소", BLOCKED: "판매에서 제외", UNBLOCKED: "다시 판매", CANCELLED: "공연 취소",
-    RESTING: "돌아와 잠시 쉼", FREED: "다시 판매 가능",
+    CANCELLING_DEPOSIT: "주문 취소 시작", RESTING: "돌아와 잠시 쉼", FREED: "다시 판매 가능",
   },
 
   pause: "판매 일시 중지", resume: "판매 재개", pauseNow: "중지하기", holdsWait: "재개할 때까지 선택한 좌석의 시간을 멈춤", pausedFor: time => `${time}째 일시 중지`,
   pauseNote: holdsWait => `아무도 좌석을 선택할 수 없습니다. 선택한 좌석의 시간은 ${holdsWait ? "멈추고" : "그대로 흐르고"}, 결제는 계속됩니다.`,
-  changeTerms: "조건 변경", terms: "조건", termsNote: timeZone => `다음 명령부터 적용됩니다. 시각은 ${timeZone} 기준입니다. 이미 선택한 좌석의 가격과 주문의 환불 조건은 그대로입니다.`, save: "변경 저장",
+  changeTerms: "조건 변경", terms: "조건", termsNote: (timeZone, currency) => `다음 명령부터 적용됩니다. 시각은 ${timeZone}, 금액은 ${currency} 기준입니다. 이미 선택한 좌석의 가격과 주문의 환불 조건은 그대로입니다.`, save: "변경 저장",
+  noSuchTime: (time, timeZone) => `${timeZone}에는 ${time} 시각이 없습니다. 서머타임이 시작될 때는 일부 시각을 건너뜁니다.`,
+  noAmount: (currency, decimals, example) => `${currency} 금액을 쉼표 없이 ${decimals ? `소수점 아래 ${decimals}자리까지` : "정수로"} 입력하세요. 예: ${example}`,
   displayName: "이름", begins: "시작", generalSale: "일반 판매", presaleFor: grades => `${grades} 선예매`,
   phaseOpens: phase => `${phase} 시작`, phaseCloses: phase => `${phase} 종료`, priceOf: (category, ticketType) => `${category}${ticketType && `, ${ticketType}`} 가격`, bookingFee: "예매 수수료",
 

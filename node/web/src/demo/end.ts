@@ -2,6 +2,7 @@
 
 import type { Hall } from "../hall/hall";
 import { measureSeats, paintPicture } from "../map/picture";
+import { formatMoney } from "../money.mjs";
 import { SeatState } from "../seat-state";
 import type { Theme } from "../tokens";
 import { createSkin } from "./hall";
@@ -64,12 +65,10 @@ function describeMoment(recording: Recording, hall: Hall, theme: Theme, atMs: nu
 }
 
 function listFacts(outcome: Outcome): HTMLElement[] {
-  const money = new Intl.NumberFormat("en", { style: "currency", currency: outcome.currency });
-  const amount = outcome.soldMinor / 10 ** (money.resolvedOptions().maximumFractionDigits ?? 0);
   const facts = [
     [format(outcome.requests), "requests, each answered"],
     [`${format(outcome.latencyMedianMs)} ms`, `was the usual wait for an answer; 1 in 100 took over ${format(outcome.latencyP99Ms)} ms`],
-    [money.format(amount), outcome.doLedgersAgree ? "in three ledgers that agree" : "as buyers were told. The ledgers do not agree"],
+    [formatMoney(outcome.soldMinor, outcome.currency, "en"), outcome.doLedgersAgree ? "in three ledgers that agree" : "as buyers were told. The ledgers do not agree"],
     [format(outcome.waited), `waited in line; ${format(outcome.offered)} were offered a seat that came back`],
   ];
   return facts.map(([figure, words]) => {

@@ -1,10 +1,11 @@
 // What all parts of the element say in the same way: seats, sums, times. And their buttons, which say by `data-do` what they do.
 
 import type { Hall } from "../hall/hall";
+import { formatMoney } from "../money.mjs";
 import type { Buyer } from "./buyer";
 import { h } from "./dom";
 import type { Sale } from "./sale";
-import { cacheFormat, formatMoney, type Language, type Words } from "./words";
+import { cacheFormat, type Language, type Words } from "./words";
 
 export interface PanelState {
   sale: Sale;

@@ -19,6 +19,8 @@ export class Overview {
   private readonly scale: number;
   private frameSize = { width: 0, height: 0 };
   private paintedAt = -Infinity;
+  /** The areas never change, and there may be 10,000. */
+  private areas?: { color: string; picture: OffscreenCanvas };
 
   constructor(private readonly map: SeatMap, private readonly hall: Hall, private readonly looks: Uint8Array) {
     const [left, top, right, bottom] = hall.box;
@@ -61,16 +63,24 @@ export class Overview {
     const now = performance.now();
     if ((this.element.hidden && ageMs > 0 && this.paintedAt > 0) || now - this.paintedAt < ageMs) return;
     this.paintedAt = now;
-    const { canvas, hall, looks, map: { skin }, part, scale } = this;
+    const { canvas, hall, looks, map: { skin }, part } = this;
     const context = new OffscreenCanvas(1, 1).getContext("2d")!;
     paintPicture(context, hall, looks, skin.seats, skin.ground, WIDTH_PX * 2, part);
-    context.fillStyle = skin.stage;
-    for (const { corners } of hall.areas) {
-      context.beginPath();
-      for (const [x, y] of corners) context.lineTo((x - part[0]) * scale * 2, (y - part[1]) * scale * 2);
-      context.fill();
-    }
+    if (this.areas?.color !== skin.stage) this.areas = { color: skin.stage, picture: this.paintAreas(skin.stage) };
+    context.drawImage(this.areas.picture, 0, 0);
     // As a bitmap, which costs nothing while the map is dragged.
     canvas.getContext("bitmaprenderer")!.transferFromImageBitmap(context.canvas.transferToImageBitmap());
+  }
+
+  private paintAreas(color: string): OffscreenCanvas {
+    const { hall, part: [left, top, , height], scale } = this;
+    const context = new OffscreenCanvas(WIDTH_PX * 2, Math.ceil(height * scale * 2)).getContext("2d")!;
+    context.fillStyle = color;
+    for (const { corners } of hall.areas) {
+      context.beginPath();
+      for (const [x, y] of corners) context.lineTo((x - left) * scale * 2, (y - top) * scale * 2);
+      context.fill();
+    }
+    return context.canvas;
   }
 }

@@ -42,7 +42,7 @@ function describeFoot({ sale: { hall, prices }, words }: PanelState) {
 
 function describePrices(state: PanelState) {
   const { sale, words, category } = state;
-  const rows = sale.prices.map((price, index) =>
+  const rows = sale.prices.map((price, index) => price.total > 0 &&
     h("button", { type: "button", class: "price", "data-do": "price", "data-category": index, "aria-pressed": String(index === category), "--color": colorOf(state, index), "--part": `${(100 * price.free) / Math.max(1, price.total)}%` },
       h("i", { class: "chip" }), h("b", {}, price.category), h("span", {}, words.left(price.free)), h("strong", {}, money(state, price.amount)), h("i", { class: "gauge" })));
   return h("section", { class: "prices", "data-key": "prices" }, rows);

@@ -2,7 +2,7 @@
 
 import type { SeatMap as SeatMapMessage, SeatMapDelta } from "../api/earlybird/v1/seating_pb";
 import type { Performance, SalePause, Venue, VenueArea } from "../api/earlybird/v1/catalog_pb";
-import { boxAround } from "../hall/geometry";
+import { buildArea } from "../hall/area";
 import { buildHall, type Area, type Hall, type RowPlaces } from "../hall/hall";
 import { unpackPlaces } from "../hall/places";
 import { SeatState } from "../seat-state";
@@ -101,7 +101,7 @@ export class Sale {
         // A browser takes long to load its languages. If it has to wait anyway, it does so now, and not after the first picture.
         const idle = setTimeout(() => new Intl.DateTimeFormat().format(), IDLE_MS);
         const [venue, rows] = await coming.finally(() => clearTimeout(idle));
-        const hall = buildHall(rows ?? (await listRows(api, venue)), venue.categories, venue.areas.map(readArea));
+        const hall = buildHall(rows ?? (await listRows(api, venue)), venue.categories, venue.areas.flatMap(readArea));
         return new Sale(api, performance, seats, venue, hall);
       } catch (error) {
         const failure = explain(error);
@@ -228,8 +228,7 @@ async function listRows(api: Api, { name: parent, categories }: Venue): Promise<
   return seats.map(({ zone, row, number, category, x, y }) => ({ zone, row, seats: [number], categories: [categories.indexOf(category)], x: [x], y: [y] }));
 }
 
-function readArea({ corners, text, textX, textY, textSize }: VenueArea): Area {
+function readArea({ corners, text, textX, textY, textSize }: VenueArea): Area[] {
   const points = Array.from({ length: corners.length / 2 }, (_, index): [number, number] => [corners[2 * index], corners[2 * index + 1]]);
-  const box = boxAround(points.map(([x]) => x), points.map(([, y]) => y));
-  return { corners: points, box, ...(text && { text: { text, size: textSize, x: textX, y: textY } }) };
+  return buildArea(points, { text, size: textSize, x: textX, y: textY });
 }

@@ -1,5 +1,7 @@
 // Everything that the element says, in English and Korean.
 
+import { groupDigits } from "../money.mjs";
+
 export interface Words {
   map: string;
   loading: string;
@@ -273,17 +275,6 @@ const formats = new Map<string, unknown>();
 export function cacheFormat<Format>(key: string, make: () => Format): Format {
   if (!formats.has(key)) formats.set(key, make());
   return formats.get(key) as Format;
-}
-
-/** A whole number as both languages write it. Without `Intl`, whose first use would delay the first picture. */
-const groupDigits = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ",");
-
-/** An amount in minor units, as people write it: "₩132,000", "132,000원". */
-export function formatMoney(amount: number, currency: string, language: Language): string {
-  if (currency === "KRW" && language === "ko") return `${groupDigits(amount)}원`;
-  if (currency === "KRW" && amount >= 0) return `₩${groupDigits(amount)}`;
-  const format = cacheFormat(`${language} ${currency}`, () => new Intl.NumberFormat(language, { style: "currency", currency }));
-  return format.format(amount / 10 ** (format.resolvedOptions().maximumFractionDigits ?? 0));
 }
 
 /** A length of time in the largest unit that says enough: "5 minutes", "5분". */

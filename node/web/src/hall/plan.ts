@@ -1,6 +1,6 @@
 // Reads a seating plan, the file that a venue is imported from. Seats are numbered in its order, as by the server.
 
-import { boxAround } from "./geometry";
+import { buildArea } from "./area";
 import { buildHall, type Area, type Hall, type RowPlaces } from "./hall";
 
 interface Point {
@@ -51,6 +51,8 @@ const add = (a: Point, b: Point = { x: 0, y: 0 }): Point => ({ x: a.x + b.x, y: 
 
 /** A circle is drawn with so many corners, as by the server. */
 const ROUND_CORNERS = 48;
+/** The size of a text that has none, as in pretix. */
+const TEXT_SIZE = 16;
 
 /** The corners of an area that is not turned; none for a shape that is only text. */
 function listCorners({ polygon, rectangle, circle, ellipse }: PlanArea): Point[] | undefined {
@@ -70,10 +72,8 @@ function readArea(area: PlanArea, at: Point): Area[] {
   const angle = ((area.rotation ?? 0) * Math.PI) / 180;
   const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
   const place = ({ x, y }: Point): [number, number] => [at.x + x * cos - y * sin, at.y + x * sin + y * cos];
-  const corners = listCorners(area)?.map(place);
-  if (!corners) return [];
+  const corners = listCorners(area)?.map(place) ?? [];
   const { text } = area;
   const [x, y] = place(text?.position ?? { x: 0, y: 0 });
-  const box = boxAround(corners.map(([each]) => each), corners.map(([, each]) => each));
-  return [{ corners, box, ...(text?.position && { text: { text: text.text, size: text.size ?? 48, x, y } }) }];
+  return buildArea(corners, text && (text.position || !corners.length) ? { text: text.text, size: text.size ?? TEXT_SIZE, x, y } : undefined);
 }

@@ -13,6 +13,10 @@ const ROW_LETTERS_PX = 9;
 const SEAT_NUMBERS_PX = 20;
 /** The largest size of the name of an area, in units of the plan. */
 const AREA_TEXT_MAX = 200;
+/** A text without a shape is left out while its letters are smaller, in pixels of a tile. */
+const TEXT_PX_MIN = 5;
+/** No letter is narrower, in parts of the font size. */
+const LETTER_WIDTH_MIN = 0.2;
 
 /** The sign of a place for somebody in a wheelchair, as text and not as a coloured picture. */
 export const WHEELCHAIR = "\u267f\ufe0e";
@@ -44,7 +48,7 @@ export class Painter {
     this.hall = options.hall;
     this.names = options.freeOfBlock ? new BlockNames(options.hall, options.freeOfBlock, skin.font) : null;
     this.plates = options.hall.blocks.map(block => shapePlate(block, options.hall));
-    this.areas = options.hall.areas.map(shapeArea);
+    this.areas = options.hall.areas.filter(({ corners }) => corners.length).map(shapeArea);
   }
 
   /** Paints a tile of the hall onto a canvas, at `x` and `y`. */
@@ -68,23 +72,27 @@ export class Painter {
   }
 
   /** Writes the name of an area, where it has room. */
-  private nameArea(context: Context, { box, text }: Area, { scale, left, top }: Pixels) {
+  private nameArea(context: Context, { box, corners, text }: Area, { scale, left, top }: Pixels) {
     if (!text) return;
     const { hall, skin } = this;
-    const size = Math.min(AREA_TEXT_MAX, Math.max(text.size, 13 / scale));
+    // A name grows to stay legible while its shape has room. A text alone keeps its size, or it would run into its neighbours.
+    const size = Math.min(AREA_TEXT_MAX, corners.length ? Math.max(text.size, 13 / scale) : text.size);
+    const room = corners.length ? box[2] - box[0] : Infinity;
+    if (corners.length ? size * LETTER_WIDTH_MIN * text.text.length > room : size * scale < TEXT_PX_MIN) return;
     // Measured once: a browser is slow to make a font of a new size, and most names have no room at most scales.
     if (!this.textWidths.has(text.text)) {
       context.font = `600 ${AREA_TEXT_MAX}px ${skin.font}`;
       this.textWidths.set(text.text, context.measureText(text.text).width / AREA_TEXT_MAX);
     }
     const width = this.textWidths.get(text.text)! * size;
+    if (width > room) return;
     let hidesSeat = false;
     hall.grid.visit(text.x - width / 2, text.y - size / 2, text.x + width / 2, text.y + size / 2, seat => {
       hidesSeat ||= Math.abs(hall.x[seat] - text.x) < width / 2 && Math.abs(hall.y[seat] - text.y) < size / 2;
     });
-    if (hidesSeat || width > box[2] - box[0]) return;
+    if (hidesSeat) return;
     context.font = `600 ${Math.max(1, Math.floor(size * scale))}px ${skin.font}`;
-    context.fillStyle = skin.stageInk;
+    context.fillStyle = corners.length ? skin.stageInk : skin.muted;
     context.fillText(text.text, text.x * scale - left, (text.y + size * 0.04) * scale - top);
   }
 

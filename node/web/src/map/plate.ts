@@ -26,7 +26,14 @@ export function shapePlate({ box, rows, isSolid }: Block, { x, y, pitch }: Hall)
 }
 
 export function shapeArea({ box, corners }: Area): Shape {
-  return { rings: [widenRing(corners.map(([x]) => x), corners.map(([, y]) => y), AREA_REACH)], box: widenBox(box, AREA_REACH) };
+  let rings: number[][] | undefined;
+  return {
+    // Made on first use, so that thousands of small areas do not delay the first picture.
+    get rings() {
+      return (rings ??= [widenRing(corners.map(([x]) => x), corners.map(([, y]) => y), AREA_REACH)]);
+    },
+    box: widenBox(box, AREA_REACH),
+  };
 }
 
 /** Every fourth seat is enough for a curve. */

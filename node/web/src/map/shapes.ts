@@ -7,6 +7,8 @@ import { blend, type Pixels } from "./raster";
 
 /** For fewer pixels a loop is quicker than `fill`. */
 const FILLED_FROM = 48;
+/** A shape that is smaller both ways is painted as its box: a plan may have 10,000 areas, all in one tile. */
+const OUTLINED_FROM_PX = 6;
 
 /** Closed lines, clockwise, each as `[x0, y0, x1, y1, …]` in units of the plan. They may overlap. */
 export interface Shape {
@@ -36,7 +38,7 @@ export class ShapeBrush {
   paint(pixels: Pixels, shapes: Shape[], color: number) {
     const { scale, left, top } = pixels;
     const shown = shapes.filter(({ box }) => reaches(box, 0, pixels));
-    for (const ring of shown.flatMap(({ rings }) => rings)) {
+    for (const ring of shown.flatMap(shape => findRings(shape, scale))) {
       for (let from = ring.length - 2, to = 0; to < ring.length; from = to, to += 2) {
         this.addEdge(ring[from] * scale - left, ring[from + 1] * scale - top, ring[to] * scale - left, ring[to + 1] * scale - top);
       }
@@ -92,6 +94,11 @@ export class ShapeBrush {
     this.changes[at] += change;
     this.noted[at >> 5] |= 1 << (at & 31);
   }
+}
+
+function findRings(shape: Shape, scale: number): number[][] {
+  const [left, top, right, bottom] = shape.box;
+  return Math.max(right - left, bottom - top) * scale < OUTLINED_FROM_PX ? [[left, top, right, top, right, bottom, left, bottom]] : shape.rings;
 }
 
 function paintRun(data: Int32Array, first: number, end: number, color: number, cover: number) {

@@ -1,0 +1,112 @@
+// The shop in other currencies than won, and orders that await a deposit.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { Order_State } from "../api/earlybird/v1/orders_pb.js";
+import { sell } from "../shop/local.mjs";
+import { openBrowser, openPage } from "./browser.mjs";
+import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
+
+let browser;
+let house;
+
+before(async () => {
+  browser = await openBrowser();
+  house = await openShopHouse();
+});
+after(async () => {
+  await browser?.close();
+  await house?.close();
+});
+
+/** Opens a performance in which every seat costs `amountMinor`. */
+const open = (id, currencyCode, amountMinor, settings = {}) =>
+  sell(house.api, join(PLANS, "club.json"), id, id, prices => ({ currencyCode, prices: prices.map(price => ({ ...price, amountMinor })), ...settings }));
+
+const press = (page, name) => page.getByRole("button", { name }).click();
+const reads = (page, name) => page.getByRole("heading", { name }).waitFor();
+const readLedger = async () => (await (await fetch(`${house.provider}/sim/ledger`)).json()).totals;
+const readOrders = async parent => (await house.api.orders.listOrders({ parent })).orders;
+
+async function holdTwoSeats(performance, sum) {
+  const page = await openPage(browser, `${house.url}/${performance}`);
+  await press(page, "Find the best 2 together");
+  await press(page, `Pay ${sum}`);
+  await page.waitForURL(/\/pay\//);
+  return page;
+}
+
+for (const [currency, amountMinor, one, two, isProviders] of [
+  ["USD", 2_555n, "$25.55", "$51.10", true],
+  ["JPY", 3_000n, "¥3,000", "¥6,000", true],
+  ["IDR", 50_000_000n, "Rp 500,000", "Rp 1,000,000", false],
+]) {
+  test(`seats in ${currency} are declined, paid and refunded ${isProviders ? "by" : "without"} the provider`, async () => {
+    const earlier = await readLedger();
+    const page = await holdTwoSeats(await open(currency.toLowerCase(), currency, amountMinor), two);
+    assert.equal(await page.getByLabel("Coupon").count(), 0, "the only campaign is in won");
+    await page.getByLabel(/card is declined/).check();
+    await press(page, `Pay ${two}`);
+    await page.getByText("The bank has declined the payment.").waitFor();
+    await press(page, `Pay ${two}`);
+    await reads(page, "These seats are yours.");
+    await page.getByLabel("Give this seat back").first().check();
+    await press(page, "What do I get back?");
+    await reads(page, `You get ${one} back.`);
+    await press(page, "Give it back");
+    await reads(page, "Some of these seats are still yours.");
+    const ledger = await readLedger();
+    const moved = isProviders ? Number(amountMinor) : 0;
+    assert.deepEqual([ledger.captured_amount - earlier.captured_amount, ledger.refunded_amount - earlier.refunded_amount], [2 * moved, moved]);
+    assert.deepEqual(page.faults, []);
+    await page.context().close();
+  });
+}
+
+test("a payment in euros whose answer is lost is settled later, and so is a refund by support", async () => {
+  const performance = await open("eur", "EUR", 2_555n);
+  const page = await holdTwoSeats(performance, "€51.10");
+  await page.getByLabel(/answer is lost/).check();
+  await press(page, "Pay €51.10");
+  await reads(page, "These seats are yours.");
+  await page.context().close();
+  const { name } = await eventually("order", async () => (await readOrders(performance))[0]);
+  await house.api.orders.refundOrder({ name, requestId: randomUUID() });
+  await eventually("refund", async () => (await house.api.orders.getOrder({ name })).refundedMinor === 5_110n);
+});
+
+test("a performance is listed from the lowest price that a seat has", async () => {
+  const { seats } = await house.api.catalog.listSeats({ parent: "venues/club", pageSize: 1000 });
+  const ofCategory = seats.flatMap(({ category }, seat) => (category === "A" ? [seat] : []));
+  const prices = ["VIP", "R", "S", "A"].map(category => ({ category, amountMinor: category === "A" ? 0n : 5_000n }));
+  const seatPrices = [{ seats: ofCategory, price: { case: "amountMinor", value: 1_250n } }];
+  await open("lowest", "GBP", 0n, { prices, seatPrices });
+  assert.match(await (await fetch(house.url)).text(), /from £12\.50/);
+});
+
+for (const [language, cancel, question, cancelled] of [
+  ["en", "Cancel the order", "Cancel this order?", "This order was cancelled."],
+  ["ko", "주문 취소", "주문을 취소할까요?", "주문이 취소되었습니다."],
+]) {
+  test(`a buyer cancels an order that awaits a deposit (${language})`, async () => {
+    const performance = await open(`deposit-${language}`, "KRW", 1_000n, { depositTtl: { seconds: 3_600n, nanos: 0 } });
+    const page = await holdTwoSeats(performance, "₩2,000");
+    await page.getByLabel(/bank transfer/).check();
+    await press(page, "Pay ₩2,000");
+    await reads(page, "We wait for your transfer.");
+    const name = new URL(page.url()).pathname.slice(1);
+    await page.goto(`${page.url()}?language=${language}`);
+    await page.getByRole("link", { name: cancel }).click();
+    await reads(page, question);
+    await checkPage(page);
+    await press(page, cancel);
+    await reads(page, cancelled);
+    assert.equal((await house.api.orders.getOrder({ name })).state, Order_State.DECLINED);
+    assert.equal((await readLedger()).waiting_for_deposit, 0);
+    await eventually("free seats", async () => (await house.api.seating.getSeatMap({ performance })).counts.free === 60);
+    assert.deepEqual(page.faults, []);
+    await page.context().close();
+  });
+}
