@@ -187,18 +187,19 @@ test("the name of an area is not written over seats", async () => {
   assert.ok((await showFloor("FLOOR")).equals(await showFloor("")));
 });
 
-test("a text without a shape is drawn, also as the last of 9,901 areas", async () => {
+test("a text without a shape is drawn, also as the last of 10,000 areas", async () => {
   const showText = async text => {
-    const change = ({ zones: [zone] }) => {
+    const change = ({ zones: [zone, ...others] }) => {
+      for (const other of others) other.areas = [];
       const at = index => ({ x: (index % 100) * 6, y: -400 + Math.floor(index / 100) * 2 });
       const pillar = index => ({ shape: "circle", position: at(index), circle: { radius: 2 } });
       const sign = (index, letters) => ({ shape: "text", position: at(index), text: { text: letters, position: { x: 0, y: 0 } } });
-      zone.areas = [...Array.from({ length: 9_900 }, (_, index) => (index % 2 ? pillar(index) : sign(index, `${index}`))), sign(13_050, text)];
+      zone.areas = [...Array.from({ length: 9_999 }, (_, index) => (index % 2 ? pillar(index) : sign(index, `${index}`))), sign(13_050, text)];
     };
     await open({ change });
     await element().getByText("places left").first().waitFor();
     await rest();
-    assert.equal(await page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.hall.areas.length), 9_901);
+    assert.equal(await page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.hall.areas.length), 10_000);
     assert.deepEqual(page.faults, []);
     return readPicture();
   };

@@ -225,7 +225,8 @@ async function fetchRows(server: string, venue: string): Promise<RowPlaces[] | n
 /** The same from the list of all seats, each as a row of its own. */
 async function listRows(api: Api, { name: parent, categories }: Venue): Promise<RowPlaces[]> {
   const seats = await readPages(pageToken => api.catalog.listSeats({ parent, pageSize: PAGE, pageToken }, { timeoutMs: PAGE_MS_MAX }), page => page.seats);
-  return seats.map(({ zone, row, number, category, x, y }) => ({ zone, row, seats: [number], categories: [categories.indexOf(category)], x: [x], y: [y] }));
+  return seats.map(({ zone, row, number, category, x, y, wheelchair }) =>
+    ({ zone, row, seats: [number], categories: [categories.indexOf(category)], x: [x], y: [y], wheelchair: [Number(wheelchair)] }));
 }
 
 function readArea({ corners, text, textX, textY, textSize }: VenueArea): Area[] {
