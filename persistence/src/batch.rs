@@ -190,7 +190,7 @@ pub struct OrderFilter {
     pub before: Option<UnixMillis>,
     /// Orders in one of these states, in the API's words; none of them for all.
     pub states: Vec<&'static str>,
-    /// Orders that have this text, in small or capital letters, in the name of their buyer or performance, or in the key of their payment.
+    /// Orders that have this text, ignoring case, accents and width, in the name of their buyer or performance, or in the key of their payment.
     pub text: Option<Box<str>>,
     /// Whether the oldest come first, and not the newest.
     pub oldest_first: bool,

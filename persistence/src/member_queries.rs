@@ -2,10 +2,16 @@
 
 use std::collections::HashMap;
 
+use earlybird_text::names::{Matching, comparison_key};
+
 use crate::error::StoreError;
 use crate::ids::{BuyerId, UnixMillis};
 use crate::members::{BirthDate, MEMBERS_MAX, MemberRow, MonthDay};
 use crate::rows::{corrupt, unsigned};
+
+/// How many distinct grades are searched for other spellings of a grade. An import of the wrong column can store a
+/// million, and appends to an SQLite file wait for the search.
+const GRADES_SEARCHED_MAX: usize = 1_000;
 
 type MemberColumns = (String, Option<String>, Option<i64>, Option<i64>, i64);
 
@@ -41,6 +47,16 @@ fn sent(members: &[MemberRow]) -> Result<String, StoreError> {
         (member.id.as_str(), member.grade.as_deref(), year, day, member.updated_at.0)
     });
     Ok(serde_json::to_string(&rows.collect::<Vec<_>>()).expect("JSON has texts and numbers"))
+}
+
+/// The distinct texts that mean `grade`, given the grades that are stored.
+fn select_spellings(grade: &str, mut stored: Vec<String>) -> Vec<String> {
+    let key = comparison_key(grade, Matching::Name);
+    stored.retain(|spelling| comparison_key(spelling, Matching::Name) == key);
+    stored.extend([grade.to_owned(), key]);
+    stored.sort_unstable();
+    stored.dedup();
+    stored
 }
 
 fn check_count(count: usize) -> Result<(), StoreError> {
@@ -88,44 +104,69 @@ macro_rules! member_queries {
             Ok(found.into_iter().map(|(id, grade)| (id.into(), grade.map(Into::into))).collect())
         }
 
+        /// Older releases stored grades with their spaces, in any normal form, and with capitals outside ASCII.
+        async fn find_spellings(
+            connection: &mut $connection,
+            grade: &str,
+        ) -> Result<Vec<String>, StoreError> {
+            let query = sqlx::query_scalar(include_str!("../sql/shared/member_grades.sql"))
+                .bind(page_limit(super::GRADES_SEARCHED_MAX));
+            Ok(super::select_spellings(grade, query.fetch_all(connection).await.map_err(store_error)?))
+        }
+
         pub(crate) async fn list_members(
             connection: &mut $connection,
             filter: &MemberFilter,
             after: Option<&BuyerId>,
             limit: usize,
         ) -> Result<Vec<MemberRow>, StoreError> {
-            // One statement per filter, so that each has the plan of its own index.
-            let sql = match filter {
-                MemberFilter::All => include_str!("../sql/shared/list_members.sql"),
-                MemberFilter::Grade(_) => include_str!("../sql/shared/list_members_of_grade.sql"),
-                MemberFilter::Birthday(_) => include_str!("../sql/shared/list_members_of_birthday.sql"),
-            };
+            // One statement per filter and spelling, so that each has the plan of its own index.
             let after = after.map_or("", BuyerId::as_str);
-            let query = sqlx::query_as(sql).bind(after).bind(page_limit(limit));
-            let query = match filter {
-                MemberFilter::All => query,
-                MemberFilter::Grade(grade) => query.bind(&**grade),
-                MemberFilter::Birthday(day) => query.bind(day.column()),
+            let page = |sql| sqlx::query_as(sql).bind(after).bind(page_limit(limit));
+            let queries = match filter {
+                MemberFilter::All => vec![page(include_str!("../sql/shared/list_members.sql"))],
+                MemberFilter::Grade(grade) => {
+                    let sql = include_str!("../sql/shared/list_members_of_grade.sql");
+                    let spellings = find_spellings(connection, grade).await?;
+                    spellings.into_iter().map(|spelling| page(sql).bind(spelling)).collect()
+                }
+                MemberFilter::Birthday(day) => {
+                    vec![page(include_str!("../sql/shared/list_members_of_birthday.sql")).bind(day.column())]
+                }
             };
-            query.fetch_all(connection).await.map_err(store_error)?.into_iter().map(super::member).collect()
+            let mut found: Vec<super::MemberColumns> = Vec::new();
+            for query in queries {
+                found.extend(query.fetch_all(&mut *connection).await.map_err(store_error)?);
+            }
+            found.sort_by(|left, right| left.0.cmp(&right.0));
+            // An import between two statements can move a member to another spelling.
+            found.dedup_by(|left, right| left.0 == right.0);
+            found.into_iter().take(limit.min($crate::PAGE_ROWS_MAX)).map(super::member).collect()
         }
 
         pub(crate) async fn count_members(
             connection: &mut $connection,
             filter: &MemberFilter,
         ) -> Result<u64, StoreError> {
-            let sql = match filter {
-                MemberFilter::All => include_str!("../sql/shared/count_members.sql"),
-                MemberFilter::Grade(_) => include_str!("../sql/shared/count_members_of_grade.sql"),
-                MemberFilter::Birthday(_) => include_str!("../sql/shared/count_members_of_birthday.sql"),
+            let queries = match filter {
+                MemberFilter::All => {
+                    vec![sqlx::query_scalar(include_str!("../sql/shared/count_members.sql"))]
+                }
+                MemberFilter::Grade(grade) => {
+                    let sql = include_str!("../sql/shared/count_members_of_grade.sql");
+                    let spellings = find_spellings(connection, grade).await?;
+                    spellings.into_iter().map(|spelling| sqlx::query_scalar(sql).bind(spelling)).collect()
+                }
+                MemberFilter::Birthday(day) => {
+                    let sql = include_str!("../sql/shared/count_members_of_birthday.sql");
+                    vec![sqlx::query_scalar(sql).bind(day.column())]
+                }
             };
-            let query = sqlx::query_scalar(sql);
-            let query = match filter {
-                MemberFilter::All => query,
-                MemberFilter::Grade(grade) => query.bind(&**grade),
-                MemberFilter::Birthday(day) => query.bind(day.column()),
-            };
-            unsigned(query.fetch_one(connection).await.map_err(store_error)?, "member")
+            let mut count = 0;
+            for query in queries {
+                count += unsigned(query.fetch_one(&mut *connection).await.map_err(store_error)?, "member")?;
+            }
+            Ok(count)
         }
 
         pub(crate) async fn delete_member(

@@ -47,7 +47,7 @@ pub struct MemberRow {
 pub enum MemberFilter {
     /// All of them.
     All,
-    /// Those of a grade.
+    /// Those of a grade, in every spelling that is stored.
     Grade(Box<str>),
     /// Those who were born on this day of a year.
     Birthday(MonthDay),

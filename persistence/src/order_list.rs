@@ -10,11 +10,19 @@
 
 use std::borrow::Cow;
 
+use earlybird_text::names::{Matching, comparison_key};
+
 use crate::batch::{OrderCursor, OrderFilter};
 use crate::ids::{OrderId, UnixMillis};
 
 /// Orders that a page of a search looks at. An SQLite file has one connection, and appends wait for it meanwhile.
 pub(crate) const SEARCHED_MAX: usize = 10_000;
+
+/// The fewest candidates that one statement of a text search reads.
+const CANDIDATES_MIN: usize = 500;
+
+/// The columns in which a text is searched.
+pub(crate) const TEXT_COLUMNS: [&str; 3] = ["buyer_id", "performance_id", "payment_key"];
 
 /// Parameters that each statement has before those of the filter.
 const FIXED_PARAMETERS: usize = 7;
@@ -27,6 +35,8 @@ pub(crate) struct OrderList<'f> {
     is_oldest_first: bool,
     indexed: Conditions<'f>,
     searched: Conditions<'f>,
+    /// The comparison key of the filter's text.
+    text_key: Option<String>,
 }
 
 /// Conditions with the texts that they compare with.
@@ -64,15 +74,30 @@ impl<'f> OrderList<'f> {
             let numbers: Vec<String> = numbers.collect();
             searched.sql += &format!(" AND state IN ({})", numbers.join(", "));
         }
-        if let Some(text) = &filter.text {
+        let text_key = filter.text.as_deref().map(|text| comparison_key(text, Matching::Search));
+        if let Some(text) = &text_key {
             let number = searched.add_text(before, pattern(text));
             // Each column is written out: an order without a payment has no key, and no text would be in a sum with it.
-            let columns = ["buyer_id", "performance_id", "payment_key"];
-            let is_in = columns.map(|column| format!("lower({column}) LIKE lower(${number}) ESCAPE '\\'"));
-            searched.sql += &format!(" AND ({})", is_in.join(" OR "));
+            let is_in =
+                TEXT_COLUMNS.map(|column| format!("lower({column}) LIKE lower(${number}) ESCAPE '\\'"));
+            // The databases cannot compute a comparison key. For ASCII text it is the lower case, but for repeated
+            // spaces; any other buyer is a candidate, which `matches_text` decides.
+            let is_candidate = "octet_length(buyer_id) > length(buyer_id) OR buyer_id LIKE '%  %'";
+            searched.sql += &format!(" AND ({} OR {is_candidate})", is_in.join(" OR "));
         }
         let after = after.cloned().unwrap_or(first);
-        Self { after, until, is_oldest_first: filter.oldest_first, indexed, searched }
+        Self { after, until, is_oldest_first: filter.oldest_first, indexed, searched, text_key }
+    }
+
+    /// How many rows to read with one [`Self::sql`], for a page that needs `wanted` orders.
+    pub(crate) fn rows_per_read(&self, wanted: usize) -> usize {
+        if self.text_key.is_some() { wanted.max(CANDIDATES_MIN) } else { wanted }
+    }
+
+    /// Whether a row of [`Self::sql`] belongs to the list, given the values of its [`TEXT_COLUMNS`].
+    pub(crate) fn matches_text<'r>(&self, mut values: impl Iterator<Item = &'r str>) -> bool {
+        let Some(key) = &self.text_key else { return true };
+        values.any(|value| comparison_key(value, Matching::Search).contains(key.as_str()))
     }
 
     /// Whether orders have to be looked at to be found.

@@ -281,7 +281,7 @@ macro_rules! journal_queries {
         };
         use $crate::hashes::StateHash;
         use $crate::journal_rows::read_rows;
-        use $crate::order_list::{OrderList, SEARCHED_MAX};
+        use $crate::order_list::{OrderList, SEARCHED_MAX, TEXT_COLUMNS};
 
         pub(crate) async fn journal(
             connection: &mut $connection,
@@ -396,10 +396,19 @@ macro_rules! journal_queries {
                 list.until = end.clone();
             }
             // 2. One order more than asked for tells whether there is a next page.
-            let sql = list.sql();
-            let query = bind_order_list!(sqlx::query(&sql), list, limit + 1, list.texts());
-            let found = query.fetch_all(connection).await.map_err(store_error)?;
-            let mut orders: Vec<_> = found.iter().map(listed_order).collect::<Result<_, _>>()?;
+            let (sql, rows_per_read, mut orders) = (list.sql(), list.rows_per_read(limit + 1), Vec::new());
+            while orders.len() <= limit {
+                let query = bind_order_list!(sqlx::query(&sql), list, rows_per_read, list.texts());
+                let found = query.fetch_all(&mut *connection).await.map_err(store_error)?;
+                for row in &found {
+                    let texts = TEXT_COLUMNS.iter().filter_map(|column| row.try_get::<&str, _>(*column).ok());
+                    if orders.len() <= limit && list.matches_text(texts) {
+                        orders.push(listed_order(row)?);
+                    }
+                }
+                let Some(last) = found.get(rows_per_read - 1) else { break };
+                list.after = OrderCursor::from(&listed_order(last)?);
+            }
             let is_full = orders.len() > limit;
             orders.truncate(limit);
             let next = if is_full { orders.last().map(OrderCursor::from) } else { search_end };

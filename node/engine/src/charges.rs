@@ -1,5 +1,6 @@
 //! What each seat of an order is sold for.
 
+use earlybird_text::names::find_name;
 use smallvec::SmallVec;
 
 use crate::commands::shape::check_distinct;
@@ -77,7 +78,11 @@ impl State {
             let place = self.layout.seats.get(seat.as_usize());
             let place = place.ok_or(Rejection::SeatOutOfRange { seat, capacity: self.capacity() })?;
             let chosen = tickets.iter().find(|ticket| ticket.seat == seat);
-            let ticket_type: Box<str> = chosen.map(|ticket| ticket.ticket_type.clone()).unwrap_or_default();
+            let typed = chosen.map(|ticket| &*ticket.ticket_type).filter(|name| !name.is_empty());
+            // The order records the type as the terms spell it.
+            let known = typed.and_then(|name| find_name(&settings.ticket_types, name));
+            let known = known.map(|index| &*settings.ticket_types[index].name);
+            let ticket_type: Box<str> = known.or(typed).unwrap_or_default().into();
             let Some(price_minor) = settings.seat_price(seat, place.category, &ticket_type) else {
                 return Err(Rejection::TicketTypeUnknown { seat, ticket_type });
             };

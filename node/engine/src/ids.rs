@@ -98,6 +98,12 @@ impl From<&str> for BuyerId {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct RequestId(pub [u8; 16]);
 
-/// A member grade such as `vip`; lower case, 1..=32 bytes, checked at the edge.
+/// A member grade such as `vip`, checked at the edge. A presale admits every spelling of its grades.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Grade(pub Box<str>);
+
+impl AsRef<str> for Grade {
+    fn as_ref(&self) -> &str {
+        &self.0
+    }
+}

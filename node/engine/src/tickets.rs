@@ -30,6 +30,12 @@ pub struct Ticket {
     pub ticket_type: Box<str>,
 }
 
+impl AsRef<str> for TicketType {
+    fn as_ref(&self) -> &str {
+        &self.name
+    }
+}
+
 impl TicketType {
     /// Whether the type makes sense for so many categories, beside those before it.
     pub(crate) fn check(&self, others: &[Self], categories: usize) -> Result<(), InvalidSetup> {

@@ -267,6 +267,7 @@ async fn a_coupon_is_one_payments_at_a_time(house: Option<House>) {
     let price = Price {
         performance: "carmen",
         currency: "KRW",
+        categories: &[],
         lines: vec![PriceLine { index: CategoryIndex(0), category: "A", amount_minor: 12_000 }],
     };
     let now = house.clock.now();

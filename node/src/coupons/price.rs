@@ -20,5 +20,10 @@ pub fn price_seats<'a>(info: &'a PerformanceInfo, seats: &[SeatIndex], charges: 
         }
     }
     lines.retain(|line| line.amount_minor > 0);
-    Price { performance: info.id.as_str(), currency: &info.settings.currency, lines }
+    Price {
+        performance: info.id.as_str(),
+        currency: &info.settings.currency,
+        categories: &info.layout.categories,
+        lines,
+    }
 }

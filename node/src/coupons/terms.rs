@@ -3,6 +3,7 @@
 use earlybird_engine::CategoryIndex;
 use earlybird_persistence::UnixMillis;
 use earlybird_proto::names::{is_organiser, organiser_of, organiser_prefix};
+use earlybird_text::names::find_name;
 use serde::{Deserialize, Serialize};
 
 use super::CouponError;
@@ -39,7 +40,7 @@ pub enum ClaimableBy {
     #[default]
     Nobody,
     Everyone,
-    /// Members of one of these grades, which are in lower case.
+    /// Members of one of these grades, in any spelling.
     Grades(Vec<Box<str>>),
 }
 
@@ -63,7 +64,7 @@ impl ClaimableBy {
         match self {
             Self::Nobody => false,
             Self::Everyone => true,
-            Self::Grades(grades) => grade.is_some_and(|grade| grades.iter().any(|named| **named == *grade)),
+            Self::Grades(grades) => grade.is_some_and(|grade| find_name(grades, grade).is_some()),
         }
     }
 }
@@ -92,6 +93,8 @@ pub struct Price<'a> {
     pub performance: &'a str,
     /// ISO 4217 code of the amounts.
     pub currency: &'a str,
+    /// All categories of the venue.
+    pub categories: &'a [Box<str>],
     pub lines: Vec<PriceLine<'a>>,
 }
 
@@ -127,7 +130,10 @@ impl Terms {
         &self,
         price: &'p Price<'a>,
     ) -> impl Iterator<Item = &'p PriceLine<'a>> {
-        price.lines.iter().filter(|line| is_named(&self.categories, line.category))
+        let named = self.categories.iter().filter_map(|name| find_name(price.categories, name));
+        let named: Vec<usize> = named.collect();
+        let is_for_all = self.categories.is_empty();
+        price.lines.iter().filter(move |line| is_for_all || named.contains(&usize::from(line.index.0)))
     }
 
     /// The discount that a coupon gives on a price, in minor units: more than zero, and at most the price of the seats that
@@ -222,7 +228,8 @@ mod tests {
             amount_minor,
         };
         let lines = (0..).zip(amounts).map(line).collect();
-        let price = Price { performance: "carmen", currency: "KRW", lines };
+        let categories: Vec<Box<str>> = amounts.iter().map(|(category, _)| (*category).into()).collect();
+        let price = Price { performance: "carmen", currency: "KRW", categories: &categories, lines };
         let said = terms.discount_minor(&price).map_err(|error| discriminant(&error));
         assert_eq!(said, expected.map_err(|error| discriminant(&error)), "{terms:?}");
     }
@@ -256,6 +263,13 @@ mod tests {
     }
 
     #[test]
+    fn category_matches_in_any_spelling_unless_the_venue_has_that_spelling() {
+        let of_vip = Terms { categories: vec!["vip".into()], ..percent(1_000) };
+        check(&of_vip, &[("VIP ", 1_000), ("A", 500)], Ok(100));
+        check(&of_vip, &[("VIP", 1_000), ("vip", 500)], Ok(50));
+    }
+
+    #[test]
     fn seats_of_other_categories_do_not_count() {
         let of_a = Terms { categories: vec!["A".into()], spend_min_minor: 10_000, ..percent(5_000) };
         check(&of_a, &[("A", 10_000), ("B", 90_000)], Ok(5_000));
@@ -276,7 +290,7 @@ mod tests {
         for (organiser, expected) in [("blue--", Ok(100)), ("blue-", Err(())), ("blu--", Err(()))] {
             let terms = Terms { performances: vec![organiser.into()], ..percent(1_000) };
             let lines = vec![PriceLine { index: CategoryIndex(0), category: "A", amount_minor: 1_000 }];
-            let price = Price { performance: "blue--carmen", currency: "KRW", lines };
+            let price = Price { performance: "blue--carmen", currency: "KRW", categories: &[], lines };
             assert_eq!(terms.discount_minor(&price).map_err(drop), expected, "{organiser}");
         }
         let here = Terms { performances: vec!["tosca".into(), "carmen".into()], ..percent(1_000) };

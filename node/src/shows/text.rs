@@ -1,5 +1,7 @@
-//! Texts as they are searched: in small letters, without marks between words. In Korean it is often a matter of taste where a word ends, so
+//! Texts as they are searched: without case, accents and punctuation. In Korean it is often a matter of taste where a word ends, so
 //! spaces do not count there.
+
+use earlybird_text::names::{Matching, comparison_key};
 
 /// The most words that are looked for: each is compared with all shows.
 const WORDS_MAX: usize = 10;
@@ -41,45 +43,12 @@ pub(super) fn read_words(text: &str) -> Vec<String> {
     words
 }
 
-/// The text in small letters and digits, with one space for all that is between them.
+/// The letters and digits of the text's comparison key, with one space between words.
 pub(super) fn fold(text: &str) -> String {
-    let mut folded = String::with_capacity(text.len());
-    for sign in text.chars().flat_map(char::to_lowercase) {
-        if !sign.is_alphanumeric() {
-            if !folded.is_empty() && !folded.ends_with(' ') {
-                folded.push(' ');
-            }
-            continue;
-        }
-        match folded.chars().next_back().and_then(|last| join_hangul(last, sign)) {
-            Some(syllable) => {
-                folded.pop();
-                folded.push(syllable);
-            }
-            None => folded.push(sign),
-        }
-    }
-    folded.truncate(folded.trim_end().len());
-    folded
-}
-
-/// Where the first and second letters of syllables begin, the third ones (with none of them first), and the syllables.
-const LEADS: u32 = 0x1100;
-const VOWELS: u32 = 0x1161;
-const TAILS: u32 = 0x11a7;
-const SYLLABLES: u32 = 0xac00;
-
-/// Joins a letter of Hangul with what stands before it to one syllable, as The Unicode Standard has it in section 3.12. Some systems write
-/// syllables as letters, which look the same.
-fn join_hangul(before: char, letter: char) -> Option<char> {
-    let (before, letter) = (u32::from(before), u32::from(letter));
-    let (lead, vowel) = (before.wrapping_sub(LEADS), letter.wrapping_sub(VOWELS));
-    if lead < 19 && vowel < 21 {
-        return char::from_u32(SYLLABLES + (lead * 21 + vowel) * 28);
-    }
-    let (syllable, tail) = (before.wrapping_sub(SYLLABLES), letter.wrapping_sub(TAILS));
-    let is_open = syllable < 19 * 21 * 28 && syllable % 28 == 0;
-    if is_open && (1..28).contains(&tail) { char::from_u32(before + tail) } else { None }
+    let key = comparison_key(text, Matching::Search);
+    let words: Vec<&str> =
+        key.split(|sign: char| !sign.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    words.join(" ")
 }
 
 #[cfg(test)]

@@ -192,6 +192,7 @@ conformance! {
         a_member_comes_back_as_sent,
         putting_members_again_changes_what_changed,
         members_are_found_by_grade_and_birthday,
+        grade_filter_finds_every_stored_spelling,
         too_many_members_at_once_are_refused,
     },
     opening::{
@@ -205,6 +206,7 @@ conformance! {
         a_later_batch_updates_an_order,
         orders_are_listed_newest_first_in_pages,
         orders_are_found_by_time_state_and_text,
+        order_search_ignores_case_accents_and_width,
         pages_stay_right_while_orders_come,
         a_search_goes_on_where_a_page_found_nothing,
         a_damaged_order_hides_no_other,

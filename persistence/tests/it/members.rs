@@ -71,6 +71,15 @@ pub(crate) async fn members_are_found_by_grade_and_birthday(fixture: &Fixture) {
     assert_eq!(ids(fixture, &birthday(1, 1)).await, [""; 0]);
 }
 
+pub(crate) async fn grade_filter_finds_every_stored_spelling(fixture: &Fixture) {
+    let grades = ["fÖrderer", "förderer", "forderer", "fo\u{308}rderer ", "fÖrderer", "förderer", "vip"];
+    let members: Vec<_> =
+        (0..).zip(grades).map(|(id, grade)| member(&format!("m{id}"), Some(grade), None)).collect();
+    fixture.store.put_members(&members, "admin:kim").await.unwrap();
+    assert_eq!(ids(fixture, &MemberFilter::Grade(" FÖRDERER".into())).await, ["m0", "m1", "m3", "m4", "m5"]);
+    assert_eq!(ids(fixture, &MemberFilter::Grade("gold".into())).await, [""; 0]);
+}
+
 pub(crate) async fn too_many_members_at_once_are_refused(fixture: &Fixture) {
     let many = vec![member("a", None, None); earlybird_persistence::MEMBERS_MAX + 1];
     let refused = fixture.store.put_members(&many, "admin:kim").await;

@@ -198,6 +198,35 @@ pub(crate) async fn orders_are_found_by_time_state_and_text(fixture: &Fixture) {
     }
 }
 
+/// Hundreds of other buyers with names outside ASCII lie between the matches.
+pub(crate) async fn order_search_ignores_case_accents_and_width(fixture: &Fixture) {
+    let mut batch = fixture.writer(5).await.batch("carmen", 1, 1);
+    for id in 1..=1_200_u64 {
+        let buyer = match id {
+            1 => "Özlem",
+            2 => "Ann  Lee",
+            3 => "\u{1100}\u{1175}\u{11b7}",
+            700 => "O\u{308}ZLEM",
+            701 => "ozlem",
+            1_200 => "ＯＺＬＥＭ",
+            _ => "구매자",
+        };
+        batch.orders.push(OrderRow { buyer: buyer.into(), ..order("carmen", id, 1_000 + id) });
+    }
+    fixture.store.append(&batch).await.unwrap();
+    for (text, expected) in [
+        ("özlem", vec![1_200, 701, 700, 1]),
+        (" OZLEM ", vec![1_200, 701, 700, 1]),
+        ("ann lee", vec![2]),
+        ("김", vec![3]),
+        ("기", vec![]),
+    ] {
+        let found =
+            all_pages(fixture, &OrderFilter { text: Some(text.into()), ..OrderFilter::default() }, 2).await;
+        assert_eq!(found.iter().map(|row| row.order.0).collect::<Vec<_>>(), expected, "{text}");
+    }
+}
+
 /// Orders come while somebody leafs through them, and one of them late: it was created before others that are listed already.
 pub(crate) async fn pages_stay_right_while_orders_come(fixture: &Fixture) {
     let writer = fixture.writer(5).await;

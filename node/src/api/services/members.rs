@@ -6,6 +6,7 @@ use std::sync::Arc;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{MEMBERS_MAX, MemberFilter, MemberRow};
 use earlybird_proto::v1::{self, members_server::Members};
+use earlybird_text::names::{Matching, comparison_key, is_invisible};
 use futures::Stream;
 use jiff::civil::Date;
 use tonic::{Request, Response, Status, Streaming};
@@ -81,20 +82,42 @@ fn check_member(
     now: Timestamp,
     today: Date,
 ) -> Result<MemberRow, (&'static str, String)> {
-    validate::buyer_form(&member.member_id).map_err(|what| ("member_id", what))?;
+    check_member_id(&member.member_id).map_err(|what| ("member_id", what))?;
     validate::grade_form(&member.grade).map_err(|what| ("grade", what))?;
     let birth = match member.birth_date.as_str() {
         "" => None,
         text => Some(parse_birth_date(text, today).map_err(|what| ("birth_date", what))?),
     };
-    let mut grade = member.grade;
-    grade.make_ascii_lowercase();
+    let grade = normalise_grade(&member.grade);
     Ok(MemberRow {
         id: member.member_id.into(),
         grade: Some(grade).filter(|grade| !grade.is_empty()).map(Into::into),
         birth,
         updated_at: to_store(now),
     })
+}
+
+/// Ids are compared byte by byte, so a member whose id has stray characters from a file would never match its buyer.
+fn check_member_id(id: &str) -> Result<(), String> {
+    validate::buyer_form(id)?;
+    if id.contains('\u{feff}') {
+        return Err("has a byte order mark (U+FEFF); remove it".to_owned());
+    }
+    let mut ends = id.chars().next().into_iter().chain(id.chars().next_back());
+    match ends.find(|end| end.is_whitespace() || is_invisible(*end)) {
+        Some(stray) => Err(format!(
+            "starts or ends with a space or an invisible character (U+{:04X}); remove it",
+            u32::from(stray)
+        )),
+        None => Ok(()),
+    }
+}
+
+/// The spelling in which a member's grade is stored and shown.
+fn normalise_grade(grade: &str) -> String {
+    let lower = grade.trim().to_lowercase();
+    // Case folding turns these two lower-case letters into `ss` and `σ`, which would misspell the grade.
+    if lower.contains(['ß', 'ς']) { lower } else { comparison_key(grade, Matching::Name) }
 }
 
 /// Today's date in the time zone that is furthest ahead. No valid birth date is later.

@@ -6,6 +6,7 @@ use earlybird_engine::{
 };
 use earlybird_persistence::RefundAccount;
 use earlybird_proto::v1;
+use earlybird_text::names::{Matching, comparison_key};
 use uuid::Uuid;
 
 use super::time::{parse_span, parse_time};
@@ -14,6 +15,8 @@ use crate::api::errors::{Problem, Reason};
 /// The highest amount in minor units. It is exact in a JavaScript number as well.
 pub const AMOUNT_MINOR_MAX: i64 = 1_000_000_000_000;
 pub const GRADE_BYTES_MAX: usize = 32;
+/// The longest spelling of a grade. Decomposed Hangul has three times the bytes of its syllables.
+const GRADE_SPELLING_BYTES_MAX: usize = 4 * GRADE_BYTES_MAX;
 const DISPLAY_NAME_CHARS_MAX: usize = 200;
 const PAYMENT_KEY_CHARS_MAX: usize = 200;
 /// Texts that are other resources in the provider's URLs, where a payment's key would stand.
@@ -70,12 +73,12 @@ pub fn buyer_form(text: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks a member grade, and puts it into lower case, as grades are compared. An empty text means none.
+/// Checks a member grade, and puts its ASCII letters into lower case, as terms store them. A blank text means none.
 ///
 /// # Errors
 /// `INVALID_FIELD` when it is too long or has control characters.
 pub fn grade(mut text: String) -> Result<Option<Grade>, Problem> {
-    if text.is_empty() {
+    if text.trim().is_empty() {
         return Ok(None);
     }
     grade_form(&text).map_err(|what| Problem::invalid_field("grade", what))?;
@@ -83,12 +86,15 @@ pub fn grade(mut text: String) -> Result<Option<Grade>, Problem> {
     Ok(Some(Grade(text.into_boxed_str())))
 }
 
-/// Checks the form of a member grade.
+/// Checks the form of a member grade. A longer spelling of a valid grade is valid too.
 ///
 /// # Errors
 /// The description for the invalid field.
 pub fn grade_form(text: &str) -> Result<(), String> {
-    if text.len() > GRADE_BYTES_MAX {
+    let is_too_long = text.len() > GRADE_BYTES_MAX
+        && (text.len() > GRADE_SPELLING_BYTES_MAX
+            || comparison_key(text, Matching::Name).len() > GRADE_BYTES_MAX);
+    if is_too_long {
         return Err(format!("must have at most {GRADE_BYTES_MAX} bytes"));
     }
     if has_control_characters(text) {

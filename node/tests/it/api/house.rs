@@ -126,6 +126,11 @@ impl House {
     /// The same house after a kill -9.
     pub(super) async fn kill_and_restart(mut self) -> Self {
         self.server.kill9().await;
+        self.restart().await
+    }
+
+    /// The same house, whose server has ended.
+    pub(super) async fn restart(mut self) -> Self {
         self.server.restart().await;
         Self::of_server(self.server, self._provider)
     }
@@ -183,6 +188,7 @@ async fn create(
         venue_id: "opera".into(),
         seating_plan: plan_json().into(),
         request_id: request_id(),
+        ..Default::default()
     };
     catalog.import_venue(venue).await.expect("a good plan");
     let price = |category: &str, amount_minor| v1::Price { category: category.into(), amount_minor };

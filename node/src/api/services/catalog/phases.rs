@@ -5,7 +5,7 @@ use earlybird_proto::v1;
 use earlybird_proto::v1::sale_phase::Kind;
 
 use crate::api::wire::time::parse_time;
-use crate::api::wire::validate::GRADE_BYTES_MAX;
+use crate::api::wire::validate::{self, GRADE_BYTES_MAX};
 use crate::api::wire::violations::Violations;
 
 const PHASES_MAX: usize = 16;
@@ -85,11 +85,11 @@ fn check_grades(path: &str, wire: &[String], wrong: &mut Violations) -> Option<V
     let mut grades: Vec<Grade> = Vec::with_capacity(wire.len());
     for (index, name) in wire.iter().enumerate() {
         let field = format!("{path}[{index}]");
-        if name.is_empty() || name.len() > GRADE_BYTES_MAX || name.chars().any(char::is_control) {
+        if name.is_empty() || validate::grade_form(name).is_err() {
             wrong.add(field, format!("must have 1 to {GRADE_BYTES_MAX} bytes and no control characters"));
             return None;
         }
-        // Grades are compared in lower case, as those of requests are.
+        // Two spellings of one grade are accepted: stored terms can have them, and every update checks all terms again.
         let grade = Grade(name.to_ascii_lowercase().into());
         if grades.contains(&grade) {
             wrong.add(field, format!("{name:?} is named twice"));

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use earlybird_engine::TicketType;
 use earlybird_proto::v1;
+use earlybird_text::names::{Matching, comparison_key};
 
 use crate::api::wire::validate::{self, AMOUNT_MINOR_MAX};
 use crate::api::wire::violations::Violations;
@@ -63,6 +64,13 @@ fn find_prices(
 ) -> Vec<Option<i64>> {
     let index_of: HashMap<&str, usize> =
         categories.iter().enumerate().map(|(index, name)| (&**name, index)).collect();
+    // As `find_name` does, but with tables: a request can have very many prices.
+    let keys = categories.iter().map(|name| comparison_key(name, Matching::Name));
+    let index_of_key: HashMap<String, usize> =
+        keys.enumerate().rev().map(|(index, key)| (key, index)).collect();
+    let find_category = |name: &str| {
+        index_of.get(name).or_else(|| index_of_key.get(&comparison_key(name, Matching::Name))).copied()
+    };
     let mut found: Vec<Option<i64>> = vec![None; categories.len()];
     for (index, price) in wire.iter().enumerate() {
         let path = format!("{list}[{index}]");
@@ -74,7 +82,7 @@ fn find_prices(
             };
             wrong.add(format!("{path}.amount_minor"), format!("must be {accepted}"));
         }
-        match index_of.get(price.category.as_str()).copied() {
+        match find_category(&price.category) {
             None => {
                 let known: Vec<String> = categories.iter().take(20).map(|name| format!("{name:?}")).collect();
                 let known = known.join(", ");

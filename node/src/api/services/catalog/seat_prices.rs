@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use earlybird_engine::{CategoryIndex, Layout, SeatIndex, SeatPrice};
 use earlybird_proto::v1::{self, seat_price::Price};
+use earlybird_text::names::find_name;
 
 use crate::api::wire::validate::AMOUNT_MINOR_MAX;
 use crate::api::wire::violations::Violations;
@@ -53,8 +54,8 @@ fn check_price(wire: Option<&Price>, layout: &Layout) -> Result<SeatPrice, Strin
         }
         Some(Price::AmountMinor(_)) => Err(format!("must be 0 to {AMOUNT_MINOR_MAX}")),
         Some(Price::Category(name)) => {
-            let found = (0..).zip(&layout.categories).find(|(_, category)| ***category == **name);
-            let found = found.map(|(index, _)| SeatPrice::OfCategory(CategoryIndex(index)));
+            let found = find_name(&layout.categories, name).and_then(|index| u16::try_from(index).ok());
+            let found = found.map(|index| SeatPrice::OfCategory(CategoryIndex(index)));
             found.ok_or_else(|| format!("the venue has no category {name:?}"))
         }
         None => Err("must be a category or an amount".to_owned()),

@@ -246,7 +246,6 @@ fn check_claimable_by(wire: &v1::Campaign, wrong: &mut Violations) -> ClaimableB
             wrong.add(field, "must be empty unless claimable is true");
             ClaimableBy::Nobody
         }
-        // Grades are compared in lower case, as those of members are stored.
         (true, grades) => {
             ClaimableBy::Grades(grades.iter().map(|grade| grade.to_ascii_lowercase().into()).collect())
         }
