@@ -109,6 +109,14 @@ macro_rules! show_queries {
             grow.bind(saturating(at.0)).execute(connection).await.map_err(store_error).map(drop)
         }
 
+        pub(crate) async fn is_show_id_taken(
+            connection: &mut $connection,
+            id: &ShowId,
+        ) -> Result<bool, StoreError> {
+            let query = sqlx::query(include_str!("../sql/shared/show.sql")).bind(id.as_str());
+            Ok(query.fetch_optional(connection).await.map_err(store_error)?.is_some())
+        }
+
         pub(crate) async fn show(
             connection: &mut $connection,
             id: &ShowId,
@@ -138,6 +146,12 @@ macro_rules! show_queries {
             let query = sqlx::query_scalar(include_str!("../sql/shared/listing_change.sql"));
             let number: i64 = query.fetch_one(connection).await.map_err(store_error)?;
             unsigned(number, "listing_change")
+        }
+
+        pub(crate) async fn count_venue_changes(connection: &mut $connection) -> Result<u64, StoreError> {
+            let query = sqlx::query_scalar(include_str!("../sql/shared/count_venue_changes.sql"));
+            let count: i64 = query.fetch_one(connection).await.map_err(store_error)?;
+            unsigned(count, "venue_changes")
         }
 
         pub(crate) async fn changed_shows(

@@ -63,6 +63,12 @@ pub trait ShowStore {
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn show(&self, id: &ShowId) -> Result<Option<ShowRow>, StoreError>;
 
+    /// Whether a show of that name exists or was deleted.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn is_show_id_taken(&self, id: &ShowId) -> Result<bool, StoreError>;
+
     /// Writes what is told of sales, at most [`LISTED_SALES_MAX`], each of another performance. What is told of a later entry of a
     /// journal stays.
     ///
@@ -76,6 +82,12 @@ pub trait ShowStore {
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn last_listing_change(&self) -> Result<u64, StoreError>;
+
+    /// How many changes all venues have had. Shows have the names of venues, which are read again when this differs.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn count_venue_changes(&self) -> Result<u64, StoreError>;
 
     /// Up to `limit` shows with their places, in the order of their last changes, those behind the given place. Deleted ones are among them.
     ///

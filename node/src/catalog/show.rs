@@ -1,6 +1,6 @@
 //! A show, and what lists tell of the sales of its performances, in their stored forms.
 
-use earlybird_engine::{Millis, Sequence, Settings, State, Timestamp};
+use earlybird_engine::{Layout, Millis, Sequence, Settings, State, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::body::{BodyError, decode_body, encode_body};
@@ -46,12 +46,43 @@ pub struct ListedSale {
     /// The last entry of the journal that it knows of. What knows of a later one counts.
     pub sequence: Sequence,
     pub start_time: Option<Timestamp>,
-    /// The price of the cheapest category, and that of the dearest.
+    /// The price of the cheapest seat, and that of the most expensive one.
     pub price_min_minor: i64,
     pub price_max_minor: i64,
     pub free_seats: u32,
     pub is_cancelled: bool,
     pub is_deleted: bool,
+}
+
+/// The seats of a venue, counted by category.
+pub struct CategorySeats<'l> {
+    layout: &'l Layout,
+    counts: Vec<u32>,
+}
+
+impl<'l> CategorySeats<'l> {
+    #[must_use]
+    pub fn count(layout: &'l Layout) -> Self {
+        let mut counts = vec![0; layout.categories.len()];
+        for place in &layout.seats {
+            counts[usize::from(place.category.0)] += 1;
+        }
+        Self { layout, counts }
+    }
+
+    /// The lowest and the highest price of an ordinary ticket. A category counts only if a seat has its price.
+    #[must_use]
+    pub fn price_range_minor(&self, settings: &Settings) -> (i64, i64) {
+        let (mut counts, mut prices) = (self.counts.clone(), Vec::new());
+        for (seat, _) in &settings.seat_prices {
+            let Some(place) = self.layout.seats.get(seat.as_usize()) else { continue };
+            counts[usize::from(place.category.0)] -= 1;
+            prices.extend(settings.seat_price(*seat, place.category, ""));
+        }
+        let categories = settings.price_minor_by_category.iter().zip(counts);
+        prices.extend(categories.filter(|(_, count)| *count > 0).map(|(price, _)| *price));
+        (prices.iter().copied().min().unwrap_or(0), prices.iter().copied().max().unwrap_or(0))
+    }
 }
 
 impl ShowSpec {
@@ -77,16 +108,17 @@ impl ListedSale {
     #[must_use]
     pub fn new(
         sequence: Sequence,
+        seats: &CategorySeats<'_>,
         settings: &Settings,
         start_time: Option<Timestamp>,
         free_seats: u32,
     ) -> Self {
-        let prices = &settings.price_minor_by_category;
+        let (price_min_minor, price_max_minor) = seats.price_range_minor(settings);
         Self {
             sequence,
             start_time,
-            price_min_minor: prices.iter().copied().min().unwrap_or(0),
-            price_max_minor: prices.iter().copied().max().unwrap_or(0),
+            price_min_minor,
+            price_max_minor,
             free_seats,
             is_cancelled: false,
             is_deleted: false,
@@ -95,12 +127,12 @@ impl ListedSale {
 
     /// The sale of a performance that was created so.
     #[must_use]
-    pub fn of_state(state: &State, created: &PerformanceSpec) -> Self {
+    pub fn of_state(state: &State, seats: &CategorySeats<'_>, created: &PerformanceSpec) -> Self {
         let start_time = state.terms().map_or(created.start_time, |terms| terms.start_time);
         Self {
             is_cancelled: state.cancelled_at().is_some(),
             is_deleted: state.is_deleted(),
-            ..Self::new(state.sequence(), state.settings(), start_time, state.counts().free)
+            ..Self::new(state.sequence(), seats, state.settings(), start_time, state.counts().free)
         }
     }
 

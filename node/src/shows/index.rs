@@ -11,6 +11,8 @@ use crate::runtime::time::from_store;
 /// How much of a title counts where shows are in the order of their titles. It is a part of the token of a page.
 const TITLE_CHARS_ORDERED: usize = 40;
 
+pub(super) type VenueNames = HashMap<Box<str>, Box<str>>;
+
 /// A show as lists have it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedShow {
@@ -53,6 +55,8 @@ pub(super) struct ShowIndex {
     /// The names of venues. A search looks at each once, and not at each date.
     places: Vec<SearchText>,
     place_numbers: HashMap<Box<str>, usize>,
+    /// The present names of venues that were changed, by id. They replace the names that shows were stored with.
+    venue_names: VenueNames,
     /// Whether the store was read once.
     is_read: bool,
 }
@@ -111,6 +115,37 @@ impl ShowIndex {
         self.is_read = true;
     }
 
+    /// Replaces the names of changed venues, in all dates and for the search by place.
+    pub(super) fn rename_venues(&mut self, names: VenueNames) {
+        self.venue_names = names;
+        let mut shows = std::mem::take(&mut self.shows);
+        for indexed in shows.values_mut().flat_map(|show| &mut show.dates) {
+            if update_venue_name(&mut indexed.date, &self.venue_names) {
+                indexed.place = self.number_place(&indexed.date.venue_name);
+            }
+        }
+        self.shows = shows;
+    }
+
+    /// The latest sale of each performance of a show.
+    pub(super) fn latest_sales(&self) -> HashMap<PerformanceId, ListedSale> {
+        let mut sales: HashMap<PerformanceId, ListedSale> = HashMap::new();
+        for IndexedDate { date, .. } in self.shows.values().flat_map(|show| &show.dates) {
+            let known = sales.entry(PerformanceId::from(&*date.performance)).or_insert(date.sale);
+            if date.sale.sequence > known.sequence {
+                *known = date.sale;
+            }
+        }
+        sales
+    }
+
+    /// Replaces sales of [`Self::latest_sales`], until a later journal entry is reported.
+    pub(super) fn correct_sales(&mut self, sales: Vec<(PerformanceId, ListedSale)>) {
+        self.sales.extend(sales);
+        let dates = self.shows.values_mut().flat_map(|show| &mut show.dates);
+        update_sales(dates.map(|indexed| &mut indexed.date), &self.sales);
+    }
+
     fn index_show(&mut self, mut show: ListedShow) -> IndexedShow {
         let dates = std::mem::take(&mut show.spec.dates).into_iter();
         let dates = dates.map(|date| IndexedDate { place: self.number_place(&date.venue_name), date });
@@ -136,9 +171,12 @@ impl ShowIndex {
         number
     }
 
-    /// Puts the latest that is known of its sales into a show that was read from the store.
+    /// Puts the latest that is known of its sales and venues into a show that was read from the store.
     pub(super) fn update_show(&self, show: &mut ListedShow) {
         update_sales(show.spec.dates.iter_mut(), &self.sales);
+        for date in &mut show.spec.dates {
+            update_venue_name(date, &self.venue_names);
+        }
     }
 
     pub(super) fn is_read(&self) -> bool {
@@ -163,13 +201,20 @@ impl ShowIndex {
     }
 }
 
+/// Returns whether the name has changed.
+fn update_venue_name(date: &mut ShowDate, names: &VenueNames) -> bool {
+    let Some(name) = names.get(&date.venue).filter(|name| **name != date.venue_name) else { return false };
+    date.venue_name.clone_from(name);
+    true
+}
+
 fn update_sales<'d>(
     dates: impl Iterator<Item = &'d mut ShowDate>,
     sales: &HashMap<PerformanceId, ListedSale>,
 ) {
     for date in dates {
         if let Some(sale) = sales.get(&*date.performance)
-            && sale.sequence > date.sale.sequence
+            && sale.sequence >= date.sale.sequence
         {
             date.sale = *sale;
         }

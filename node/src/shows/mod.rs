@@ -15,19 +15,23 @@
 mod index;
 mod sales;
 mod search;
+mod stored_prices;
 mod text;
 
+use std::mem::take;
 use std::sync::Arc;
 use std::thread::available_parallelism;
 use std::time::Duration;
 
-use earlybird_persistence::{ListingCursor, ShowId, Store, StoreError};
+use earlybird_persistence::{
+    ListedSaleRow, ListingCursor, PAGE_ROWS_MAX, ShowId, ShowRow, Store, StoreError, VenueId,
+};
 use parking_lot::{RwLock, RwLockReadGuard};
 use tokio::sync::Semaphore;
 use tokio::task::{JoinError, spawn_blocking};
 
 pub use index::ListedShow;
-use index::ShowIndex;
+use index::{ShowIndex, VenueNames};
 pub use search::{DATES_FOUND_MAX, FoundShow, PriceRange, ShowOrder, ShowPlace, ShowQuery};
 
 use crate::catalog::BodyError;
@@ -38,6 +42,15 @@ const FOLLOW_EVERY: Duration = Duration::from_secs(1);
 /// Rows that are read at a time: on SQLite, appends wait meanwhile.
 const PAGE_ROWS: usize = 1_000;
 
+/// How far the store was read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct ChangeNumbers {
+    /// The last change of a show or a listed sale.
+    listings: u64,
+    /// The count of all changes of venues.
+    venues: u64,
+}
+
 pub struct Shows {
     store: Arc<dyn Store>,
     clock: Arc<Clock>,
@@ -45,7 +58,7 @@ pub struct Shows {
     /// Taken by searches.
     searches: Arc<Semaphore>,
     /// The last change that the index has; none before it was read for the first time. Locked while changes are read.
-    last_change: tokio::sync::Mutex<Option<u64>>,
+    last_change: tokio::sync::Mutex<Option<ChangeNumbers>>,
 }
 
 impl Shows {
@@ -89,6 +102,9 @@ impl Shows {
         let Some(row) = self.store.show(id).await? else { return Ok(None) };
         let corrupt = |error: BodyError| StoreError::Corrupt { what: format!("show {id}: {error}") };
         let mut show = ListedShow::from_row(row).map_err(corrupt)?;
+        if !self.look_at_index().is_read() {
+            self.read_changes().await?;
+        }
         self.look_at_index().update_show(&mut show);
         Ok(Some(show))
     }
@@ -104,13 +120,15 @@ impl Shows {
     /// The store does not answer: then nothing was taken up.
     pub async fn read_changes(&self) -> Result<(), StoreError> {
         let mut last_change = self.last_change.lock().await;
-        let newest = self.store.last_listing_change().await?;
+        let listings = self.store.last_listing_change().await?;
+        let newest = ChangeNumbers { listings, venues: self.store.count_venue_changes().await? };
         if *last_change == Some(newest) {
             return Ok(());
         }
         // 1. A database that was restored from a backup has an earlier number: then all is read again.
-        let known = last_change.filter(|known| *known < newest);
-        let first = ListingCursor { change: known.map_or(0, |known| known + 1), ..ListingCursor::default() };
+        let known = last_change.filter(|known| known.listings <= newest.listings);
+        let first =
+            ListingCursor { change: known.map_or(0, |known| known.listings + 1), ..ListingCursor::default() };
 
         // 2. Read what has a later number, page by page.
         let (mut shows, mut after) = (Vec::new(), Some(first.clone()));
@@ -126,20 +144,65 @@ impl Shows {
             sales.extend(page.into_iter().map(|(_, row)| row));
         }
 
+        let has_names = known.is_some_and(|known| known.venues == newest.venues);
+        let names = if has_names { None } else { Some(self.read_venue_names().await?) };
+
         // 3. Take it up, off the async threads: at the start it is all that there is.
+        let all = match known {
+            Some(_) => None,
+            None => Some(self.index_all(take(&mut shows), take(&mut sales)).await?),
+        };
         let index = Arc::clone(&self.index);
         let apply = move || {
-            if known.is_some() {
-                index.write().apply_changes(shows, sales);
-            } else {
-                let mut all = ShowIndex::default();
-                all.apply_changes(shows, sales);
-                let _before = std::mem::replace(&mut *index.write(), all);
+            let mut index = index.write();
+            let before = all.map(|all| std::mem::replace(&mut *index, all));
+            if let Some(names) = names {
+                index.rename_venues(names);
             }
+            index.apply_changes(shows, sales);
+            // Searches need not wait while the old index is freed.
+            drop(index);
+            drop(before);
         };
         spawn_blocking(apply).await.map_err(|stopped| index_error(&stopped))?;
         *last_change = Some(newest);
         Ok(())
+    }
+
+    /// Builds a new index from all rows of the store.
+    async fn index_all(
+        &self,
+        shows: Vec<ShowRow>,
+        sales: Vec<ListedSaleRow>,
+    ) -> Result<ShowIndex, StoreError> {
+        let build = move || {
+            let mut all = ShowIndex::default();
+            all.apply_changes(shows, sales);
+            (all.latest_sales(), all)
+        };
+        let (sales, mut all) = spawn_blocking(build).await.map_err(|stopped| index_error(&stopped))?;
+        match stored_prices::correct_price_ranges(&self.store, sales).await {
+            Ok(corrected) => all.correct_sales(corrected),
+            // One damaged performance must not stop every search.
+            Err(error @ StoreError::Corrupt { .. }) => {
+                tracing::warn!(%error, "cannot check the prices of shows")
+            }
+            Err(error) => return Err(error),
+        }
+        Ok(all)
+    }
+
+    /// The present names of all venues that were changed.
+    async fn read_venue_names(&self) -> Result<VenueNames, StoreError> {
+        // No id sorts behind the last character of Unicode.
+        let (mut names, mut first, last) =
+            (VenueNames::new(), Some(VenueId::from("")), VenueId::from("\u{10ffff}"));
+        while let Some(from) = first.take() {
+            let page = self.store.venue_changes(&from, &last).await?;
+            first = page.get(PAGE_ROWS_MAX - 1).map(|row| row.venue.clone());
+            names.extend(page.into_iter().map(|row| (row.venue.as_str().into(), row.display_name)));
+        }
+        Ok(names)
     }
 
     /// Follows what changes, for as long as the node runs.

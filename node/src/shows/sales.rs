@@ -13,7 +13,7 @@ use earlybird_persistence::{LISTED_SALES_MAX, ListedSaleRow, PerformanceId};
 use hashbrown::HashMap;
 
 use super::Shows;
-use crate::catalog::ListedSale;
+use crate::catalog::{CategorySeats, ListedSale};
 use crate::runtime::clock::interval;
 use crate::runtime::time::to_store;
 use crate::sale::directory::Directory;
@@ -57,8 +57,11 @@ impl SalesReport {
             if index.is_read() && !index.has_performance(id) {
                 continue;
             }
-            let sale = shard.read_state(|state| ListedSale::of_state(state, &shard.performance().spec));
-            if self.told.get(id) != Some(&sale.sequence) {
+            if self.told.get(id) != Some(&shard.read_state(|state| state.sequence())) {
+                // The seats are counted outside the lock, so that holds do not wait for it.
+                let info = shard.performance();
+                let seats = CategorySeats::count(&info.layout);
+                let sale = shard.read_state(|state| ListedSale::of_state(state, &seats, &info.spec));
                 self.waiting.insert(id.clone(), sale);
             }
         }

@@ -4,7 +4,7 @@ use earlybird_engine::Sequence;
 use earlybird_persistence::{ChangeOutcome, ChangeRequest, Fingerprint, RequestId, ShowChange, UnixMillis};
 
 use super::*;
-use crate::catalog::{ListedSale, ShowDate, ShowSpec};
+use crate::catalog::{CategorySeats, ListedSale, ShowDate, ShowSpec};
 use crate::config::Config;
 use crate::node::node_tests::{House, held, hold, until};
 
@@ -25,7 +25,13 @@ async fn lists_follow_the_sale() {
         venue_name: "Club".into(),
         currency: "KRW".into(),
         capacity,
-        sale: ListedSale::new(Sequence(0), &shard.performance().settings, None, capacity),
+        sale: ListedSale::new(
+            Sequence(0),
+            &CategorySeats::count(&shard.performance().layout),
+            &shard.performance().settings,
+            None,
+            capacity,
+        ),
     };
     let spec = ShowSpec { title: "Carmen".into(), dates: vec![date], ..ShowSpec::default() };
     let change = ShowChange {

@@ -21,12 +21,20 @@ impl ShowStore for PostgresStore {
         on!(self.readers, |connection| queries::show(connection, id))
     }
 
+    async fn is_show_id_taken(&self, id: &ShowId) -> Result<bool, StoreError> {
+        on!(self.readers, |connection| queries::is_show_id_taken(connection, id))
+    }
+
     async fn put_listed_sales(&self, sales: &[ListedSaleRow], at: UnixMillis) -> Result<(), StoreError> {
         on!(self.workers, |connection| queries::put_listed_sales(connection, sales, at))
     }
 
     async fn last_listing_change(&self) -> Result<u64, StoreError> {
         on!(self.readers, |connection| queries::last_listing_change(connection))
+    }
+
+    async fn count_venue_changes(&self) -> Result<u64, StoreError> {
+        on!(self.readers, |connection| queries::count_venue_changes(connection))
     }
 
     async fn changed_shows(

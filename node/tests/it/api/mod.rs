@@ -1,6 +1,7 @@
 //! The API over gRPC: every method, every reason, on unary calls and sessions.
 
 mod cancellation;
+mod cancelled_deposits;
 mod changes;
 mod coupon_changes;
 mod coupon_orders;
@@ -26,13 +27,17 @@ mod refunds_by_people;
 mod repeated_keys;
 mod replays;
 mod reporting;
+mod sale_course;
 mod seating;
 mod session;
 mod settings;
+mod show_listings;
 mod shows;
+mod spreadsheets;
 mod stalled_sessions;
 mod telling;
 mod tickets;
+mod typed_names;
 mod updating;
 mod waitlist;
 mod watch;

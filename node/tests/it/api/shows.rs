@@ -129,7 +129,7 @@ async fn check_updates(shows: &mut ShowsClient<Channel>, created: &v1::Show) {
     assert_eq!((status.code(), reason), (Code::Aborted, Reason::EtagMismatch));
 }
 
-/// A venue that has another name has it in a show as well, from the next change on.
+/// A venue that has another name has it in a show as well, also after an update of the show.
 async fn check_venue(house: &House, shows: &mut ShowsClient<Channel>) {
     let mask = |field: &str| Some(FieldMask { paths: vec![field.to_owned()] });
     let venue =

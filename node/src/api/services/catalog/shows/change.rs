@@ -14,7 +14,7 @@ use crate::api::services::changes::{self, ChangeMethod};
 use crate::api::wire::time::parse_span;
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
-use crate::catalog::{ListedSale, ShowDate, ShowSpec};
+use crate::catalog::{CategorySeats, ListedSale, ShowDate, ShowSpec};
 
 const DATES_MAX: usize = 1_000;
 const POSTER_URL_CHARS_MAX: usize = 1_000;
@@ -76,6 +76,31 @@ impl CatalogService {
             }
         }
         Err(etag_mismatch().into())
+    }
+
+    /// Checks a show as its creation or update does, without changing anything.
+    pub(super) async fn dry_run_show(
+        &self,
+        id: &ShowId,
+        request: v1::ValidateShowRequest,
+    ) -> Result<(), Status> {
+        let mut wanted = request.show.unwrap_or_default();
+        // Too many dates are refused before any date is looked up.
+        if wanted.dates.len() <= DATES_MAX {
+            let planned: HashSet<&String> = request.planned_performances.iter().collect();
+            wanted.dates.retain(|date| !planned.contains(&date.performance));
+        }
+        if !request.is_new {
+            let present = self.node.shows.find_show(id).await.map_err(Problem::from)?;
+            let present = present.ok_or_else(|| show_not_found(id))?;
+            return self.check_show(&wanted, &present.spec.dates).await.map(drop);
+        }
+        self.check_show(&wanted, &[]).await?;
+        if self.node.store.is_show_id_taken(id).await.map_err(Problem::from)? {
+            let message = format!("there is a show named shows/{id} already, or there was one");
+            return Err(Problem::new(Reason::ShowExists, message).into());
+        }
+        Ok(())
     }
 
     pub(super) async fn remove_show(&self, request: &v1::DeleteShowRequest) -> Result<(), Status> {
@@ -204,7 +229,7 @@ impl CatalogService {
             Some(terms) => (terms.settings.clone(), terms.start_time),
             None => (info.spec.settings.clone(), info.spec.start_time),
         };
-        let capacity = info.spec.capacity;
+        let (capacity, seats) = (info.spec.capacity, CategorySeats::count(&info.layout));
         let taken = u32::try_from(store.count_seats_of_orders(id).await?).unwrap_or(capacity);
         let is_cancelled = !store.cancellations(id, id).await?.is_empty();
         Ok(Some(ShowDate {
@@ -215,7 +240,7 @@ impl CatalogService {
             capacity,
             sale: ListedSale {
                 is_cancelled,
-                ..ListedSale::new(sequence, &settings, start_time, capacity.saturating_sub(taken))
+                ..ListedSale::new(sequence, &seats, &settings, start_time, capacity.saturating_sub(taken))
             },
         }))
     }
