@@ -1,7 +1,6 @@
 //! The command line.
 
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 
 use clap::error::ErrorKind;
@@ -10,10 +9,10 @@ use clap_complete::Shell;
 use earlybird_proto::v1::Seat;
 
 use crate::failure::EXIT_CODES;
+use crate::member_list::MemberList;
 use crate::names;
-use crate::output::Output;
+use crate::output::{Output, escape_lines};
 use crate::period::Period;
-use crate::sale_file::SaleFile;
 
 /// Asks and directs a cluster of earlybird nodes.
 #[derive(Debug, Parser)]
@@ -37,6 +36,11 @@ impl Cli {
                 if let Err(error) = given.try_get_matches() {
                     error.exit();
                 }
+            }
+            if error.use_stderr() {
+                // The message quotes arguments, and the content of a file that an argument names.
+                eprint!("{}", escape_lines(&error.to_string()));
+                std::process::exit(error.exit_code());
             }
             error.exit()
         })
@@ -138,9 +142,9 @@ pub(crate) enum Command {
     /// Creates and changes a venue, its performances and their show as a file says, after it has shown the difference
     Apply {
         /// File, such as venues/carmen.toml
-        #[arg(value_hint = ValueHint::FilePath, value_parser = SaleFile::read)]
-        file: Arc<SaleFile>,
-        /// Shows the difference, and changes nothing
+        #[arg(value_hint = ValueHint::FilePath)]
+        file: PathBuf,
+        /// Validates the file and shows the difference, and changes nothing
         #[arg(long)]
         dry_run: bool,
     },
@@ -251,6 +255,9 @@ pub(crate) enum Command {
         /// Prints lines for a spreadsheet; whether the books agree is told on the error stream
         #[arg(long, conflicts_with = "output")]
         csv: bool,
+        /// Prints amounts in minor units, such as 2550 for USD 25.50, and CSV without a byte order mark
+        #[arg(long)]
+        minor_units: bool,
     },
     /// Shows payments about which the orders and the provider's books differ, the oldest first
     #[command(args_conflicts_with_subcommands = true)]
@@ -261,11 +268,28 @@ pub(crate) enum Command {
         #[arg(long)]
         all: bool,
     },
+    /// Imports members
+    #[command(subcommand)]
+    Members(MembersCommand),
+    /// Checks a seating plan or seat list without a node: prints its counts, its front and warnings
+    CheckPlan {
+        /// A JSON plan from pretix's editor, or a seat list as CSV or xlsx
+        file: PathBuf,
+        /// Also draws the plan into this file, with its seats shaded from best to worst
+        #[arg(long, value_name = "FILE")]
+        svg: Option<PathBuf>,
+    },
     /// Prints a script by which a shell completes this command
     Completions {
         /// The one that you type in
         shell: Shell,
     },
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum MembersCommand {
+    /// Adds the members of a CSV or xlsx file, or replaces their grade and birth date; wrong rows are named and left out
+    Import(MemberList),
 }
 
 #[derive(Debug, Subcommand)]

@@ -4,6 +4,7 @@ use std::io::{IsTerminal as _, Write as _, stderr, stdin};
 
 use crate::cli::Manner;
 use crate::failure::Failure;
+use crate::output::escape_lines;
 
 /// Whether somebody could be asked, or nobody has to be. Known before anything is sent.
 pub(crate) fn can_ask(manner: Manner) -> Result<(), Failure> {
@@ -21,7 +22,7 @@ pub(crate) fn confirm(manner: Manner, what: &str) -> Result<(), Failure> {
     }
     // On the error stream: what is printed on the other one may be a program's to read.
     let mut prompt = stderr();
-    write!(prompt, "{what} [y/N] ").and_then(|()| prompt.flush()).map_err(Failure::failed)?;
+    write!(prompt, "{} [y/N] ", escape_lines(what)).and_then(|()| prompt.flush()).map_err(Failure::failed)?;
     let mut answer = String::new();
     stdin().read_line(&mut answer).map_err(Failure::failed)?;
     if matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes") {

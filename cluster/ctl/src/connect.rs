@@ -7,6 +7,7 @@ use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::changes_client::ChangesClient;
 use earlybird_proto::v1::cluster_client::ClusterClient;
+use earlybird_proto::v1::members_client::MembersClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
@@ -74,6 +75,11 @@ impl Node {
     /// The service of orders.
     pub(crate) fn orders(&self) -> OrdersClient<Channel> {
         OrdersClient::new(self.channel.clone())
+    }
+
+    /// The service of members.
+    pub(crate) fn members(&self) -> MembersClient<Channel> {
+        MembersClient::new(self.channel.clone())
     }
 
     /// The service of operators.
@@ -156,7 +162,10 @@ fn read_tls(connection: &Connection) -> Result<Option<ClientTlsConfig>, Failure>
 }
 
 fn read_file(option: &str, path: &Path) -> Result<Vec<u8>, Failure> {
-    std::fs::read(path).map_err(|error| Failure::usage(format!("{option} {}: {error}", path.display())))
+    let bytes = std::fs::read(path)
+        .map_err(|error| Failure::usage(format!("{option} {}: {error}", path.display())))?;
+    // Windows saves text with a byte order mark or as UTF-16. Other bytes are left to the parser of the token or of the PEM.
+    Ok(earlybird_text::encoding::decode_text(&bytes).map(|text| text.as_bytes().to_vec()).unwrap_or(bytes))
 }
 
 #[cfg(test)]
@@ -174,8 +183,13 @@ mod tests {
             token_file: Some(file.clone()),
             timeout: PING_INTERVAL,
         };
-        for (written, sent) in [("first", "Bearer first"), ("second", "Bearer second"), ("", "Bearer first")]
-        {
+        for (written, sent) in [
+            ("first", "Bearer first"),
+            ("second", "Bearer second"),
+            ("", "Bearer first"),
+            ("\u{feff}marked\r\n", "Bearer marked"),
+            ("u\0t\0f\0\n\0", "Bearer utf"),
+        ] {
             std::fs::write(&file, written).expect("a file");
             let request = node.patient(());
             assert_eq!(request.metadata().get("authorization").expect("a token"), sent);

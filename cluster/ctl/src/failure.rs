@@ -5,6 +5,7 @@ use std::error::Error;
 use std::fmt::{Display, Formatter};
 use std::process::ExitCode;
 
+use earlybird_tables::escape_controls;
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
@@ -50,7 +51,7 @@ impl Failure {
 impl Display for Failure {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
         let (Self::Failed(text) | Self::Usage(text) | Self::Unreachable(text)) = self;
-        f.write_str(text)
+        f.write_str(&text.split('\n').map(escape_controls).collect::<Vec<String>>().join("\n"))
     }
 }
 
@@ -101,6 +102,11 @@ mod tests {
         let expected = Failure::failed("pinned elsewhere (PIN_CONFLICT, age 3, node nodes/a)");
         assert_eq!(Failure::from(status), expected);
         assert_eq!(Failure::from(Status::unimplemented("")), Failure::failed(" (Unimplemented)"));
+    }
+
+    #[test]
+    fn terminal_controls_in_a_message_are_escaped() {
+        assert_eq!(Failure::usage("a\x1b[2J\r\nb").to_string(), "a\\u{1b}[2J\\r\nb");
     }
 
     #[test]

@@ -13,9 +13,11 @@ mod confirm;
 mod connect;
 mod failure;
 mod kafka;
+mod member_list;
 mod names;
 mod output;
 mod period;
+mod plan_picture;
 mod rows;
 mod sale_file;
 

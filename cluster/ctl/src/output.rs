@@ -5,6 +5,7 @@ use std::io::Write as _;
 use clap::ValueEnum;
 use comfy_table::presets::UTF8_FULL_CONDENSED;
 use comfy_table::{Cell, CellAlignment, Table};
+use earlybird_tables::{escape_controls, is_terminal_control};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
@@ -28,12 +29,30 @@ impl Output {
     /// Prints an outcome on the standard output.
     pub(crate) fn print(self, outcome: &impl Shown) -> Result<(), Failure> {
         let text = match self {
-            Self::Table => outcome.text(),
-            Self::Json => serde_json::to_string_pretty(outcome).map_err(Failure::failed)?,
+            Self::Table => escape_lines(&outcome.text()),
+            Self::Json => escape_json(&serde_json::to_string_pretty(outcome).map_err(Failure::failed)?),
         };
         // Not println!, which panics when a pipe is closed.
         writeln!(std::io::stdout(), "{}", text.trim_end()).map_err(Failure::failed)
     }
+}
+
+/// Escapes terminal controls in a text of several lines.
+pub(crate) fn escape_lines(text: &str) -> String {
+    text.split('\n').map(escape_controls).collect::<Vec<String>>().join("\n")
+}
+
+/// Escapes the terminal controls that JSON allows in strings. The value stays the same.
+pub(crate) fn escape_json(json: &str) -> String {
+    let mut escaped = String::with_capacity(json.len());
+    for character in json.chars() {
+        if character > '~' && is_terminal_control(character) {
+            escaped.push_str(&format!("\\u{:04x}", u32::from(character)));
+        } else {
+            escaped.push(character);
+        }
+    }
+    escaped
 }
 
 /// A bar on the error stream, which fills up to this length.
@@ -61,8 +80,21 @@ pub(crate) fn table<R: Row>(rows: &[R], none: &str) -> String {
     for row in rows {
         table.add_row(R::HEADER.iter().zip(row.cells()).map(|(name, text)| {
             let alignment = if name.starts_with(' ') { CellAlignment::Right } else { CellAlignment::Left };
-            Cell::new(text).set_alignment(alignment)
+            Cell::new(escape_controls(&text)).set_alignment(alignment)
         }));
     }
     table.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn escaped_json_has_the_same_value() {
+        let value = serde_json::json!({ "reason": "석\x1b\u{7f}\u{9b}\u{202e}" });
+        let json = escape_json(&value.to_string());
+        assert_eq!(json, r#"{"reason":"석\u001b\u007f\u009b\u202e"}"#);
+        assert_eq!(serde_json::from_str::<serde_json::Value>(&json).unwrap(), value);
+    }
 }

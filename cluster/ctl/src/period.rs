@@ -17,19 +17,24 @@ pub(crate) struct Period {
     /// One month, such as 2026-12
     #[arg(long, value_name = "MONTH")]
     month: Option<String>,
-    /// Where the day begins
-    #[arg(long, value_name = "ZONE", env = "EARLYBIRD_TIME_ZONE", default_value = "Asia/Seoul")]
-    time_zone: String,
+    /// Where the day begins [default: the venue's time zone, or Asia/Seoul if it has none]
+    #[arg(long, value_name = "ZONE", env = "EARLYBIRD_TIME_ZONE")]
+    time_zone: Option<String>,
 }
 
 impl Period {
-    /// The first moment, and the first one after it; none for all time.
-    pub(crate) fn bounds(&self) -> Result<Option<(Timestamp, Timestamp)>, Failure> {
+    /// Whether the bounds depend on the venue's time zone.
+    pub(crate) fn needs_venue_zone(&self) -> bool {
+        self.time_zone.is_none() && (self.day.is_some() || self.month.is_some())
+    }
+
+    /// The first moment, and the first one after it; none for all time. `venue_zone` applies unless a zone is given.
+    pub(crate) fn bounds(&self, venue_zone: &str) -> Result<Option<(Timestamp, Timestamp)>, Failure> {
         let wrong = |option: &str, text: &str, example: &str| {
             Failure::usage(format!("--{option} {text}: a value such as {example} is needed"))
         };
-        let zone =
-            TimeZone::get(&self.time_zone).map_err(|_| wrong("time-zone", &self.time_zone, "Asia/Seoul"))?;
+        let name = self.time_zone.as_deref().unwrap_or(venue_zone);
+        let zone = TimeZone::get(name).map_err(|_| wrong("time-zone", name, "Asia/Seoul"))?;
         match (&self.day, &self.month) {
             (Some(day), _) => day_bounds(day, &zone).ok_or_else(|| wrong("day", day, "2026-12-24")).map(Some),
             (None, Some(month)) => {
@@ -66,7 +71,8 @@ mod tests {
         time_zone: &str,
     ) -> Result<Option<[String; 2]>, Failure> {
         let (day, month) = (day.map(str::to_owned), month.map(str::to_owned));
-        let bounds = Period { day, month, time_zone: time_zone.to_owned() }.bounds()?;
+        let bounds =
+            Period { day, month, time_zone: Some(time_zone.to_owned()) }.bounds("America/New_York")?;
         Ok(bounds.map(|(from, to)| [from, to].map(|time| time.to_string())))
     }
 

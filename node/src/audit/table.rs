@@ -1,6 +1,8 @@
 //! Prints a report for people.
 
 use comfy_table::{CellAlignment, Table, presets};
+use earlybird_tables::escape_controls;
+use earlybird_text::money::format_amount;
 use indicatif::HumanCount;
 
 use super::report::{AuditReport, Check, MoneySum};
@@ -15,7 +17,7 @@ impl AuditReport {
         for (name, events) in &self.callers {
             let events: Vec<String> =
                 events.iter().map(|(kind, count)| format!("{} {kind}", HumanCount(*count))).collect();
-            text.push_str(&format!("\n{name}: {}\n", events.join(", ")));
+            text.push_str(&format!("\n{}: {}\n", escape_controls(name), events.join(", ")));
         }
         if self.expiries.expired + self.expiries.excused > 0 {
             text.push_str(&format!("\n{}\n", self.expiries_text()));
@@ -27,7 +29,7 @@ impl AuditReport {
                 check.id, check.description, check.violations
             ));
             for example in &check.examples {
-                text.push_str(&format!("  {example}\n"));
+                text.push_str(&format!("  {}\n", escape_controls(example)));
             }
         }
         let violations: u64 = self.checks.iter().map(|check| check.violations).sum();
@@ -46,8 +48,10 @@ impl AuditReport {
 
     fn money_text(&self) -> String {
         let MoneySum { currency_code, payments, captured_minor, refunded_minor } = &self.money;
+        let [captured, refunded] =
+            [captured_minor, refunded_minor].map(|amount| format_amount(*amount, currency_code));
         format!(
-            "{} payments: {currency_code} {captured_minor} captured, {refunded_minor} given back (minor units)",
+            "{} payments: {currency_code} {captured} captured, {refunded} given back",
             HumanCount(*payments)
         )
     }

@@ -13,6 +13,7 @@ use tonic_types::StatusExt as _;
 
 use crate::connect::Node;
 use crate::failure::Failure;
+use crate::output::escape_json;
 
 /// The shortest wait before a stream is opened again.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -21,10 +22,10 @@ const PAUSE: Duration = Duration::from_secs(1);
 pub(crate) async fn changes(on: &Node, request: ReadChangesRequest) -> Result<(), Failure> {
     let writer = ChangeWriter::new()?;
     let print = async |message: &ReadChangesResponse| {
-        let lines = writer.write_lines(message)?;
+        let lines = escape_json(&String::from_utf8_lossy(&writer.write_lines(message)?));
         // Not print!, which panics when a pipe is closed.
         let mut out = std::io::stdout().lock();
-        out.write_all(&lines).and_then(|()| out.flush()).map_err(Failure::failed)
+        out.write_all(lines.as_bytes()).and_then(|()| out.flush()).map_err(Failure::failed)
     };
     read_changes(on, request, print).await
 }

@@ -3,11 +3,13 @@
 mod apply;
 mod audit;
 mod changes;
+mod check_plan;
 mod differences;
 mod find;
 mod history;
 mod kafka;
 mod look;
+mod members;
 mod place;
 mod report;
 mod sale;
@@ -21,10 +23,11 @@ use clap::CommandFactory as _;
 use earlybird_proto::v1::{PauseSaleRequest, ReadChangesRequest};
 use uuid::Uuid;
 
-use crate::cli::{ChangeChoice, Cli, Command, DifferencesCommand, Rebalance};
+use crate::cli::{ChangeChoice, Cli, Command, DifferencesCommand, MembersCommand, Rebalance};
 use crate::confirm::can_ask;
 use crate::connect::Node;
 use crate::failure::Failure;
+use crate::rows::Units;
 
 /// Does what the command line says.
 pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
@@ -32,6 +35,13 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
     if let Command::Completions { shell } = command {
         clap_complete::generate(shell, &mut Cli::command(), "earlybirdctl", &mut stdout());
         return Ok(());
+    }
+    if let Command::CheckPlan { file, svg } = &command {
+        return check_plan::check_plan(manner.output, file, svg.as_deref());
+    }
+    // It lists the errors of its file even if no node answers.
+    if let Command::Apply { file, dry_run } = &command {
+        return apply::apply(&connection, manner, file, *dry_run).await;
     }
     // Wrong usage is told before anything is sent.
     if disrupts(&command) {
@@ -42,6 +52,9 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
     }
     if matches!(command, Command::Watch { .. }) && !stdout().is_terminal() {
         return Err(Failure::usage("watch needs a terminal; status prints once"));
+    }
+    if let Command::Members(MembersCommand::Import(list)) = &command {
+        return members::import(&connection, manner.output, list).await;
     }
     let on = Node::connect(&connection).await?;
     match command {
@@ -59,7 +72,6 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Pin { performance, node } => place::pin(&on, manner, performance, node).await,
         Command::Unpin { performance } => place::unpin(&on, manner.output, performance).await,
         Command::Move { performance, node } => place::relocate(&on, manner, performance, node).await,
-        Command::Apply { file, dry_run } => apply::apply(&on, manner, &file, dry_run).await,
         Command::Pause { performance, reason, holds_wait } => {
             let request_id = Uuid::new_v4().to_string();
             let request = PauseSaleRequest { performance, reason, request_id, holds_wait };
@@ -80,19 +92,19 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Watch { interval } => watch::watch(&on, interval).await,
         Command::Audit { performances } => audit::audit(&on, manner.output, performances).await,
         Command::Calls { limit } => look::calls(&on, manner.output, limit).await,
-        Command::Report { performance, period, quick, csv } => {
-            let scope = report::ReportScope {
-                performance: performance.unwrap_or_default(),
-                period: period.bounds()?,
-            };
-            report::report(&on, manner.output, scope, quick, csv).await
+        Command::Report { performance, period, quick, csv, minor_units } => {
+            let scope = report::ReportScope { performance: performance.unwrap_or_default(), period };
+            let units = if minor_units { Units::Minor } else { Units::Major };
+            report::report(&on, manner.output, scope, quick, csv, units).await
         }
         Command::Differences { action: None, all } => differences::list(&on, manner.output, all).await,
         Command::Differences { action: Some(DifferencesCommand::Close { payment_key, reason }), .. } => {
             differences::close(&on, manner.output, payment_key, reason).await
         }
+        // Done above: it checks its file before it connects.
+        Command::Apply { .. } | Command::Members(_) => Ok(()),
         // Done above, without a node.
-        Command::Completions { .. } => Ok(()),
+        Command::Completions { .. } | Command::CheckPlan { .. } => Ok(()),
     }
 }
 
@@ -105,7 +117,6 @@ fn disrupts(command: &Command) -> bool {
             | Command::Pin { node: Some(_), .. }
             | Command::Move { .. }
             | Command::Pause { .. }
-            | Command::Apply { dry_run: false, .. }
             | Command::Block { .. }
             | Command::Cancel { .. }
     )

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use earlybird_proto::v1::{AuditCheck, AuditReport};
+use earlybird_tables::escape_controls;
 use serde::Serialize;
 
 use crate::names::short;
@@ -83,13 +84,14 @@ impl Shown for Audit {
             for (name, events) in &row.callers {
                 let events: Vec<String> =
                     events.iter().map(|(kind, count)| format!("{count} {kind}")).collect();
+                let name = escape_controls(name);
                 text.push_str(&format!("\n{}: {name}: {}", row.performance, events.join(", ")));
             }
             for check in row.checks.iter().filter(|check| check.violations > 0) {
                 let CheckRow { id, description, .. } = check;
                 text.push_str(&format!("\n{}: {id} does not hold: {description}", row.performance));
                 for example in &check.examples {
-                    text.push_str(&format!("\n  {example}"));
+                    text.push_str(&format!("\n  {}", escape_controls(example)));
                 }
             }
         }

@@ -1,6 +1,7 @@
 //! Payments about which the orders and the provider's books differ.
 
 use earlybird_proto::v1::PaymentDifference;
+use earlybird_text::money::format_amount;
 use serde::Serialize;
 
 use crate::output::{Row, Shown, table};
@@ -22,17 +23,22 @@ struct DifferenceRow {
     payment_key: String,
     ours_minor: i64,
     theirs_minor: i64,
+    /// That of the order; none if it is not known.
+    #[serde(skip)]
+    currency_code: Option<String>,
     /// Empty while it is open.
     close_time: String,
     closed_by: String,
     close_reason: String,
 }
 
-impl FromIterator<PaymentDifference> for Differences {
-    fn from_iter<I: IntoIterator<Item = PaymentDifference>>(differences: I) -> Self {
+/// Collects differences, each with the currency of its order.
+impl FromIterator<(PaymentDifference, Option<String>)> for Differences {
+    fn from_iter<I: IntoIterator<Item = (PaymentDifference, Option<String>)>>(differences: I) -> Self {
         let time =
             |time: Option<prost_types::Timestamp>| time.map(|time| time.to_string()).unwrap_or_default();
-        let row = |difference: PaymentDifference| DifferenceRow {
+        let row = |(difference, currency_code): (PaymentDifference, Option<String>)| DifferenceRow {
+            currency_code,
             kind: difference.kind().as_str_name(),
             find_time: time(difference.find_time),
             order: difference.order,
@@ -59,7 +65,10 @@ impl Row for DifferenceRow {
             "" => String::new(),
             at => format!("closed {at}: {}", self.close_reason),
         };
-        let (ours, theirs) = (self.ours_minor.to_string(), self.theirs_minor.to_string());
+        let [ours, theirs] = [self.ours_minor, self.theirs_minor].map(|amount| match &self.currency_code {
+            Some(currency) => format!("{} {currency}", format_amount(amount, currency)),
+            None => format!("{amount} minor units"),
+        });
         vec![
             self.find_time.clone(),
             self.kind.to_owned(),
@@ -104,16 +113,17 @@ mod tests {
             close_reason: "a test".to_owned(),
             ..refunded.clone()
         };
-        let differences: Differences = [refunded, closed].into_iter().collect();
+        let differences: Differences =
+            [(refunded, Some("USD".to_owned())), (closed, None)].into_iter().collect();
         assert_eq!(
             differences.text(),
             "\
-┌──────────────────────┬────────────────────────┬──────────────────────────────┬─────────┬──────┬────────┬─────────────────────────────────────┐
-│ found                ┆ difference             ┆ order                        ┆ payment ┆ ours ┆ theirs ┆                                     │
-╞══════════════════════╪════════════════════════╪══════════════════════════════╪═════════╪══════╪════════╪═════════════════════════════════════╡
-│ 2027-01-15T08:00:00Z ┆ REFUND_UNKNOWN_TO_US   ┆ performances/carmen/orders/7 ┆ key-1   ┆ 0    ┆ 1000   ┆                                     │
-│ 2027-01-15T08:00:00Z ┆ CAPTURED_WITHOUT_ORDER ┆ carmen-00000000000000aa-9    ┆ key-2   ┆ 0    ┆ 1000   ┆ closed 2027-01-15T08:01:00Z: a test │
-└──────────────────────┴────────────────────────┴──────────────────────────────┴─────────┴──────┴────────┴─────────────────────────────────────┘"
+┌──────────────────────┬────────────────────────┬──────────────────────────────┬─────────┬───────────────┬──────────────────┬─────────────────────────────────────┐
+│ found                ┆ difference             ┆ order                        ┆ payment ┆ ours          ┆ theirs           ┆                                     │
+╞══════════════════════╪════════════════════════╪══════════════════════════════╪═════════╪═══════════════╪══════════════════╪═════════════════════════════════════╡
+│ 2027-01-15T08:00:00Z ┆ REFUND_UNKNOWN_TO_US   ┆ performances/carmen/orders/7 ┆ key-1   ┆ 0.00 USD      ┆ 10.00 USD        ┆                                     │
+│ 2027-01-15T08:00:00Z ┆ CAPTURED_WITHOUT_ORDER ┆ carmen-00000000000000aa-9    ┆ key-2   ┆ 0 minor units ┆ 1000 minor units ┆ closed 2027-01-15T08:01:00Z: a test │
+└──────────────────────┴────────────────────────┴──────────────────────────────┴─────────┴───────────────┴──────────────────┴─────────────────────────────────────┘"
         );
         assert_eq!(serde_json::to_value(&differences).expect("it serialises")[1]["closed_by"], "");
     }

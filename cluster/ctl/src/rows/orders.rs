@@ -1,6 +1,7 @@
 //! Orders.
 
 use earlybird_proto::v1::Order;
+use earlybird_text::money::format_amount;
 use serde::Serialize;
 
 use crate::output::{Row, Shown, table};
@@ -57,8 +58,8 @@ impl Row for OrderRow {
             self.buyer_id.clone(),
             self.state.clone(),
             self.seats.len().to_string(),
-            self.amount_minor.to_string(),
-            self.refunded_minor.to_string(),
+            format_amount(self.amount_minor, &self.currency_code),
+            format_amount(self.refunded_minor, &self.currency_code),
             self.currency_code.clone(),
             self.create_time.clone(),
         ]
@@ -76,6 +77,20 @@ mod tests {
     use earlybird_proto::v1::order::State;
 
     use super::*;
+
+    #[test]
+    fn table_has_major_units_and_no_terminal_controls() {
+        let order = Order {
+            buyer_id: "a\x1b[2J\nb".into(),
+            amount_minor: 2_550,
+            currency_code: "USD".into(),
+            ..Default::default()
+        };
+        let orders: Orders = [order].into_iter().collect();
+        assert!(orders.text().contains("┆ 25.50 ┆ 0.00 ┆ USD"), "{}", orders.text());
+        assert!(orders.text().contains(r"┆ a\u{1b}[2J\nb ┆"), "{}", orders.text());
+        assert_eq!(serde_json::to_value(&orders).unwrap()[0]["amount_minor"], 2_550);
+    }
 
     #[test]
     fn people_see_what_was_bought() {

@@ -3,10 +3,20 @@
 use std::collections::BTreeMap;
 
 use earlybird_proto::v1;
+use earlybird_tables::{escape_controls, quote_csv_text};
+use earlybird_text::money::format_amount;
 use serde::Serialize;
 
 use crate::names::short;
 use crate::output::{Row, Shown, table};
+
+/// How tables and CSV show amounts. JSON always has minor units.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Units {
+    #[default]
+    Major,
+    Minor,
+}
 
 /// A report, and with what it was compared.
 #[derive(Debug, Default, Serialize)]
@@ -23,6 +33,8 @@ pub(crate) struct Report {
     /// Orders that are missing, since their rows in the store are damaged.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     damaged_orders: Vec<String>,
+    #[serde(skip)]
+    units: Units,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -38,6 +50,8 @@ struct Line {
     refunded_minor: i64,
     refund_fee_minor: i64,
     kept_minor: i64,
+    #[serde(skip)]
+    units: Units,
 }
 
 #[derive(Debug, Serialize)]
@@ -74,6 +88,7 @@ impl From<v1::Report> for Report {
             refunded_minor: line.refunded_minor,
             refund_fee_minor: line.refund_fee_minor,
             kept_minor: line.kept_minor,
+            units: Units::Major,
         };
         let lines: Vec<_> = report.lines.into_iter().map(line).collect();
         let mut totals: BTreeMap<&str, Line> = BTreeMap::new();
@@ -91,7 +106,7 @@ impl From<v1::Report> for Report {
             .journals
             .map(|journals| Journals { performances: journals.performances, violated: journals.differing });
         let totals = totals.into_values().collect();
-        Self { lines, totals, journals, provider, damaged_orders: report.damaged_orders }
+        Self { lines, totals, journals, provider, damaged_orders: report.damaged_orders, units: Units::Major }
     }
 }
 
@@ -110,6 +125,11 @@ impl Line {
 }
 
 impl Report {
+    pub(crate) fn in_units(mut self, units: Units) -> Self {
+        self.lines.iter_mut().chain(&mut self.totals).for_each(|line| line.units = units);
+        Self { units, ..self }
+    }
+
     pub(crate) fn agrees(&self) -> bool {
         self.damaged_orders.is_empty()
             && self.journals.as_ref().is_none_or(|journals| journals.violated.is_empty())
@@ -124,8 +144,15 @@ impl Report {
         let mut text = String::from(
             "performance,category,currency,seats sold,seats returned,price,booking fees,discounts,refunds,refund fees,kept\n",
         );
+        // Excel needs the byte order mark to read UTF-8. Minor units are for programs, which need the exact names.
+        let is_for_people = self.units == Units::Major;
+        if is_for_people {
+            text.insert(0, '\u{feff}');
+        }
         for line in &self.lines {
-            let quoted = |text: &str| format!("\"{}\"", text.replace('"', "\"\""));
+            let quoted = |text: &str| {
+                if is_for_people { quote_csv_text(&escape_controls(text)) } else { quote_csv_text(text) }
+            };
             let mut cells = vec![quoted(&short(&line.performance)), quoted(&line.category)];
             cells.extend(line.cells().into_iter().skip(2));
             text += &cells.join(",");
@@ -158,7 +185,13 @@ impl Report {
         let gaps = gaps.map(|gap| format!("NOT COMPARED with the payment provider's books: {gap}"));
         let damaged = (!self.damaged_orders.is_empty())
             .then(|| format!("LACKS orders whose rows are damaged: {}", self.damaged_orders.join(", ")));
-        journals.into_iter().chain(provider).chain(gaps).chain(damaged).collect()
+        journals
+            .into_iter()
+            .chain(provider)
+            .chain(gaps)
+            .chain(damaged)
+            .map(|line| escape_controls(&line))
+            .collect()
     }
 }
 
@@ -182,7 +215,10 @@ impl Row for Line {
         cells.extend([self.seats_sold, self.seats_returned].map(|count| count.to_string()));
         let received = [self.price_minor, self.fee_minor, self.discount_minor];
         let returned = [self.refunded_minor, self.refund_fee_minor, self.kept_minor];
-        cells.extend(received.into_iter().chain(returned).map(|amount| amount.to_string()));
+        cells.extend(received.into_iter().chain(returned).map(|amount| match self.units {
+            Units::Major => format_amount(amount, &self.currency_code),
+            Units::Minor => amount.to_string(),
+        }));
         cells
     }
 }
@@ -259,11 +295,24 @@ agrees with the payment provider's books: 7 payments, 2 of them with another sum
     }
 
     #[test]
+    fn spreadsheets_get_major_units_and_text_that_is_no_formula() {
+        let line = v1::ReportLine { currency_code: "USD".into(), kept_minor: -5, ..line("=1+1", 2) };
+        let report = Report::from(v1::Report { lines: vec![line], ..v1::Report::default() });
+        assert!(report.csv().starts_with("\u{feff}performance,"));
+        assert!(report.csv().ends_with("\n\"carmen\",\"'=1+1\",USD,2,1,10.00,0.10,1.00,2.00,0.20,-0.05\n"));
+        assert_eq!(report.text().matches("┆ 10.00 ┆").count(), 2);
+        assert_eq!(serde_json::to_value(&report).unwrap()["totals"][0]["price_minor"], 1_000);
+        let minor = report.in_units(Units::Minor);
+        assert!(minor.csv().ends_with("\n\"carmen\",\"'=1+1\",USD,2,1,1000,10,100,200,20,-5\n"));
+        assert_eq!(minor.text().matches(" 1000 ┆").count(), 2);
+    }
+
+    #[test]
     fn spreadsheets_get_a_line_for_each_category() {
         let report =
             Report::from(v1::Report { lines: vec![line("\"best\", front", 2)], ..v1::Report::default() });
         assert_eq!(
-            report.csv(),
+            report.in_units(Units::Minor).csv(),
             "\
 performance,category,currency,seats sold,seats returned,price,booking fees,discounts,refunds,refund fees,kept
 \"carmen\",\"\"\"best\"\", front\",KRW,2,1,1000,10,100,200,20,710

@@ -1,6 +1,7 @@
 //! Whether a performance is sold.
 
 use earlybird_proto::v1::CancelPerformanceResponse;
+use earlybird_tables::escape_controls;
 use serde::Serialize;
 
 use crate::names::short;
@@ -29,7 +30,10 @@ impl Shown for Sale {
     fn text(&self) -> String {
         let Self { performance, paused, reason } = self;
         match paused {
-            true => format!("the sale of {performance} is paused, and buyers are told: {reason}"),
+            true => format!(
+                "the sale of {performance} is paused, and buyers are told: {}",
+                escape_controls(reason)
+            ),
             false => format!("the sale of {performance} goes on"),
         }
     }

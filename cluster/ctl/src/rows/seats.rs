@@ -1,6 +1,7 @@
 //! Seats by what is written on them.
 
 use earlybird_proto::v1::Seat;
+use earlybird_tables::escape_controls;
 use serde::Serialize;
 
 use crate::names::short;
@@ -36,7 +37,7 @@ impl Shown for ChosenSeats {
     fn text(&self) -> String {
         let Self { performance, blocked, labels, .. } = self;
         let now = if *blocked { "out of the sale" } else { "back in the sale" };
-        format!("{now} of {performance}: {}", labels.join("; "))
+        format!("{now} of {performance}: {}", escape_controls(&labels.join("; ")))
     }
 }
 

@@ -1,5 +1,7 @@
 //! The program as it is run: its flags and its exit codes.
 
+mod check_plan;
+
 use std::net::TcpListener;
 use std::process::{Command, Output, Stdio};
 
@@ -127,6 +129,26 @@ fn files_and_addresses_that_do_not_fit_are_named() {
         (&["--endpoint", "https://127.0.0.1:1", "--cert-file", token, "status"], "belong together"),
     ] {
         check(arguments, USAGE, says);
+    }
+}
+
+#[test]
+fn unreadable_member_list_is_refused_before_anything_is_sent() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let file = folder.path().join("members.csv");
+    let import = ["members", "import", file.to_str().expect("text")];
+    for (content, says, remedy) in [
+        (
+            &b"id,dob\nann,1990-01-02\nbob,03/04/1990\n"[..],
+            "line 3: birth_date \"03/04/1990\" is ambiguous",
+            "--date-format=dmy",
+        ),
+        (b"id,grade\nann,A\xc7\xc3O\n", "--encoding cp949 or --encoding cp1252", "--encoding=cp1252"),
+        (b"Kunde\x1b,grade\nann,vip\n", r#"line 1 has ["Kunde\u{1b}", "grade"]"#, "--id-column=kunde"),
+    ] {
+        std::fs::write(&file, content).expect("a file");
+        check_unsent(&import, USAGE, says);
+        check_unsent(&[&import[..], &[remedy]].concat(), UNREACHABLE, "cannot reach");
     }
 }
 

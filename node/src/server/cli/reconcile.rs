@@ -2,6 +2,7 @@
 //!
 //! This process cannot do it itself: only the node may repair an order, and only one process may open a SQLite store.
 
+use std::collections::HashMap;
 use std::io::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -10,17 +11,21 @@ use std::time::{Duration, SystemTime};
 use anyhow::Context as _;
 use clap::{Args, ValueEnum};
 use comfy_table::{Table, presets};
+use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::{
-    PaymentDifference, ReconcileRequest, ReconcileSummary, payment_difference::Kind,
+    GetPerformanceRequest, PaymentDifference, ReconcileRequest, ReconcileSummary, payment_difference::Kind,
     reconcile_response::Event,
 };
+use earlybird_tables::escape_controls;
+use earlybird_text::money::format_amount;
 use indicatif::ProgressBar;
 use serde::Serialize;
 use tonic::metadata::MetadataValue;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Streaming};
 
+use crate::config::read_text_file;
 use crate::tls::{PemFile, PemFiles};
 
 /// Differences are left that were not repaired.
@@ -103,6 +108,9 @@ struct PrintedDifference {
     payment_key: String,
     ours_minor: i64,
     theirs_minor: i64,
+    /// That of the order; none if it is not known.
+    #[serde(skip)]
+    currency_code: Option<String>,
     repaired: bool,
 }
 
@@ -117,7 +125,7 @@ pub(super) fn run(args: &ReconcileArgs) -> ExitCode {
         Ok(report) if report.left == 0 => ExitCode::SUCCESS,
         Ok(_) => ExitCode::from(EXIT_CODE_DIFFERENCES),
         Err(error) => {
-            eprintln!("earlybird: {error:#}");
+            eprintln!("earlybird: {}", escape_controls(&format!("{error:#}")));
             ExitCode::from(EXIT_CODE_ERROR)
         }
     }
@@ -130,12 +138,33 @@ async fn request_report(args: &ReconcileArgs) -> anyhow::Result<ReconcileReport>
     let request =
         ReconcileRequest { from_time: Some(from.into()), to_time: Some(to.into()), repair: args.repair };
     let channel = connect_to_node(args).await?;
-    let request = add_token(request, args).await?;
+    let request = add_token(request, args)?;
     let refused = |status: tonic::Status| anyhow::anyhow!("{}", status.message());
-    let stream = PaymentsClient::new(channel).reconcile(request).await.map_err(refused)?.into_inner();
+    let stream = PaymentsClient::new(channel.clone()).reconcile(request).await.map_err(refused)?.into_inner();
     let time = |time| humantime::format_rfc3339_seconds(time).to_string();
-    read_report(stream, ReconcileReport { from: time(from), to: time(to), ..ReconcileReport::default() })
-        .await
+    let mut report =
+        read_report(stream, ReconcileReport { from: time(from), to: time(to), ..ReconcileReport::default() })
+            .await?;
+    if args.output == ReconcileOutput::Table {
+        add_currencies(&mut report.differences, channel, args).await;
+    }
+    Ok(report)
+}
+
+/// A difference does not name its currency, so it gets that of the order's performance.
+async fn add_currencies(differences: &mut [PrintedDifference], channel: Channel, args: &ReconcileArgs) {
+    let (mut catalog, mut currencies) =
+        (CatalogClient::new(channel), HashMap::<String, Option<String>>::new());
+    for difference in differences {
+        let Some((name, _)) = difference.order.split_once("/orders/") else { continue };
+        if !currencies.contains_key(name) {
+            // A token that came through a pipe cannot be read again.
+            let Ok(request) = add_token(GetPerformanceRequest { name: name.to_owned() }, args) else { break };
+            let found = catalog.get_performance(request).await;
+            currencies.insert(name.to_owned(), found.ok().map(|found| found.into_inner().currency_code));
+        }
+        difference.currency_code.clone_from(&currencies[name]);
+    }
 }
 
 async fn connect_to_node(args: &ReconcileArgs) -> anyhow::Result<Channel> {
@@ -151,10 +180,11 @@ async fn connect_to_node(args: &ReconcileArgs) -> anyhow::Result<Channel> {
     endpoint.connect().await.with_context(|| format!("cannot reach {}", args.node))
 }
 
-async fn add_token<T>(message: T, args: &ReconcileArgs) -> anyhow::Result<Request<T>> {
+fn add_token<T>(message: T, args: &ReconcileArgs) -> anyhow::Result<Request<T>> {
+    const TOKEN_BYTES_MAX: u64 = 64 * 1024;
     let mut request = Request::new(message);
     if let Some(path) = &args.token_file {
-        let token = tokio::fs::read_to_string(path).await.with_context(|| path.display().to_string())?;
+        let token = read_text_file(path, TOKEN_BYTES_MAX).with_context(|| path.display().to_string())?;
         let mut bearer: MetadataValue<_> =
             format!("Bearer {}", token.trim()).parse().context("--token-file: not a token")?;
         bearer.set_sensitive(true);
@@ -190,6 +220,7 @@ fn format_difference(difference: PaymentDifference) -> PrintedDifference {
         payment_key: difference.payment_key,
         ours_minor: difference.ours_minor,
         theirs_minor: difference.theirs_minor,
+        currency_code: None,
         repaired: difference.repaired,
     }
 }
@@ -220,7 +251,7 @@ fn print_report(report: &ReconcileReport, output: ReconcileOutput, to: &mut dyn 
     writeln!(to, "{} to {}", report.from, report.to)?;
     writeln!(
         to,
-        "{} orders, {} payments at the provider: captured {}, given back {}",
+        "{} orders, {} payments at the provider: captured {}, given back {} (minor units of all currencies)",
         report.orders, report.payments, report.captured_minor, report.cancelled_minor
     )?;
     if !report.differences.is_empty() {
@@ -229,9 +260,12 @@ fn print_report(report: &ReconcileReport, output: ReconcileOutput, to: &mut dyn 
         table.set_header(["difference", "order", "payment", "ours", "theirs", ""]);
         for row in &report.differences {
             let state = if row.repaired { "repaired" } else { "left" };
-            let (ours, theirs) = (row.ours_minor.to_string(), row.theirs_minor.to_string());
+            let [ours, theirs] = [row.ours_minor, row.theirs_minor].map(|amount| match &row.currency_code {
+                Some(currency) => format!("{} {currency}", format_amount(amount, currency)),
+                None => format!("{amount} minor units"),
+            });
             let order: &str = if row.order.is_empty() { &row.payment_order_id } else { &row.order };
-            table.add_row([row.kind, order, &row.payment_key, &ours, &theirs, state]);
+            table.add_row([row.kind, order, &row.payment_key, &ours, &theirs, state].map(escape_controls));
         }
         writeln!(to, "{table}")?;
     }
@@ -263,13 +297,16 @@ mod tests {
         let difference = PaymentDifference {
             kind: Kind::CapturedLate.into(),
             order: "performances/carmen/orders/7".into(),
-            payment_key: "key".into(),
+            payment_key: "key\x1b".into(),
             ours_minor: 0,
             theirs_minor: 1_000,
             repaired: true,
             ..Default::default()
         };
-        let differences = vec![format_difference(difference)];
+        let differences = vec![
+            PrintedDifference { currency_code: Some("USD".into()), ..format_difference(difference.clone()) },
+            format_difference(difference),
+        ];
         let report = ReconcileReport {
             repaired: 1,
             left: 2,
@@ -284,7 +321,9 @@ mod tests {
         for part in [
             "CAPTURED_LATE",
             "performances/carmen/orders/7",
-            "1000",
+            "10.00 USD",
+            "1000 minor units",
+            "key\\u{1b}",
             "1 repaired, 2 left",
             "2 without an answer",
             "see the log: blue",

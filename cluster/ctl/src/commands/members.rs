@@ -1,0 +1,120 @@
+//! `members import`.
+
+use std::time::Duration;
+
+use earlybird_proto::v1::{ImportMembersRequest, Member};
+use earlybird_tables::{RowFault, escape_controls};
+use indicatif::ProgressBar;
+use tokio::sync::mpsc::{self, Receiver, Sender};
+use tokio_stream::wrappers::ReceiverStream;
+
+use crate::cli::Connection;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::member_list::MemberList;
+use crate::output::{Output, progress};
+use crate::rows::MemberImport;
+
+/// Rows of one message, which is one transaction.
+const BATCH_ROWS: usize = 2_000;
+/// Messages that may be unanswered. This bounds the memory.
+const BATCHES_AHEAD: usize = 4;
+
+/// What stays here of a message until it is answered.
+#[derive(Default)]
+struct SentBatch {
+    /// The line of each member that was sent.
+    lines: Vec<u64>,
+    /// Rows that were not sent.
+    faults: Vec<RowFault>,
+}
+
+/// Reads the file twice: first to refuse an unreadable or ambiguous file before anything is sent, then to send it.
+pub(crate) async fn import(
+    connection: &Connection,
+    output: Output,
+    list: &MemberList,
+) -> Result<(), Failure> {
+    let rows = check_list(list)?;
+    let on = Node::connect(connection).await?;
+    let bar = progress(rows, "importing {wide_bar} {human_pos}/{human_len} rows, {eta} left");
+    let (requests, request_stream) = mpsc::channel(BATCHES_AHEAD);
+    let (batches, sent) = mpsc::channel(BATCHES_AHEAD);
+    let list = list.clone();
+    let reader = tokio::task::spawn_blocking(move || send_list(&list, &requests, &batches));
+    let outcome = collect_answers(&on, request_stream, sent, &bar).await;
+    bar.finish_and_clear();
+    if outcome.is_err() && bar.position() > 0 {
+        eprintln!("The import stopped after {} of {rows} rows. It is safe to run it again.", bar.position());
+    }
+    let import = outcome?;
+    reader.await.map_err(Failure::failed)??;
+    output.print(&import)?;
+    match import.rejected() {
+        0 => Ok(()),
+        count => Err(Failure::failed(format!("{count} of {rows} rows were left out"))),
+    }
+}
+
+/// Returns the number of rows.
+fn check_list(list: &MemberList) -> Result<u64, Failure> {
+    let spinner = progress(0, "{spinner} checking the file: {human_pos} rows");
+    spinner.enable_steady_tick(Duration::from_millis(100));
+    let notes = list.read(|_| {
+        spinner.inc(1);
+        Ok(())
+    });
+    let rows = spinner.position();
+    spinner.finish_and_clear();
+    notes?.iter().for_each(|note| eprintln!("{}", escape_controls(note)));
+    if rows == 0 { Err(Failure::usage("the file has a header, but no members")) } else { Ok(rows) }
+}
+
+fn send_list(
+    list: &MemberList,
+    requests: &Sender<ImportMembersRequest>,
+    batches: &Sender<SentBatch>,
+) -> Result<(), Failure> {
+    let send = |(members, batch): (Vec<Member>, SentBatch)| {
+        let is_sent = batches.blocking_send(batch).is_ok()
+            && requests.blocking_send(ImportMembersRequest { members }).is_ok();
+        if is_sent { Ok(()) } else { Err(Failure::failed("the node has ended the import")) }
+    };
+    let mut pending = (Vec::new(), SentBatch::default());
+    list.read(|row| {
+        let (members, batch) = &mut pending;
+        match row {
+            Ok((line, member)) => {
+                batch.lines.push(line);
+                members.push(member);
+            }
+            Err(fault) => batch.faults.push(fault),
+        }
+        if members.len() + batch.faults.len() == BATCH_ROWS {
+            send(std::mem::take(&mut pending))
+        } else {
+            Ok(())
+        }
+    })?;
+    send(pending)
+}
+
+async fn collect_answers(
+    on: &Node,
+    requests: Receiver<ImportMembersRequest>,
+    mut sent: Receiver<SentBatch>,
+    bar: &ProgressBar,
+) -> Result<MemberImport, Failure> {
+    let mut answers =
+        on.members().import_members(on.patient(ReceiverStream::new(requests))).await?.into_inner();
+    let mut import = MemberImport::default();
+    while let Some(SentBatch { lines, faults }) = sent.recv().await {
+        let answer =
+            answers.message().await?.ok_or_else(|| Failure::failed("the node has ended the import"))?;
+        bar.inc((lines.len() + faults.len()) as u64);
+        import.add_batch(&lines, faults, answer);
+    }
+    // Waiting for the end lets the node record the call as completed.
+    answers.message().await?;
+    Ok(import)
+}

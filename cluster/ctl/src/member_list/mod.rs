@@ -1,0 +1,191 @@
+//! Reads a list of members from a CSV or xlsx file.
+
+mod birth_date;
+
+use std::fs::File;
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum, ValueHint};
+use earlybird_proto::v1::Member;
+use earlybird_tables::{
+    Cell, Column, RowFault, TableError, TableOptions, TableRow, TextEncoding, read_table,
+};
+use jiff::civil::Date;
+
+use self::birth_date::{DateError, DateFormat, parse_birth_date};
+use crate::failure::Failure;
+
+const BYTES_MAX: u64 = 1 << 30;
+
+#[rustfmt::skip]
+const ID_HEADINGS: &[&str] = &[
+    "member_id", "buyer_id", "customer_id", "user_id", "회원 ID", "회원 아이디", "고객 ID", "아이디", "id",
+    "member number", "member no", "membership id", "membership number", "membership no", "customer number",
+    "customer no", "회원 번호", "고객 번호", "member", "회원",
+];
+#[rustfmt::skip]
+const GRADE_HEADINGS: &[&str] = &[
+    "grade", "member grade", "membership grade", "tier", "member tier", "membership tier", "membership level",
+    "member level", "level", "membership", "회원 등급", "고객 등급", "멤버십 등급", "등급",
+];
+const BIRTH_DATE_HEADINGS: &[&str] =
+    &["birth_date", "date of birth", "birthday", "dob", "born", "birth", "생년월일", "생일", "출생일"];
+
+/// A member list, and what its content may not tell.
+#[derive(Clone, Debug, Args)]
+pub(crate) struct MemberList {
+    /// CSV or xlsx file with a header row: member_id, and optionally grade and birth_date
+    #[arg(value_hint = ValueHint::FilePath)]
+    file: PathBuf,
+    /// How to read dates such as 03/04/1990 [default: an ambiguous date stops the import before it starts]
+    #[arg(long, value_enum, value_name = "FORMAT", ignore_case = true)]
+    date_format: Option<DateFormat>,
+    /// Encoding of a CSV file without a byte order mark [default: detected]
+    #[arg(long, value_enum, ignore_case = true)]
+    encoding: Option<EncodingName>,
+    /// Sheet of an xlsx file [default: the one that has the columns]
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
+    /// Heading of the column with the member id
+    #[arg(long, value_name = "HEADING")]
+    id_column: Option<String>,
+    /// Heading of the column with the grade
+    #[arg(long, value_name = "HEADING")]
+    grade_column: Option<String>,
+    /// Heading of the column with the birth date
+    #[arg(long, value_name = "HEADING")]
+    birth_date_column: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum EncodingName {
+    #[value(name = "utf-8", alias = "utf8")]
+    Utf8,
+    #[value(alias = "euc-kr")]
+    Cp949,
+    #[value(alias = "windows-1252", alias = "latin1")]
+    Cp1252,
+}
+
+/// A member with its line, or a wrong row.
+pub(crate) type ListedMember = Result<(u64, Member), RowFault>;
+
+/// Why reading ends early.
+enum Interruption {
+    Table(TableError),
+    Visitor(Failure),
+}
+
+impl From<TableError> for Interruption {
+    fn from(error: TableError) -> Self {
+        Self::Table(error)
+    }
+}
+
+impl MemberList {
+    /// Calls `visit` for each row, and returns notes on the columns that are missing or not read.
+    pub(crate) fn read(
+        &self,
+        mut visit: impl FnMut(ListedMember) -> Result<(), Failure>,
+    ) -> Result<Vec<String>, Failure> {
+        let refuse = |cause: String| Failure::usage(format!("{}: {cause}", self.file.display()));
+        if self.file.exists() && !self.file.is_file() {
+            return Err(refuse(
+                "not a regular file; the list is read twice, so a pipe cannot be used".to_owned(),
+            ));
+        }
+        let file = File::open(&self.file).map_err(|error| refuse(error.to_string()))?;
+        let given = [&self.id_column, &self.grade_column, &self.birth_date_column].map(Option::as_deref);
+        let headings = [ID_HEADINGS, GRADE_HEADINGS, BIRTH_DATE_HEADINGS];
+        let columns: [Column<'_>; 3] = std::array::from_fn(|index| match given[index].as_slice() {
+            [] => Column { names: headings[index], is_required: index == 0 },
+            names => Column { names, is_required: true },
+        });
+        let encoding = self.encoding.map(|name| match name {
+            EncodingName::Utf8 => TextEncoding::Utf8,
+            EncodingName::Cp949 => TextEncoding::Cp949,
+            EncodingName::Cp1252 => TextEncoding::Cp1252,
+        });
+        let options = TableOptions { encoding, sheet: self.sheet.as_deref(), bytes_max: BYTES_MAX };
+        let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
+        let outcome = read_table(file, options, &columns, |TableRow { line, cells }| {
+            let member = match cells
+                .map_err(RowError::Wrong)
+                .and_then(|cells| self.read_member(&cells, today))
+            {
+                Ok(member) => Ok((line, member)),
+                Err(RowError::Wrong(cause)) => Err(RowFault { line, cause }),
+                Err(RowError::Ambiguous(cause)) => {
+                    return Err(TableError::Rows { first: vec![RowFault { line, cause }], count: 1 }.into());
+                }
+            };
+            visit(member).map_err(Interruption::Visitor)
+        });
+        let header = outcome.map_err(|interruption| match interruption {
+            Interruption::Table(error) => refuse(format!("{error}{}", name_remedy(&error))),
+            Interruption::Visitor(failure) => failure,
+        })?;
+        let mut notes = Vec::new();
+        for (position, what, flag) in [
+            (header.positions[1], "grade", "--grade-column"),
+            (header.positions[2], "birth date", "--birth-date-column"),
+        ] {
+            if position.is_none() {
+                notes.push(format!(
+                    "no column has the {what}, so these members will have none; {flag} names one"
+                ));
+            }
+        }
+        let ignored: Vec<&str> = header.ignored().collect();
+        if !ignored.is_empty() {
+            notes.push(format!("columns that are not imported: {}", ignored.join(", ")));
+        }
+        Ok(notes)
+    }
+
+    fn read_member(&self, [id, grade, birth]: &[Cell; 3], today: Date) -> Result<Member, RowError> {
+        let wrong = |field: &'static str| move |cause: String| RowError::Wrong(format!("{field} {cause}"));
+        let member_id = id.text().map_err(wrong("member_id"))?.to_owned();
+        if is_rounded_number(&member_id) {
+            return Err(wrong("member_id")(format!(
+                "{member_id:?} was rounded by a spreadsheet; format the column as text"
+            )));
+        }
+        let grade = grade.text().map_err(wrong("grade"))?.to_owned();
+        let birth_date = match birth {
+            Cell::Date(date) => date.to_string(),
+            cell => match cell.text().map_err(wrong("birth_date"))? {
+                "" => String::new(),
+                text => match parse_birth_date(text, self.date_format, today) {
+                    Ok(date) => date.to_string(),
+                    Err(DateError::Invalid(cause)) => return Err(wrong("birth_date")(cause)),
+                    Err(DateError::Ambiguous(cause)) => {
+                        return Err(RowError::Ambiguous(format!("birth_date {cause}")));
+                    }
+                },
+            },
+        };
+        Ok(Member { member_id, grade, birth_date, update_time: None })
+    }
+}
+
+enum RowError {
+    /// The row is left out.
+    Wrong(String),
+    /// The whole file is refused, because one flag settles all its rows.
+    Ambiguous(String),
+}
+
+/// Whether a text looks like `1.23457E+11`, as a spreadsheet writes a long number into a CSV file.
+fn is_rounded_number(text: &str) -> bool {
+    text.contains("E+") && text.replace(',', ".").parse::<f64>().is_ok()
+}
+
+fn name_remedy(error: &TableError) -> &'static str {
+    match error {
+        TableError::Encoding { .. } => ", or name its encoding with --encoding cp949 or --encoding cp1252",
+        TableError::SeveralSheets(_) => ", or choose one with --sheet",
+        TableError::NoHeader(cause) if cause.contains(ID_HEADINGS[0]) => "; --id-column names another",
+        _ => "",
+    }
+}

@@ -1,0 +1,71 @@
+//! The outcome of a member import.
+
+use earlybird_proto::v1::ImportMembersResponse;
+use earlybird_tables::{RowFault, escape_controls};
+use serde::Serialize;
+
+use crate::output::Shown;
+
+/// The most wrong rows that are named. A node names as many for each message, so these are always the first.
+const FAULTS_NAMED_MAX: usize = 100;
+
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct MemberImport {
+    rows: u64,
+    /// Members that are new or have changed.
+    written: u64,
+    /// Wrong rows, which were left out.
+    rejected: u64,
+    faults: Vec<LineFault>,
+    /// The node's last answer, whose counts are sums over the call.
+    #[serde(skip)]
+    totals: ImportMembersResponse,
+}
+
+#[derive(Debug, Serialize)]
+struct LineFault {
+    line: u64,
+    description: String,
+}
+
+impl MemberImport {
+    /// Adds the answer to a message whose members came from `lines`, and the wrong rows that were not sent.
+    pub(crate) fn add_batch(&mut self, lines: &[u64], unsent: Vec<RowFault>, answer: ImportMembersResponse) {
+        self.rows += (lines.len() + unsent.len()) as u64;
+        self.written = answer.written;
+        self.rejected += unsent.len() as u64 + answer.rejected.saturating_sub(self.totals.rejected);
+        self.faults.extend(
+            unsent.into_iter().map(|RowFault { line, cause }| LineFault { line, description: cause }),
+        );
+        self.faults.extend(answer.faults.iter().filter_map(|fault| {
+            let index = usize::try_from(fault.row.checked_sub(self.totals.received + 1)?).ok()?;
+            Some(LineFault {
+                line: *lines.get(index)?,
+                description: format!("{}: {}", fault.field, fault.description),
+            })
+        }));
+        self.faults.sort_by_key(|fault| fault.line);
+        self.faults.truncate(FAULTS_NAMED_MAX);
+        self.totals = answer;
+    }
+
+    pub(crate) fn rejected(&self) -> u64 {
+        self.rejected
+    }
+}
+
+impl Shown for MemberImport {
+    fn text(&self) -> String {
+        let Self { rows, written, rejected, faults, .. } = self;
+        let mut lines: Vec<String> = faults
+            .iter()
+            .map(|fault| format!("line {}: {}", fault.line, escape_controls(&fault.description)))
+            .collect();
+        if *rejected > faults.len() as u64 {
+            lines.push(format!("and {} more wrong rows", rejected - faults.len() as u64));
+        }
+        let unchanged = rows.saturating_sub(written + rejected);
+        lines.push(format!("{rows} rows: {written} written, {unchanged} unchanged, {rejected} left out"));
+        lines.join("\n")
+    }
+}

@@ -1,0 +1,94 @@
+//! `earlybirdctl` reads member lists, and prints for people and spreadsheets.
+
+use earlybird_proto::v1;
+use earlybird_proto::v1::catalog_client::CatalogClient;
+use earlybird_proto::v1::members_client::MembersClient;
+
+use super::paying::Shop;
+use super::reconciling::reconcile;
+use crate::support::{Server, workspace_program};
+
+/// The exit code and the standard output.
+async fn ctl(server: &Server, arguments: &[&str]) -> (Option<i32>, String) {
+    let mut command = workspace_program("earlybirdctl");
+    command.env_remove("EARLYBIRD_TIME_ZONE").args(["--endpoint", &format!("http://{}", server.grpc())]);
+    let output = command.args(arguments).output().await.expect("it runs");
+    (output.status.code(), String::from_utf8(output.stdout).expect("UTF-8"))
+}
+
+#[tokio::test]
+async fn member_list_is_imported_and_wrong_rows_are_named_by_line() {
+    let (shop, folder) = (Shop::open().await, tempfile::tempdir().unwrap());
+    let (server, file) = (&shop.house.server, folder.path().join("members.csv"));
+    let filler: String = (0..4_500).map(|number| format!("m{number};;;\r\n")).collect();
+    let list = format!(
+        "회원 명단\r\n\r\n회원번호;등급;생년월일;메모\r\n007; VIP ;03/04/1990;\"two\r\nlines\"\r\n;gold;;\r\n{filler}\
+         bob;;2003-02-29;\r\n1.23457E+11;;;\r\neve;;2999-01-01;\r\n"
+    );
+    std::fs::write(&file, list).unwrap();
+    let import = ["members", "import", file.to_str().unwrap(), "--date-format", "dmy"];
+    let (code, printed) = ctl(server, &import).await;
+    let starts = [
+        "line 6: member_id",
+        "line 4507: birth_date \"2003-02-29\" is not a date",
+        "line 4508: member_id \"1.23457E+11\" was rounded",
+        "line 4509: birth_date",
+        "4505 rows: 4501 written, 0 unchanged, 4 left out",
+    ];
+    assert_eq!((code, printed.lines().count()), (Some(1), starts.len()), "{printed}");
+    assert!(printed.lines().zip(starts).all(|(line, start)| line.starts_with(start)), "{printed}");
+    let request = v1::GetMemberRequest { member_id: "007".into() };
+    let member = MembersClient::new(server.channel()).get_member(request).await.unwrap().into_inner();
+    assert_eq!((member.grade.as_str(), member.birth_date.as_str()), ("vip", "1990-04-03"));
+    assert!(ctl(server, &import).await.1.ends_with("0 written, 4501 unchanged, 4 left out\n"));
+}
+
+/// At any moment, the date in one of the two zones differs from the date in Seoul.
+#[tokio::test]
+async fn report_of_a_day_uses_the_time_zone_of_the_venue() {
+    let shop = Shop::open().await;
+    let (server, hold) = (&shop.house.server, shop.house.hold("alice", &[0]).await.unwrap());
+    let sold_at = shop.pay(&hold, "key").await.unwrap().create_time.unwrap();
+    for (zone, other) in [("Pacific/Kiritimati", "Etc/GMT+12"), ("Etc/GMT+12", "Pacific/Kiritimati")] {
+        let venue = v1::Venue { name: "venues/opera".into(), time_zone: zone.into(), ..Default::default() };
+        let update_mask = Some(prost_types::FieldMask { paths: vec!["time_zone".into()] });
+        let request = v1::UpdateVenueRequest {
+            venue: Some(venue),
+            update_mask,
+            request_id: super::house::request_id(),
+        };
+        CatalogClient::new(server.channel()).update_venue(request).await.unwrap();
+        let day =
+            jiff::Timestamp::from_second(sold_at.seconds).unwrap().in_tz(zone).unwrap().date().to_string();
+        for (more, is_sold) in
+            [(&["carmen"][..], true), (&[], true), (&["carmen", "--time-zone", other], false)]
+        {
+            let (code, printed) = ctl(server, &[&["report", "--quick", "--day", &day], more].concat()).await;
+            assert_eq!((code, printed.contains("Stalls")), (Some(0), is_sold), "{zone} {more:?}: {printed}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn terminal_controls_in_a_reason_are_escaped() {
+    let shop = Shop::open().await;
+    let pause = ["pause", "carmen", "--yes", "--reason", "lamp\x1b[2J\u{202e}"];
+    // The node refuses this reason, but lists the call with it.
+    assert_eq!(ctl(&shop.house.server, &pause).await.0, Some(1));
+    for arguments in [&["calls"][..], &["calls", "--output", "json"]] {
+        let is_printed =
+            async || Some(ctl(&shop.house.server, arguments).await.1).filter(|text| text.contains("lamp"));
+        let printed = super::house::eventually("the reason is printed", is_printed).await;
+        assert!(!printed.contains(['\x1b', '\u{202e}']), "{printed:?}");
+    }
+}
+
+#[tokio::test]
+async fn differences_have_the_currency_of_their_order() {
+    let shop = Shop::open().await;
+    shop.pay(&shop.house.hold("alice", &[0]).await.unwrap(), "key").await.unwrap();
+    shop.by_hand("key/cancel", &serde_json::json!({ "cancelReason": "by hand", "cancelAmount": 1 })).await;
+    reconcile(&shop, true).await;
+    let printed = ctl(&shop.house.server, &["differences"]).await.1;
+    assert!(printed.contains(&format!("{} KRW", super::house::STALLS_MINOR - 1)), "{printed}");
+}
