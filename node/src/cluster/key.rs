@@ -19,7 +19,7 @@ use secrecy::{ExposeSecret as _, SecretString};
 use subtle::ConstantTimeEq as _;
 
 use super::seen_calls::SeenCalls;
-use crate::config::read_secret;
+use crate::config::read_exact_secret;
 use crate::runtime::clock::Clock;
 
 /// The header with the proof: the run of the calling node, the number of its call, the time in milliseconds since 1970, and the
@@ -100,8 +100,9 @@ impl ClusterKey {
     }
 
     /// Reads the key from the file that `cluster.key_file` names.
-    pub(super) fn read(path: &Path, address: &str, clock: &Arc<Clock>) -> anyhow::Result<Self> {
-        let read = || Self::new(read_secret(path)?, address, Arc::clone(clock)).map_err(anyhow::Error::msg);
+    pub(crate) fn read(path: &Path, address: &str, clock: &Arc<Clock>) -> anyhow::Result<Self> {
+        let read =
+            || Self::new(read_exact_secret(path)?, address, Arc::clone(clock)).map_err(anyhow::Error::msg);
         read().with_context(|| format!("cluster.key_file {}", path.display()))
     }
 

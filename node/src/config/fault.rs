@@ -47,6 +47,19 @@ impl fmt::Display for ConfigFault {
     }
 }
 
+/// The parser's message, which quotes the line, with the remedy for a Windows path or for text copied from a web page.
+pub(super) fn describe_syntax_error(kind: &Kind) -> String {
+    let message = kind.to_string().trim_end().to_owned();
+    let advice = if message.contains("invalid escape sequence") || message.contains("invalid unicode") {
+        "a backslash in double quotes starts an escape; write a path with / or in single quotes"
+    } else if message.contains(['\u{a0}', '\u{3000}', '\u{200b}', '“', '”']) {
+        "the line has a special space or a curly quote; replace it with an ordinary one"
+    } else {
+        return message;
+    };
+    format!("{message}\n{advice}")
+}
+
 /// What an error of the deserialiser says about the key that it names.
 pub(super) fn describe_error(kind: &Kind) -> String {
     match kind {

@@ -9,7 +9,11 @@ use figment::{Figment, Profile, Provider};
 
 use super::Config;
 use super::check::Checks;
-use super::fault::{ConfigError, ConfigFault, describe_error, describe_unknown_key};
+use super::fault::{ConfigError, ConfigFault, describe_error, describe_syntax_error, describe_unknown_key};
+use super::text_file::read_text_file;
+
+/// Largest configuration file.
+const FILE_BYTES_MAX: u64 = 1024 * 1024;
 
 /// Start of the name of every variable that is read.
 const PREFIX: &str = "EARLYBIRD_";
@@ -72,10 +76,10 @@ fn merge_sources(sources: &Sources) -> Result<Figment, ConfigError> {
         let unreadable = |message: String| ConfigError {
             faults: vec![ConfigFault { key: String::new(), message, origin: path.display().to_string() }],
         };
-        let text = std::fs::read_to_string(path)
+        let text = read_text_file(path, FILE_BYTES_MAX)
             .map_err(|error| unreadable(format!("the configuration file cannot be read: {error}")))?;
-        let file = Toml::string(&text);
-        file.data().map_err(|error| unreadable(error.kind.to_string().trim_end().into()))?;
+        let file = Toml::string(&text.replace("\r\n", "\n").replace('\r', "\n"));
+        file.data().map_err(|error| unreadable(describe_syntax_error(&error.kind)))?;
         figment = figment.merge(file);
     }
     for (name, value) in &sources.environment {

@@ -34,6 +34,17 @@ pub(crate) async fn open_gateway(
     })
 }
 
+/// Reads and checks the secret keys as [`open_gateway`] does, without a store.
+///
+/// # Errors
+/// A secret key cannot be read or used.
+pub(crate) fn check_gateway_keys(config: &PaymentsConfig) -> anyhow::Result<()> {
+    if config.gateway == Gateway::Toss {
+        open_accounts(config, &TossGateway::new(config)?)?;
+    }
+    Ok(())
+}
+
 /// The accounts of the organisers who have one of their own.
 fn open_accounts(
     config: &PaymentsConfig,

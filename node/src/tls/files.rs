@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::Context as _;
+use earlybird_text::encoding::decode_text;
 use rustls::RootCertStore;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -44,6 +45,8 @@ impl PemFile {
         };
         read.await.with_context(|| name.clone())?;
         anyhow::ensure!(content.len() as u64 <= PEM_BYTES_MAX, "{name}: too large for certificates or a key");
+        // A comment in a legacy code page does not hurt: the PEM parser skips it.
+        let content = decode_text(&content).map(|text| text.as_bytes().to_vec()).unwrap_or(content);
         Ok(Some(Self { name, content }))
     }
 

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use earlybird_text::encoding::decode_text;
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk, JwkSet, KeyAlgorithm, PublicKeyUse, RSAKeyParameters};
 use jsonwebtoken::{DecodingKey, DecodingKeyKind};
 use tokio_util::sync::CancellationToken;
@@ -121,8 +122,10 @@ impl PublicKeys {
     /// Reads a JWK set, and ignores keys that are not for RS256 signatures.
     fn read(key: &'static str, file: &Path) -> Result<Self, KeyError> {
         let unusable = |what: String| KeyError::Unusable { key, file: file.to_owned(), what };
-        let set: JwkSet = serde_json::from_slice(&read_file(key, file)?)
-            .map_err(|error| unusable(format!("not a JWK set: {error}")))?;
+        let bytes = read_file(key, file)?;
+        let text = decode_text(&bytes).map_err(|error| unusable(error.to_string()))?;
+        let set: JwkSet =
+            serde_json::from_str(&text).map_err(|error| unusable(format!("not a JWK set: {error}")))?;
         let mut by_id = HashMap::new();
         for (jwk, rsa) in set.keys.iter().filter_map(|jwk| Some((jwk, rs256_parameters(jwk)?))) {
             let id = jwk.common.key_id.clone();

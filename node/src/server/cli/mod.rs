@@ -1,6 +1,7 @@
 //! The command line.
 
 mod audit;
+mod check_files;
 mod demo;
 mod reconcile;
 mod serve;

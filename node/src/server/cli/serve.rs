@@ -5,6 +5,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 
+use super::check_files::find_file_faults;
 use crate::config::{Config, Sources, load};
 use crate::server;
 use crate::server::logs;
@@ -18,7 +19,7 @@ pub(super) struct ServeArgs {
     /// Configuration file (TOML); node/earlybird.example.toml names every key
     #[arg(long, value_name = "FILE", env = "EARLYBIRD_CONFIG")]
     config: Option<PathBuf>,
-    /// Prints the configuration that results, or all that is wrong with it (exit code 2), and ends
+    /// Prints the configuration that results, or all that is wrong with it and with the files that it names (exit code 2), and ends
     #[arg(long)]
     check_config: bool,
     /// Where frontends connect [grpc.listen]
@@ -67,9 +68,13 @@ pub(super) fn run(args: ServeArgs) -> ExitCode {
             return ExitCode::from(EXIT_CODE_CONFIG);
         }
     };
-    let result = if args.check_config { print_config(&config) } else { run_server(config, args.ready_file) };
+    let result = if args.check_config {
+        check_config(&config)
+    } else {
+        run_server(config, args.ready_file).map(|()| ExitCode::SUCCESS)
+    };
     match result {
-        Ok(()) => ExitCode::SUCCESS,
+        Ok(code) => code,
         Err(error) => {
             eprintln!("earlybird: {error:#}");
             ExitCode::FAILURE
@@ -77,12 +82,18 @@ pub(super) fn run(args: ServeArgs) -> ExitCode {
     }
 }
 
-fn print_config(config: &Config) -> anyhow::Result<()> {
+fn check_config(config: &Config) -> anyhow::Result<ExitCode> {
     for setting in &config.removed {
         eprintln!("{setting}");
     }
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let faults = runtime.block_on(find_file_faults(config));
+    if !faults.is_empty() {
+        eprintln!("{}", faults.join("\n"));
+        return Ok(ExitCode::from(EXIT_CODE_CONFIG));
+    }
     print!("{}", config.to_toml()?);
-    Ok(())
+    Ok(ExitCode::SUCCESS)
 }
 
 fn run_server(config: Config, ready_file: Option<PathBuf>) -> anyhow::Result<()> {

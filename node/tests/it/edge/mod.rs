@@ -5,8 +5,10 @@ mod browsers;
 pub(crate) mod buyers;
 mod catalog;
 mod causes;
+mod config_files;
 mod connections;
 mod console;
+mod fronts;
 mod import;
 mod memory;
 mod metrics;
@@ -43,7 +45,12 @@ fn catalog(server: &Server) -> CatalogClient<Channel> {
 }
 
 fn import(id: &str, plan: impl Into<bytes::Bytes>) -> v1::ImportVenueRequest {
-    v1::ImportVenueRequest { venue_id: id.into(), seating_plan: plan.into(), request_id: request_id() }
+    v1::ImportVenueRequest {
+        venue_id: id.into(),
+        seating_plan: plan.into(),
+        request_id: request_id(),
+        ..Default::default()
+    }
 }
 
 /// A performance at the club that is on sale from now on.

@@ -1,0 +1,30 @@
+//! Reads the files that a configuration names, with the code that reads them when a node starts.
+
+use std::sync::Arc;
+
+use crate::api::auth::TokenKeys;
+use crate::cluster::ClusterKey;
+use crate::config::{AuthConfig, Config};
+use crate::payments::check_gateway_keys;
+use crate::runtime::clock::Clock;
+use crate::tls::Tls;
+
+/// One message for each group of files that would keep a node from starting. No port is bound and no store is opened.
+pub(super) async fn find_file_faults(config: &Config) -> Vec<String> {
+    let mut results: Vec<anyhow::Result<()>> = Vec::new();
+    if config.auth.enabled {
+        let secret_only = AuthConfig { jwks_file: None, ..config.auth.clone() };
+        let key_set_only = AuthConfig { hs256_secret_file: None, ..config.auth.clone() };
+        for auth in [secret_only, key_set_only] {
+            // The message of the error contains its source already.
+            results.push(TokenKeys::read(&auth).map(drop).map_err(|error| anyhow::anyhow!("{error}")));
+        }
+    }
+    results.push(Tls::load(&config.tls).await.map(drop));
+    if let Some(path) = &config.cluster.key_file {
+        let clock = Arc::new(Clock::unsynchronised());
+        results.push(ClusterKey::read(path, &config.node_address(), &clock).map(drop));
+    }
+    results.push(check_gateway_keys(&config.payments));
+    results.into_iter().filter_map(Result::err).map(|error| format!("{error:#}")).collect()
+}
