@@ -20,7 +20,7 @@ pub struct Venue {
     /// When it was imported.
     #[prost(message, optional, tag = "6")]
     pub create_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// What the plan draws beside the seats, such as the stage: its shapes, 50 at most, a circle as one of 48 corners. None for a venue that
+    /// What the plan draws beside the seats, such as the stage: its shapes and texts, at most 10,000. A circle is a polygon. None for a venue that
     /// an older release imported.
     #[prost(message, repeated, tag = "7")]
     pub areas: ::prost::alloc::vec::Vec<VenueArea>,
@@ -30,11 +30,60 @@ pub struct Venue {
     /// Changes with each `UpdateVenue`.
     #[prost(string, tag = "9")]
     pub etag: ::prost::alloc::string::String,
+    /// The front, if it was named. If not, the import has guessed it.
+    #[prost(message, optional, tag = "10")]
+    pub front: ::core::option::Option<VenueFront>,
+    /// The categories of the wheelchair places, if they were named. If not, they are guessed from the names of categories, zones and rows.
+    #[prost(string, repeated, tag = "11")]
+    pub wheelchair_categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Set only in the response of `ImportVenue`.
+    #[prost(message, optional, tag = "12")]
+    pub import_report: ::core::option::Option<ImportReport>,
+}
+/// The place that the best seats of a venue are nearest to.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct VenueFront {
+    /// An area or a point.
+    #[prost(oneof = "venue_front::Place", tags = "1, 2")]
+    pub place: ::core::option::Option<venue_front::Place>,
+}
+/// Nested message and enum types in `VenueFront`.
+pub mod venue_front {
+    /// An area or a point.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Place {
+        /// The text of one of the venue's areas.
+        #[prost(string, tag = "1")]
+        Area(::prost::alloc::string::String),
+        /// A point of the plan.
+        #[prost(message, tag = "2")]
+        Point(super::PlanPoint),
+    }
+}
+/// A point, in the unit of the seating plan.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct PlanPoint {
+    /// Grows to the right.
+    #[prost(double, tag = "1")]
+    pub x: f64,
+    /// Grows downwards.
+    #[prost(double, tag = "2")]
+    pub y: f64,
+}
+/// The decisions of an import that an operator should check.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ImportReport {
+    /// The front that seats are ranked from, and why, in English.
+    #[prost(string, tag = "1")]
+    pub front: ::prost::alloc::string::String,
+    /// Faults of the plan that did not stop the import, in English.
+    #[prost(string, repeated, tag = "2")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A shape that nobody can book. Places and sizes are in the unit of the plan, x growing to the right and y downwards.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VenueArea {
-    /// The corners, each as two numbers: x and y.
+    /// The corners, each as two numbers: x and y. A text without a shape has none.
     #[prost(double, repeated, tag = "1")]
     pub corners: ::prost::alloc::vec::Vec<f64>,
     /// What is written in it; empty for nothing.
@@ -51,17 +100,23 @@ pub struct VenueArea {
     pub text_size: f64,
 }
 /// Request of `ImportVenue`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ImportVenueRequest {
     /// The `{venue}` part of the name to be.
     #[prost(string, tag = "1")]
     pub venue_id: ::prost::alloc::string::String,
-    /// The seating plan: a JSON document of at most 32 MiB.
+    /// The file: a JSON seating plan, or a seat list as CSV or xlsx. At most 32 MiB.
     #[prost(bytes = "bytes", tag = "2")]
     pub seating_plan: ::prost::bytes::Bytes,
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// Overrides the front that the plan names, or that would be guessed.
+    #[prost(message, optional, tag = "4")]
+    pub front: ::core::option::Option<VenueFront>,
+    /// Overrides the wheelchair categories that the plan names, or that would be guessed.
+    #[prost(string, repeated, tag = "5")]
+    pub wheelchair_categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Request of `GetVenue`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -76,7 +131,7 @@ pub struct UpdateVenueRequest {
     /// The venue of this `name`, with its new values. If `etag` is set, nothing is changed unless it is still that of the venue.
     #[prost(message, optional, tag = "1")]
     pub venue: ::core::option::Option<Venue>,
-    /// Which fields to change: `display_name`, `time_zone`.
+    /// Which fields to change: `display_name`, `time_zone`, `front`, `wheelchair_categories`.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -169,6 +224,15 @@ pub struct Seat {
     /// Vertical position in the unit of the plan, growing downwards.
     #[prost(double, tag = "8")]
     pub y: f64,
+    /// `row_label` of the plan with the row's number filled in, such as `Table 3`; empty if the plan has none.
+    #[prost(string, tag = "9")]
+    pub row_label: ::prost::alloc::string::String,
+    /// `seat_label` of the plan with the seat's number filled in; empty if the plan has none.
+    #[prost(string, tag = "10")]
+    pub seat_label: ::prost::alloc::string::String,
+    /// Whether it is a wheelchair place, as the venue was imported.
+    #[prost(bool, tag = "11")]
+    pub wheelchair: bool,
 }
 /// One showing at a venue.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -718,10 +782,11 @@ pub mod catalog_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Imports a venue from seating-plan JSON, the format that seating plan editors such as pretix's export.
+        /// Imports a venue from a seating plan as pretix's editor exports it, or from a seat list as CSV or xlsx.
+        /// `import_report` of the response has the front that was chosen, and warnings.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) names the field of the plan that is wrong, with its path;
-        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted).
+        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted); `FAILED_PRECONDITION` (`OLDER_NODES`).
         /// Promise: durable.
         pub async fn import_venue(
             &mut self,
@@ -767,10 +832,12 @@ pub mod catalog_client {
                 .insert(GrpcMethod::new("earlybird.v1.Catalog", "GetVenue"));
             self.inner.unary(req, path, codec).await
         }
-        /// Changes the name or the time zone of a venue. Its seats never change: another seating plan is another venue. Nor do the terms of
+        /// Changes the name, time zone, front or wheelchair categories of a venue. The last two apply to performances that are created
+        /// afterwards. Its seats never change: another seating plan is another venue. Nor do the terms of
         /// its performances: where refund fees depend on the day, update their `refund_policy` without a `time_zone`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`);
+        /// `FAILED_PRECONDITION` (`OLDER_NODES`).
         /// Promise: durable.
         pub async fn update_venue(
             &mut self,
@@ -3538,11 +3605,11 @@ pub mod seating_client {
                 .insert(GrpcMethod::new("earlybird.v1.Seating", "HoldSeats"));
             self.inner.unary(req, path, codec).await
         }
-        /// Holds the best seats that are free: side by side where possible, near the front and the centre of the row, leaving no
+        /// Holds the best seats that are free: side by side where possible, near the front and the axis of the hall, leaving no
         /// single seat between taken ones.
         ///
         /// Places for wheelchairs are left to those who need them: they are held only if the `category` and `zone` of the request have no
-        /// other seats. A seating plan tells them by a category, zone or row with "wheelchair" in its name, in one of seven languages.
+        /// other seats. See `Venue.wheelchair_categories`.
         ///
         /// Errors: as `HoldSeats`, and `ABORTED` (`NOT_ENOUGH_SEATS`, metadata `free`).
         /// Promise: as `HoldSeats`.

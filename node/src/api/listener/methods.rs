@@ -8,7 +8,7 @@ use prost_types::{FileDescriptorSet, MethodDescriptorProto};
 use crate::api::auth::{Access, access_for};
 
 /// How methods begin that change nothing.
-const READS: [&str; 8] = ["Get", "List", "Read", "Search", "Watch", "Quote", "Plan", "Audit"];
+const READS: [&str; 9] = ["Get", "List", "Read", "Search", "Watch", "Quote", "Plan", "Audit", "Validate"];
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct MethodRules {

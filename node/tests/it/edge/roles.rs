@@ -55,6 +55,8 @@ const METHODS: [(&str, &[(&str, For)]); 14] = [
             ("CreatePerformance", Administrators),
             ("GetPerformance", Buyers),
             ("ListPerformances", Buyers),
+            ("ValidateVenue", Administrators),
+            ("ValidatePerformance", Administrators),
         ],
     ),
     ("Changes", &[("ReadChanges", Frontends), ("ListHistory", Administrators)]),
@@ -120,6 +122,7 @@ const METHODS: [(&str, &[(&str, For)]); 14] = [
             ("ListOrders", FrontendsAndCashiers),
             ("RefundOrder", Administrators),
             ("QuoteRefund", Administrators),
+            ("CancelDeposit", Administrators),
         ],
     ),
     (
@@ -153,6 +156,7 @@ const METHODS: [(&str, &[(&str, For)]); 14] = [
             ("UpdateShow", Administrators),
             ("DeleteShow", Administrators),
             ("SearchShows", Buyers),
+            ("ValidateShow", Administrators),
         ],
     ),
     (
@@ -199,6 +203,9 @@ fn body(method: &str) -> Vec<u8> {
         "RefundOrder" => {
             v1::RefundOrderRequest { name, request_id: request_id(), ..Default::default() }.encode_to_vec()
         }
+        "CancelDeposit" => {
+            v1::CancelDepositRequest { name, request_id: request_id(), ..Default::default() }.encode_to_vec()
+        }
         "QuoteRefund" => v1::QuoteRefundRequest { name, ..Default::default() }.encode_to_vec(),
         "UpdatePerformance" => v1::UpdatePerformanceRequest {
             performance: Some(v1::Performance { name: performance, ..Default::default() }),
@@ -244,8 +251,8 @@ const FOR_ONE_BUYER: [&str; 14] = [
 /// A request that names something of the house itself.
 fn house_body(method: &str) -> Vec<u8> {
     let name = match method {
-        "GetVenue" | "UpdateVenue" | "DeleteVenue" | "ListSeats" => "venues/club",
-        "GetShow" | "UpdateShow" | "DeleteShow" => "shows/carmen",
+        "GetVenue" | "UpdateVenue" | "DeleteVenue" | "ListSeats" | "ValidateVenue" => "venues/club",
+        "GetShow" | "UpdateShow" | "DeleteShow" | "ValidateShow" => "shows/carmen",
         "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
             "campaigns/summer"
         }
@@ -256,6 +263,7 @@ fn house_body(method: &str) -> Vec<u8> {
     let first = |value: &[u8]| [&[10, value.len() as u8][..], value].concat();
     match method {
         "UpdateVenue" | "UpdateShow" | "UpdateCampaign" => first(&first(name.as_bytes())),
+        "ValidateVenue" | "ValidatePerformance" | "ValidateShow" => first(&first(name.as_bytes())),
         _ => first(name.as_bytes()),
     }
 }
@@ -308,7 +316,7 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
     let server = server().await;
     let (channel, buyer) = (server.channel(), token("alice", "buyer"));
     // What an administrator may do depends on the request for these.
-    let depends = ["RefundOrder", "QuoteRefund", "ListOrders"];
+    let depends = ["RefundOrder", "QuoteRefund", "CancelDeposit", "ListOrders"];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {
             if *is_for != Buyers && !depends.contains(method) {

@@ -11,10 +11,11 @@ pub mod catalog_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with CatalogServer.
     pub trait Catalog: std::marker::Send + std::marker::Sync + 'static {
-        /// Imports a venue from seating-plan JSON, the format that seating plan editors such as pretix's export.
+        /// Imports a venue from a seating plan as pretix's editor exports it, or from a seat list as CSV or xlsx.
+        /// `import_report` of the response has the front that was chosen, and warnings.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) names the field of the plan that is wrong, with its path;
-        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted).
+        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted); `FAILED_PRECONDITION` (`OLDER_NODES`).
         /// Promise: durable.
         fn import_venue(
             &self,
@@ -26,10 +27,12 @@ pub mod catalog_server {
             &self,
             request: tonic::Request<crate::v1::GetVenueRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>> + Send;
-        /// Changes the name or the time zone of a venue. Its seats never change: another seating plan is another venue. Nor do the terms of
+        /// Changes the name, time zone, front or wheelchair categories of a venue. The last two apply to performances that are created
+        /// afterwards. Its seats never change: another seating plan is another venue. Nor do the terms of
         /// its performances: where refund fees depend on the day, update their `refund_policy` without a `time_zone`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`);
+        /// `FAILED_PRECONDITION` (`OLDER_NODES`).
         /// Promise: durable.
         fn update_venue(
             &self,
@@ -2317,11 +2320,11 @@ pub mod seating_server {
             &self,
             request: tonic::Request<crate::v1::HoldSeatsRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>> + Send;
-        /// Holds the best seats that are free: side by side where possible, near the front and the centre of the row, leaving no
+        /// Holds the best seats that are free: side by side where possible, near the front and the axis of the hall, leaving no
         /// single seat between taken ones.
         ///
         /// Places for wheelchairs are left to those who need them: they are held only if the `category` and `zone` of the request have no
-        /// other seats. A seating plan tells them by a category, zone or row with "wheelchair" in its name, in one of seven languages.
+        /// other seats. See `Venue.wheelchair_categories`.
         ///
         /// Errors: as `HoldSeats`, and `ABORTED` (`NOT_ENOUGH_SEATS`, metadata `free`).
         /// Promise: as `HoldSeats`.

@@ -1,6 +1,8 @@
 //! The `Catalog` and `Shows` services: venues, performances and shows.
 
 mod create;
+mod dry_run;
+mod hints;
 mod limits;
 mod listings;
 mod performance;
@@ -236,6 +238,31 @@ impl Catalog for CatalogService {
             caller.may_see(performance.venue.strip_prefix("venues/").unwrap_or_default())?;
         }
         self.new_performance(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn validate_venue(
+        &self,
+        request: Request<v1::ValidateVenueRequest>,
+    ) -> Result<Response<v1::ValidateVenueResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        let id =
+            see_venue(&caller, "venue.name", request.get_ref().venue.as_ref().map_or("", |it| &it.name))?;
+        self.dry_run_venue(&id, request.into_inner()).await?;
+        Ok(Response::new(v1::ValidateVenueResponse {}))
+    }
+
+    async fn validate_performance(
+        &self,
+        request: Request<v1::ValidatePerformanceRequest>,
+    ) -> Result<Response<v1::ValidatePerformanceResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        let name = request.get_ref().performance.as_ref().map_or("", |it| &it.name);
+        let id = PerformanceId::from(names::performance("performance.name", name)?);
+        caller.may_see(id.as_str())?;
+        self.dry_run_performance(&id, request.into_inner()).await?;
+        Ok(Response::new(v1::ValidatePerformanceResponse {}))
     }
 
     async fn get_performance(

@@ -30,21 +30,29 @@ pub(super) async fn count_days_at_venue(
     performance: &mut v1::Performance,
     venue: &VenueId,
 ) -> Result<(), Status> {
-    let Some(policy) = performance.refund_policy.as_mut().filter(|policy| depends_on_day(policy)) else {
+    if !performance.refund_policy.as_ref().is_some_and(depends_on_day) {
         return Ok(());
-    };
+    }
     // Not from the cache: the venue may have got its time zone at another node a moment ago.
     let changes = store.venue_changes(venue, venue).await.map_err(Problem::from)?.pop();
-    let Some(zone) = changes.map(|changes| changes.time_zone).filter(|zone| !zone.is_empty()) else {
-        return Ok(());
-    };
     let mut wrong = Violations::default();
+    count_days_in_zone(
+        performance,
+        &changes.map(|changes| changes.time_zone).unwrap_or_default(),
+        &mut wrong,
+    );
+    wrong.into_result(Reason::InvalidPerformance)
+}
+
+/// As [`count_days_at_venue`], for a venue with this time zone. `zone` is empty if the venue has none.
+pub(super) fn count_days_in_zone(performance: &mut v1::Performance, zone: &str, wrong: &mut Violations) {
+    let policy = performance.refund_policy.as_mut();
+    let Some(policy) = policy.filter(|policy| depends_on_day(policy) && !zone.is_empty()) else { return };
     if policy.time_zone.is_empty() {
         policy.time_zone = zone.into();
-    } else if !policy.time_zone.eq_ignore_ascii_case(&zone) {
+    } else if !policy.time_zone.eq_ignore_ascii_case(zone) {
         wrong.add(format!("{POLICY}.time_zone"), format!("must be that of the venue, {zone}, or empty"));
     }
-    wrong.into_result(Reason::InvalidPerformance)
 }
 
 fn depends_on_day(policy: &v1::RefundPolicy) -> bool {

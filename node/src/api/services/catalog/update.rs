@@ -7,7 +7,7 @@
 //! ```
 
 use earlybird_engine::{Action, Command, Layout, Rejection, RequestStamp, State, Terms, Timestamp};
-use earlybird_proto::v1;
+use earlybird_proto::{time, v1};
 use tokio::time::Instant;
 use tonic::Status;
 
@@ -117,7 +117,10 @@ pub(super) fn change_terms(
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }
-    move_phases_with_start(&mut changed, present.start_time);
+    // Phases that the caller has changed are taken as given.
+    if changed.phases == present.phases {
+        move_phases_with_start(&mut changed, present.start_time);
+    }
     // Refunds that end with the beginning go on doing so, and so do those that end on a day before it: then the time was the server's,
     // also where a caller sends back what was shown.
     let by_day = present.refund_policy.as_ref().filter(|policy| policy.close_before_start.is_some());
@@ -136,17 +139,19 @@ pub(super) fn change_terms(
     Ok(Terms { revision, display_name, start_time, settings })
 }
 
-/// Keeps a phase that closed at the former start closing at the start. A phase that takes over at that moment, such as a sale at the door,
-/// opens at the new start, so that the two neither overlap nor leave a gap.
+/// Keeps a phase that closed at the former start closing at the start. Later phases, such as a sale at the door, move by the same span, so
+/// that none overlaps another.
 fn move_phases_with_start(performance: &mut v1::Performance, former_start: Option<prost_types::Timestamp>) {
-    let v1::Performance { start_time, phases, .. } = performance;
-    let closes_at_start = phases.iter().any(|phase| phase.close_time == former_start);
-    if former_start.is_none() || start_time.is_none() || !closes_at_start {
+    let (Some(former), Some(start)) = (former_start, performance.start_time) else { return };
+    if !performance.phases.iter().any(|phase| phase.close_time == former_start) {
         return;
     }
-    let times = phases.iter_mut().flat_map(|phase| [&mut phase.open_time, &mut phase.close_time]);
-    for time in times.filter(|time| **time == former_start) {
-        *time = *start_time;
+    let (former_ms, start_ms) = (time::unix_ms(&former), time::unix_ms(&start));
+    let times = performance.phases.iter_mut().flat_map(|phase| [&mut phase.open_time, &mut phase.close_time]);
+    for at in times.flatten() {
+        if let Some(after_start_ms) = time::unix_ms(at).checked_sub(former_ms) {
+            *at = time::timestamp(start_ms.saturating_add(after_start_ms));
+        }
     }
 }
 

@@ -1,10 +1,13 @@
-//! Changes the name and the time zone of a venue, and deletes venues that nothing uses.
+//! Changes the name, time zone, front and wheelchair categories of a venue, and deletes venues that nothing uses.
 
 use earlybird_engine::{Form, Rejection};
 use earlybird_persistence::{VenueChangesRow, VenueId};
+use earlybird_plans::check_hints;
 use earlybird_proto::v1;
+use prost::Message as _;
 use tonic::Status;
 
+use super::hints::{changed_hints, read_front};
 use super::{CatalogService, venue_not_found};
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
@@ -13,7 +16,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-const FIELDS: [&str; 2] = ["display_name", "time_zone"];
+const FIELDS: [&str; 4] = ["display_name", "time_zone", "front", "wheelchair_categories"];
 
 /// Performances at a venue that are looked at together.
 const PERFORMANCES_PAGE: usize = 100;
@@ -35,12 +38,47 @@ impl CatalogService {
         loop {
             let present = self.present_changes(&id).await?;
             changes::check_etag(&wanted.name, &wanted.etag, &present.revision.to_string())?;
-            let changed = change_fields(present, &wanted, &fields)?;
+            let mut changed = change_fields(present, &wanted, &fields)?;
+            self.change_hints(&mut changed, &wanted, &fields).await?;
             let outcome = self.node.catalog.change_venue(&change, &changed).await;
             if changes::is_made(outcome.map_err(Problem::from)?)? {
+                // Shows have the new name at once on this node, and within a second on the others.
+                drop(self.node.shows.read_changes().await);
                 return self.read_venue(&id).await;
             }
         }
+    }
+
+    /// Sets the front and the wheelchair categories, as far as `fields` names them.
+    pub(super) async fn change_hints(
+        &self,
+        changed: &mut VenueChangesRow,
+        wanted: &v1::Venue,
+        fields: &[String],
+    ) -> Result<(), Status> {
+        let [has_front, has_categories] =
+            ["front", "wheelchair_categories"].map(|name| fields.iter().any(|field| field == name));
+        if !has_front && !has_categories {
+            return Ok(());
+        }
+        if self.node.cluster.journal_form().form_to_write() < Form::V9 {
+            return Err(Problem::from_rejection(Rejection::OlderNodes, &wanted.name).into());
+        }
+        let invalid = |field: &str, what: String| {
+            Problem::new(Reason::InvalidVenue, "").with_field(format!("venue.{field}"), what)
+        };
+        let imported = self.find_venue(&changed.venue).await?;
+        let mut hints = changed_hints(changed)?.unwrap_or_else(|| imported.venue.hints());
+        if has_front {
+            hints.front = read_front(wanted.front.as_ref()).map_err(|what| invalid("front", what))?;
+        }
+        if has_categories {
+            hints.wheelchair_categories.clone_from(&wanted.wheelchair_categories);
+        }
+        let hints =
+            check_hints(&imported.venue, hints).map_err(|error| invalid(&error.path, error.message))?;
+        changed.hints = Some(hints.encode_to_vec());
+        Ok(())
     }
 
     pub(super) async fn remove_venue(
@@ -71,7 +109,7 @@ impl CatalogService {
     }
 
     /// What the last change of a venue has left, read anew. Before the first one, that is what was imported.
-    async fn present_changes(&self, id: &VenueId) -> Result<VenueChangesRow, Status> {
+    pub(super) async fn present_changes(&self, id: &VenueId) -> Result<VenueChangesRow, Status> {
         let imported = self.node.catalog.summarize_venue(id).await.map_err(Problem::from)?;
         let imported = imported.ok_or_else(|| venue_not_found(id))?;
         let changed = self.node.store.venue_changes(id, id).await.map_err(Problem::from)?.pop();
@@ -81,6 +119,7 @@ impl CatalogService {
             display_name: imported.display_name.clone(),
             time_zone: "".into(),
             is_deleted: false,
+            hints: None,
         });
         if present.is_deleted { Err(venue_not_found(id)) } else { Ok(present) }
     }
@@ -111,7 +150,7 @@ impl CatalogService {
 }
 
 /// The venue after its next change, with these fields of `wanted`.
-fn change_fields(
+pub(super) fn change_fields(
     present: VenueChangesRow,
     wanted: &v1::Venue,
     fields: &[String],
@@ -122,7 +161,7 @@ fn change_fields(
         if field == "display_name" {
             wrong.check_field(validate::display_name("venue.display_name", &wanted.display_name));
             changed.display_name = wanted.display_name.as_str().into();
-        } else {
+        } else if field == "time_zone" {
             let zone = wrong.check_value("venue.time_zone", check_time_zone(&wanted.time_zone));
             changed.time_zone = zone.unwrap_or_default();
         }
@@ -150,6 +189,7 @@ mod tests {
             display_name: "Hall".into(),
             time_zone: "Europe/Berlin".into(),
             is_deleted: false,
+            hints: None,
         };
         let wanted = v1::Venue { time_zone: time_zone.into(), ..Default::default() };
         let fields: Vec<String> = fields.iter().map(|field| (*field).to_owned()).collect();

@@ -131,6 +131,19 @@ impl Shows for CatalogService {
         Ok(Response::new(v1::DeleteShowResponse {}))
     }
 
+    async fn validate_show(
+        &self,
+        request: Request<v1::ValidateShowRequest>,
+    ) -> Result<Response<v1::ValidateShowResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        let show = request.get_ref().show.as_ref();
+        let id = ShowId::from(names::show("show.name", show.map_or("", |show| &show.name))?);
+        see_show(&caller, id.as_str(), show)?;
+        self.dry_run_show(&id, request.into_inner()).await?;
+        Ok(Response::new(v1::ValidateShowResponse {}))
+    }
+
     async fn search_shows(
         &self,
         request: Request<v1::SearchShowsRequest>,

@@ -1,0 +1,134 @@
+//! Checks venues and performances as their mutations do, without changing anything.
+//!
+//! These are methods, not a `validate_only` field: a node of an earlier release would ignore the field and make the change.
+
+use earlybird_engine::{CategoryIndex, Form, Layout, LimitsOverTime, Rejection, RowIndex, SeatPlace};
+use earlybird_persistence::{PerformanceId, VenueChangesRow, VenueId};
+use earlybird_plans::SEATS_MAX;
+use earlybird_proto::v1;
+use prost_types::FieldMask;
+use tonic::Status;
+
+use super::performance::{check_spec, wire_performance};
+use super::refund_steps::count_days_in_zone;
+use super::update_venue::change_fields;
+use super::{CatalogService, update};
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::violations::Violations;
+use crate::api::wire::{names, validate};
+use crate::catalog::{PerformanceInfo, PerformanceSpec};
+
+impl CatalogService {
+    pub(super) async fn dry_run_venue(
+        &self,
+        id: &VenueId,
+        request: v1::ValidateVenueRequest,
+    ) -> Result<(), Status> {
+        let (wanted, fields) =
+            (request.venue.unwrap_or_default(), request.update_mask.unwrap_or_default().paths);
+        if !request.is_new {
+            let mut changed = change_fields(self.present_changes(id).await?, &wanted, &fields)?;
+            return self.change_hints(&mut changed, &wanted, &fields).await;
+        }
+        let imported = VenueChangesRow {
+            venue: id.clone(),
+            revision: 0,
+            display_name: "".into(),
+            time_zone: "".into(),
+            is_deleted: false,
+            hints: None,
+        };
+        change_fields(imported, &wanted, &fields)?;
+        if self.node.catalog.summarize_venue(id).await.map_err(Problem::from)?.is_some() {
+            let message = format!("there is a venue named venues/{id} already, or there was one");
+            return Err(Problem::new(Reason::VenueExists, message).into());
+        }
+        if wanted.front.is_some() || !wanted.wheelchair_categories.is_empty() {
+            self.require_form(Form::V9)?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn dry_run_performance(
+        &self,
+        id: &PerformanceId,
+        request: v1::ValidatePerformanceRequest,
+    ) -> Result<(), Status> {
+        let (mut wanted, venue) =
+            (request.performance.unwrap_or_default(), request.venue.unwrap_or_default());
+        let stored = self.node.catalog.performance(id).await.map_err(Problem::from)?;
+        if let Some(mask) = request.update_mask {
+            let stored = stored.ok_or_else(|| performance_not_found(id))?;
+            return self.dry_run_update(&stored, wanted, mask, &venue.time_zone).await;
+        }
+        let mut wrong = Violations::default();
+        wrong.check_field(names::venue("performance.venue", &wanted.venue));
+        count_days_in_zone(&mut wanted, &venue.time_zone, &mut wrong);
+        let mut spec =
+            check_spec(&wanted, &stand_in_layout(&venue, &wanted), self.node.clock.now(), &mut wrong);
+        wrong.into_result(Reason::InvalidPerformance)?;
+        if stored.is_some() {
+            let message = format!("there is a performance named performances/{id} already, or there was one");
+            return Err(Problem::new(Reason::PerformanceExists, message).into());
+        }
+        if self.require_form(Form::V4).is_err() {
+            // `CreatePerformance` drops these limits for older nodes.
+            spec.settings.limits.over_time = LimitsOverTime::usual_for(&spec.settings.limits);
+        }
+        self.require_form(spec.oldest_form())
+    }
+
+    async fn dry_run_update(
+        &self,
+        stored: &PerformanceInfo,
+        mut wanted: v1::Performance,
+        mask: FieldMask,
+        time_zone: &str,
+    ) -> Result<(), Status> {
+        let (id, fields) = (&stored.id, validate::update_mask(Some(mask), &update::FIELDS)?);
+        let mut present = vec![wire_performance(id.as_str(), stored.venue.as_str(), &stored.spec)];
+        self.show_stored_changes(&mut present, id, id).await?;
+        let present = present.pop().ok_or_else(|| performance_not_found(id))?;
+        if !self.node.store.cancellations(id, id).await.map_err(Problem::from)?.is_empty() {
+            let message = format!("performances/{id} is cancelled and cannot change");
+            return Err(Problem::new(Reason::PerformanceCancelled, message).into());
+        }
+        let mut wrong = Violations::default();
+        if fields.iter().any(|field| field == "refund_policy") {
+            count_days_in_zone(&mut wanted, time_zone, &mut wrong);
+        }
+        let terms = update::change_terms(&present, &wanted, &fields, &stored.layout)?;
+        wrong.into_result(Reason::InvalidPerformance)?;
+        let spec = PerformanceSpec { settings: terms.settings, ..stored.spec.clone() };
+        self.require_form(spec.oldest_form())
+    }
+
+    fn require_form(&self, needed: Form) -> Result<(), Status> {
+        if self.node.cluster.journal_form().form_to_write() < needed {
+            return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
+        }
+        Ok(())
+    }
+}
+
+fn performance_not_found(id: &PerformanceId) -> Problem {
+    Problem::new(Reason::PerformanceNotFound, format!("there is no performance named performances/{id}"))
+}
+
+/// All that the checks of a performance read of a layout: the categories, and which of the named seats exist.
+fn stand_in_layout(venue: &v1::Venue, performance: &v1::Performance) -> Layout {
+    let last_named = performance.seat_prices.iter().flat_map(|price| &price.seats).max();
+    let seats = last_named.map_or(0, |last| last.saturating_add(1)).min(venue.capacity).min(SEATS_MAX as u32);
+    let seat = |_| SeatPlace {
+        category: CategoryIndex(0),
+        row: RowIndex(0),
+        centre_distance: 0,
+        is_for_wheelchair: false,
+    };
+    Layout {
+        categories: venue.categories.iter().take(u16::MAX.into()).map(|name| name.as_str().into()).collect(),
+        zones: Vec::new(),
+        rows: Vec::new(),
+        seats: (0..seats).map(seat).collect(),
+    }
+}
