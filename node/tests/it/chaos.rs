@@ -13,6 +13,7 @@ mod cancellation;
 mod cluster;
 pub(crate) mod crowd;
 mod ctl;
+mod ctl_apply;
 mod ctl_sale;
 mod drain;
 mod draw;

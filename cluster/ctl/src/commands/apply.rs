@@ -1,207 +1,140 @@
 //! `apply`.
 //!
 //! ```text
-//! file ──► compare with what there is ──► ask ──► the venue ──► its performances ──► their show
+//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► its performances ──► their show
 //! ```
 //!
-//! Whatever was made is not made again. So if the command is cut off, or a node refuses a performance, it goes on from there next time.
+//! Nothing is changed unless the whole file is valid. What exists is not created again, so an interrupted run continues the next time.
 
+mod performance;
+mod seating_plan;
 mod show;
+mod spelling;
+mod steps;
+mod summary;
 mod terms;
+mod venue;
 
-use earlybird_proto::v1::{
-    CreatePerformanceRequest, GetPerformanceRequest, GetVenueRequest, ImportVenueRequest, Performance,
-    UpdatePerformanceRequest, UpdateVenueRequest, Venue,
-};
-use prost_types::FieldMask;
-use tonic::{Code, Response, Status};
-use uuid::Uuid;
+use std::path::Path;
 
-use self::show::{compare_show, put_show};
-use self::terms::change_performance;
-use crate::cli::Manner;
-use crate::confirm::confirm;
+use self::performance::{HostVenues, WantedPerformance, compare_performance, put_performance};
+use self::show::{WantedShow, compare_show, put_show};
+use self::steps::{Review, Wanted};
+use self::summary::Summary;
+use self::venue::{WantedVenue, compare_venue, put_venue};
+use crate::cli::{Connection, Manner};
+use crate::confirm::{can_ask, confirm};
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::Shown as _;
 use crate::rows::Changes;
-use crate::sale_file::{FieldChange, SaleFile, Section};
+use crate::sale_file::{SaleFile, write_line};
 
-/// What a performance has for good.
-const FIXED_FIELDS: [&str; 3] = ["currency_code", "hold_ack", "venue"];
-
-/// A performance as the file wants it.
-struct WantedPerformance<'f> {
-    section: &'f Section,
-    /// As there is one, it is changed.
-    exists: bool,
-    wanted: Performance,
-    changes: Vec<FieldChange>,
+/// Everything in a file, compared with what there is.
+struct WantedSale<'f> {
+    venue: WantedVenue<'f>,
+    performances: Vec<WantedPerformance<'f>>,
+    show: Option<WantedShow<'f>>,
 }
 
 pub(crate) async fn apply(
-    on: &Node,
+    connection: &Connection,
     manner: Manner,
-    file: &SaleFile,
+    path: &Path,
     is_dry_run: bool,
 ) -> Result<(), Failure> {
-    // 1. Compare everything before anything is changed.
-    let (venue, venue_changes) = compare_venue(on, file).await?;
+    let file = SaleFile::read(path)?;
+    if !is_dry_run && file.faults.is_empty() {
+        can_ask(manner)?;
+    }
+    let (on, sale) = check_file(connection, &file).await?;
+    let (mut changes, mut summary) = (Changes::default(), Summary::default());
+    list_changes(&sale.venue.venue, &mut changes, &mut summary);
+    for performance in &sale.performances {
+        list_changes(performance, &mut changes, &mut summary);
+    }
+    if let Some(show) = &sale.show {
+        list_changes(show, &mut changes, &mut summary);
+    }
+    if !is_dry_run && !changes.is_empty() {
+        if !manner.yes {
+            eprintln!("{}", changes.text());
+        }
+        confirm(manner, "Make these changes?")?;
+        put_sale(&on, sale).await?;
+    }
+    manner.output.print(&changes)?;
+    // On the error stream: programs read the other one.
+    eprintln!("{}", summary.describe(is_dry_run));
+    Ok(())
+}
+
+/// Fails with all errors of the file. A node also checks a file that has errors already, so that one run lists both kinds.
+async fn check_file<'f>(
+    connection: &Connection,
+    file: &'f SaleFile,
+) -> Result<(Node, WantedSale<'f>), Failure> {
+    let mut review = Review { faults: file.faults.clone(), notes: Vec::new(), can_validate: true };
+    let compared = async {
+        let on = Node::connect(connection).await?;
+        let sale = compare_sale(&on, file, &mut review).await?;
+        Ok::<_, Failure>((on, sale))
+    };
+    let compared = compared.await;
+    for note in &review.notes {
+        eprintln!("{}", write_line(note));
+    }
+    if review.faults.is_empty() {
+        return compared;
+    }
+    if let Err(failure) = compared {
+        eprintln!("warning: the file may have more errors, which only a node can find: {failure}");
+    }
+    Err(if file.faults.is_empty() { Failure::failed(review.faults) } else { Failure::usage(review.faults) })
+}
+
+async fn compare_sale<'f>(
+    on: &Node,
+    file: &'f SaleFile,
+    review: &mut Review,
+) -> Result<WantedSale<'f>, Failure> {
+    let venue = compare_venue(on, file, review).await?;
+    let mut hosts = HostVenues::new(&venue);
     let mut performances = Vec::new();
     for section in &file.performances {
-        performances.push(compare_performance(on, file, section).await?);
+        performances.push(compare_performance(on, section, &mut hosts, review).await?);
     }
-    let show = compare_show(on, file).await?;
-    let mut changes = Changes::default();
-    changes.add(&name_of_venue(file), venue_changes);
-    for WantedPerformance { section, changes: more, .. } in &performances {
-        changes.add(&name_of_performance(section), more.clone());
-    }
-    if let Some(show) = &show {
-        changes.add(&show.name(), show.changes.clone());
-    }
-    if is_dry_run || changes.is_empty() {
-        return manner.output.print(&changes);
-    }
-    // 2. Ask.
-    if !manner.yes {
-        eprintln!("{}", changes.text());
-    }
-    confirm(manner, "Make these changes?")?;
-    // 3. Make them.
+    let show = match &file.show {
+        Some(section) => Some(compare_show(on, section, &performances, review).await?),
+        None => None,
+    };
+    Ok(WantedSale { venue, performances, show })
+}
+
+fn list_changes<T>(resource: &Wanted<'_, T>, changes: &mut Changes, summary: &mut Summary) {
+    changes.add(&resource.name, resource.changes.clone());
+    summary.count(&resource.name, resource.exists, !resource.changes.is_empty());
+}
+
+async fn put_sale(on: &Node, sale: WantedSale<'_>) -> Result<(), Failure> {
     let mut done = Vec::new();
     let made = async {
-        let venue = match venue {
-            Some(venue) => venue,
-            None => import_venue(on, file).await?,
-        };
-        update_venue(on, file, &venue).await?;
-        done.push(name_of_venue(file));
-        for performance in performances {
-            let name = name_of_performance(performance.section);
-            put_performance(on, file, performance).await?;
+        let name = sale.venue.venue.name.clone();
+        put_venue(on, sale.venue).await?;
+        done.push(name);
+        for performance in sale.performances {
+            let name = performance.name.clone();
+            put_performance(on, performance).await?;
             done.push(name);
         }
-        match show {
-            Some(show) => put_show(on, file, show).await,
+        match sale.show {
+            Some(show) => put_show(on, show).await,
             None => Ok(()),
         }
     };
-    if let Err(failure) = made.await {
-        if !done.is_empty() {
-            eprintln!("As the file says by now: {}. Apply it again for the rest.", done.join(", "));
-        }
-        return Err(failure);
+    let made = made.await;
+    if made.is_err() && !done.is_empty() {
+        eprintln!("As the file says by now: {}. Apply it again for the rest.", done.join(", "));
     }
-    manner.output.print(&changes)
-}
-
-fn name_of_venue(file: &SaleFile) -> String {
-    earlybird_proto::names::of_venue(&file.venue.id)
-}
-
-fn name_of_performance(section: &Section) -> String {
-    earlybird_proto::names::of_performance(&section.id)
-}
-
-/// What was found, if there is such a thing.
-fn found<T>(answer: Result<Response<T>, Status>) -> Result<Option<T>, Failure> {
-    match answer {
-        Ok(found) => Ok(Some(found.into_inner())),
-        Err(status) if status.code() == Code::NotFound => Ok(None),
-        Err(status) => Err(status.into()),
-    }
-}
-
-fn request_id() -> String {
-    Uuid::new_v4().to_string()
-}
-
-/// The fields of a message that these changes are about.
-fn mask(changes: &[FieldChange]) -> Option<FieldMask> {
-    let mut paths: Vec<String> = changes.iter().map(|change| change.outer_field().to_owned()).collect();
-    paths.dedup();
-    Some(FieldMask { paths })
-}
-
-/// The venue that there is, and what the file changes of it.
-async fn compare_venue(on: &Node, file: &SaleFile) -> Result<(Option<Venue>, Vec<FieldChange>), Failure> {
-    let request = GetVenueRequest { name: name_of_venue(file) };
-    let present = found(on.catalog().get_venue(on.quick(request)).await)?;
-    let before = present.clone().unwrap_or_default();
-    let after = file.change(&file.venue, &before)?;
-    let mut changes = file.compare(&file.venue, &before, &after)?;
-    if present.is_none() {
-        let bytes = file.seating_plan()?.len();
-        let after = format!("{bytes} bytes");
-        changes.push(FieldChange { field: "seating_plan".to_owned(), before: String::new(), after });
-    }
-    Ok((present, changes))
-}
-
-async fn import_venue(on: &Node, file: &SaleFile) -> Result<Venue, Failure> {
-    let request = ImportVenueRequest {
-        venue_id: file.venue.id.clone(),
-        seating_plan: file.seating_plan()?.into(),
-        request_id: request_id(),
-    };
-    let imported = on.catalog().import_venue(on.patient(request)).await;
-    Ok(imported.map_err(|status| file.refusal(&file.venue, status))?.into_inner())
-}
-
-async fn update_venue(on: &Node, file: &SaleFile, present: &Venue) -> Result<(), Failure> {
-    let wanted = file.change(&file.venue, present)?;
-    let changes = file.compare(&file.venue, present, &wanted)?;
-    if changes.is_empty() {
-        return Ok(());
-    }
-    let request =
-        UpdateVenueRequest { venue: Some(wanted), update_mask: mask(&changes), request_id: request_id() };
-    let updated = on.catalog().update_venue(on.quick(request)).await;
-    updated.map(drop).map_err(|status| file.refusal(&file.venue, status))
-}
-
-async fn compare_performance<'f>(
-    on: &Node,
-    file: &SaleFile,
-    section: &'f Section,
-) -> Result<WantedPerformance<'f>, Failure> {
-    let request = GetPerformanceRequest { name: name_of_performance(section) };
-    let present = found(on.catalog().get_performance(on.quick(request)).await)?;
-    let exists = present.is_some();
-    let (before, wanted) = change_performance(file, section, present.unwrap_or_default())?;
-    let changes = file.compare(section, &before, &wanted)?;
-    let fixed = changes.iter().find(|change| exists && FIXED_FIELDS.contains(&change.outer_field()));
-    if let Some(FieldChange { field, before, .. }) = fixed {
-        return Err(file.fault(section, field, format!("{field} is {before} and cannot change")));
-    }
-    Ok(WantedPerformance { section, exists, wanted, changes })
-}
-
-async fn put_performance(
-    on: &Node,
-    file: &SaleFile,
-    performance: WantedPerformance<'_>,
-) -> Result<(), Failure> {
-    let WantedPerformance { section, exists, wanted, changes } = performance;
-    if changes.is_empty() {
-        return Ok(());
-    }
-    let put = if exists {
-        // It has the etag that was read: what somebody else has changed since then was not shown, and is not overwritten.
-        let request = UpdatePerformanceRequest {
-            performance: Some(wanted),
-            update_mask: mask(&changes),
-            request_id: request_id(),
-        };
-        on.admin().update_performance(on.quick(request)).await
-    } else {
-        let request = CreatePerformanceRequest {
-            performance_id: section.id.clone(),
-            performance: Some(wanted),
-            request_id: request_id(),
-        };
-        on.catalog().create_performance(on.quick(request)).await
-    };
-    put.map(drop).map_err(|status| file.refusal(section, status))
+    made
 }

@@ -8,6 +8,7 @@ use prost_reflect::{DynamicMessage, Kind, ReflectMessage as _, Value};
 
 pub(super) const TIMESTAMP: &str = "google.protobuf.Timestamp";
 pub(super) const DURATION: &str = "google.protobuf.Duration";
+const POINT: &str = "earlybird.v1.PlanPoint";
 
 /// A field with another value than before.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,7 +73,7 @@ fn describe(message: &DynamicMessage, place: &str, zone: &TimeZone, texts: &mut 
     for (field, value) in message.fields() {
         let place = format!("{place}{}", field.name());
         match value {
-            Value::Message(inner) if read_time(inner, zone).is_none() => {
+            Value::Message(inner) if write_single_value(inner, zone).is_none() => {
                 describe(inner, &format!("{place}."), zone, texts);
             }
             Value::List(items) => {
@@ -137,7 +138,7 @@ fn write_value(value: &Value, kind: &Kind, zone: &TimeZone) -> String {
             let items: Vec<String> = items.iter().map(|item| write_value(item, kind, zone)).collect();
             items.join(" ")
         }
-        Value::Message(message) => read_time(message, zone).unwrap_or_else(|| {
+        Value::Message(message) => write_single_value(message, zone).unwrap_or_else(|| {
             let (name, rest) = describe_part(value, kind, zone);
             format!("{name} ({rest})")
         }),
@@ -146,8 +147,8 @@ fn write_value(value: &Value, kind: &Kind, zone: &TimeZone) -> String {
     }
 }
 
-/// A time as the venue's clocks show it, or a duration; none for another message.
-fn read_time(message: &DynamicMessage, zone: &TimeZone) -> Option<String> {
+/// A time as the venue's clocks show it, a duration, or a point in hundredths as a node keeps it; none for another message.
+fn write_single_value(message: &DynamicMessage, zone: &TimeZone) -> Option<String> {
     let part = |number| message.get_field_by_number(number);
     let seconds = || part(1).and_then(|value| value.as_i64()).unwrap_or(0);
     let nanos = || part(2).and_then(|value| value.as_i32()).unwrap_or(0);
@@ -159,6 +160,10 @@ fn read_time(message: &DynamicMessage, zone: &TimeZone) -> Option<String> {
         DURATION => {
             let (seconds, nanos) = (u64::try_from(seconds()).ok()?, u32::try_from(nanos()).ok()?);
             Some(humantime::format_duration(Duration::new(seconds, nanos)).to_string())
+        }
+        POINT => {
+            let [x, y] = [1, 2].map(|number| part(number).and_then(|value| value.as_f64()).unwrap_or(0.0));
+            Some(format!("x {}, y {}", (x * 100.0).round() / 100.0, (y * 100.0).round() / 100.0))
         }
         _ => None,
     }

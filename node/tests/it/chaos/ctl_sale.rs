@@ -150,18 +150,14 @@ async fn a_wrong_file_is_refused_with_its_line() {
         ("display_name = \"Carmen\"", "title = \"Carmen\"", "there is no field `title` here"),
         ("\"7m\"", "\"seven minutes\"", "a time such as \"10m\""),
         ("\"club.json\"", "\"barn.json\"", "barn.json: No such file"),
-        // This one the node finds out. The venue is there by then, and stays.
+        // This one the node finds out.
         ("\"R\"", "\"Q\"", "performance.prices[1].category: unknown category \"Q\""),
     ] {
         let file = write(folder.path(), &[(from, to)]);
         let told = fault(&server, &file).await;
         let place = format!("carmen.toml:{}: ", line(from));
         assert!(told.contains(&place) && told.contains(said), "{place} {said}: {told}");
-        assert_eq!(
-            told.contains("by now: venues/early-bird-club."),
-            said.contains("unknown category"),
-            "{told}"
-        );
+        assert!(told.ends_with("; nothing was changed\n"), "{told}");
     }
     let file = write(folder.path(), &[]);
     apply(&server, &file, &[]).await;

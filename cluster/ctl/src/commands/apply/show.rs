@@ -3,48 +3,49 @@
 use std::collections::BTreeSet;
 
 use earlybird_proto::names::of_show;
-use earlybird_proto::v1::{CreateShowRequest, GetShowRequest, Show, ShowDate, UpdateShowRequest};
+use earlybird_proto::v1::{
+    CreateShowRequest, GetShowRequest, Show, ShowDate, UpdateShowRequest, ValidateShowRequest,
+};
 
-use super::{found, mask, name_of_performance, request_id};
+use super::performance::WantedPerformance;
+use super::steps::{Review, Wanted, late_refusal, mask, request_id};
 use crate::connect::Node;
 use crate::failure::Failure;
-use crate::sale_file::{FieldChange, SaleFile, Section};
+use crate::sale_file::{FieldChange, Section};
 
-/// A show as the file wants it.
-pub(super) struct WantedShow<'f> {
-    section: &'f Section,
-    /// As there is one, it is changed.
-    exists: bool,
-    wanted: Show,
-    pub(super) changes: Vec<FieldChange>,
-}
+pub(super) type WantedShow<'f> = Wanted<'f, Show>;
 
-impl WantedShow<'_> {
-    pub(super) fn name(&self) -> String {
-        of_show(&self.section.id)
-    }
-}
-
-/// None if the file has no show.
 pub(super) async fn compare_show<'f>(
     on: &Node,
-    file: &'f SaleFile,
-) -> Result<Option<WantedShow<'f>>, Failure> {
-    let Some(section) = &file.show else { return Ok(None) };
-    let request = GetShowRequest { name: of_show(&section.id) };
-    let present = found(on.shows().get_show(on.quick(request)).await)?;
+    section: &'f Section,
+    performances: &[WantedPerformance<'_>],
+    review: &mut Review,
+) -> Result<WantedShow<'f>, Failure> {
+    let name = of_show(&section.id);
+    let request = GetShowRequest { name: name.clone() };
+    let present = review.take_found(section, on.shows().get_show(on.quick(request)).await)?;
     let (exists, before) = (present.is_some(), present.unwrap_or_default());
-    let mut wanted = file.change(section, &before)?;
-    add_dates(&mut wanted, file.performances.iter().map(name_of_performance));
+    let mut wanted = section.change(&before)?;
+    add_dates(&mut wanted, performances.iter().map(|performance| performance.name.clone()));
     let without_dates = |show: &Show| Show { dates: Vec::new(), ..show.clone() };
-    let mut changes = file.compare(section, &without_dates(&before), &without_dates(&wanted))?;
+    let mut changes = section.compare(&without_dates(&before), &without_dates(&wanted))?;
     changes.extend(compare_dates(&before, &wanted));
-    Ok(Some(WantedShow { section, exists, wanted, changes }))
+    if review.can_validate && (!exists || !changes.is_empty()) {
+        let planned = performances.iter().filter(|performance| !performance.exists);
+        let request = ValidateShowRequest {
+            show: Some(Show { name: name.clone(), ..wanted.clone() }),
+            is_new: !exists,
+            planned_performances: planned.map(|performance| performance.name.clone()).collect(),
+        };
+        review.take_verdict(section, on.shows().validate_show(on.quick(request)).await.map(drop))?;
+    }
+    Ok(Wanted { section, name, exists, wanted, changes })
 }
 
 fn add_dates(show: &mut Show, performances: impl Iterator<Item = String>) {
+    let mut known: BTreeSet<String> = show.dates.iter().map(|date| date.performance.clone()).collect();
     for performance in performances {
-        if !show.dates.iter().any(|date| date.performance == performance) {
+        if known.insert(performance.clone()) {
             show.dates.push(ShowDate { performance, ..Default::default() });
         }
     }
@@ -65,22 +66,25 @@ fn compare_dates(before: &Show, after: &Show) -> Vec<FieldChange> {
     changed.collect()
 }
 
-pub(super) async fn put_show(on: &Node, file: &SaleFile, show: WantedShow<'_>) -> Result<(), Failure> {
-    let WantedShow { section, exists, wanted, changes } = show;
+pub(super) async fn put_show(on: &Node, show: WantedShow<'_>) -> Result<(), Failure> {
+    let Wanted { section, exists, wanted, changes, .. } = show;
     if changes.is_empty() {
         return Ok(());
     }
     let put = if exists {
         // It has the etag that was read, as a performance has.
-        let request =
-            UpdateShowRequest { show: Some(wanted), update_mask: mask(&changes), request_id: request_id() };
+        let request = UpdateShowRequest {
+            show: Some(wanted),
+            update_mask: Some(mask(&changes)),
+            request_id: request_id(),
+        };
         on.shows().update_show(on.quick(request)).await
     } else {
         let request =
             CreateShowRequest { show_id: section.id.clone(), show: Some(wanted), request_id: request_id() };
         on.shows().create_show(on.quick(request)).await
     };
-    put.map(drop).map_err(|status| file.refusal(section, status))
+    put.map(drop).map_err(|status| late_refusal(section, status))
 }
 
 #[cfg(test)]

@@ -4,17 +4,17 @@
 //! would stay as they were, or not go with what the file changes.
 
 use earlybird_proto::time::duration_ms;
-use earlybird_proto::v1::{Limits, Performance};
+use earlybird_proto::v1::refund_policy::Fee;
+use earlybird_proto::v1::{Limits, Performance, RefundPolicy};
 use prost_types::Duration;
 
-use super::name_of_venue;
 use crate::failure::Failure;
-use crate::sale_file::{SaleFile, Section};
+use crate::sale_file::Section;
 
 /// The performance as it is, and as the file wants it.
 pub(super) fn change_performance(
-    file: &SaleFile,
     section: &Section,
+    venue: &str,
     present: Performance,
 ) -> Result<(Performance, Performance), Failure> {
     let mut before = present;
@@ -24,17 +24,22 @@ pub(super) fn change_performance(
         policy.close_time = None;
     }
     leave_out_defaults(&mut before);
-    let mut here = Performance { venue: name_of_venue(file), ..before.clone() };
+    let mut here = Performance { venue: venue.to_owned(), ..before.clone() };
     // There are two ways to say when refunds end: that of the file takes the place of the other.
     if let Some(policy) = &mut here.refund_policy {
-        if file.has_field(section, "refund_policy.close_time") {
+        if section.is_complete("refund_policy") {
+            // As a node shows a policy that states nothing.
+            let (fee, time_zone) = (Some(Fee::FeeBasisPoints(0)), std::mem::take(&mut policy.time_zone));
+            *policy = RefundPolicy { fee, time_zone, ..RefundPolicy::default() };
+        }
+        if section.has_field("refund_policy.close_time") {
             policy.close_before_start = None;
         }
-        if file.has_field(section, "refund_policy.close_before_start") {
+        if section.has_field("refund_policy.close_before_start") {
             policy.close_time = None;
         }
     }
-    let mut wanted = file.change(section, &here)?;
+    let mut wanted = section.change(&here)?;
     leave_out_defaults(&mut wanted);
     Ok((before, wanted))
 }
@@ -46,6 +51,13 @@ fn leave_out_defaults(performance: &mut Performance) {
         && policy.close_time == start_time
     {
         policy.close_time = None;
+    }
+    // A node keeps the time zone only for a policy that counts days.
+    if let Some(policy) = &mut performance.refund_policy
+        && policy.steps.is_empty()
+        && policy.close_before_start.is_none()
+    {
+        policy.time_zone.clear();
     }
     if let Some(limits) = &mut performance.limits {
         leave_out_default_limits(limits);
@@ -78,22 +90,21 @@ fn span_ms(span: Option<Duration>) -> Option<i64> {
 
 #[cfg(test)]
 mod tests {
-    use earlybird_proto::v1::{CloseBeforeStart, RefundPolicy};
+    use earlybird_proto::v1::CloseBeforeStart;
     use prost_types::Timestamp;
 
     use super::*;
+    use crate::sale_file::SaleFile;
 
     /// What a file with this line changes, by its fields, and what it wants.
     fn apply(line: &str, present: Performance) -> (Vec<String>, Performance) {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("carmen.toml");
         let venue = "[venue]\nid = \"hall\"\ntime_zone = \"Asia/Seoul\"\n";
-        std::fs::write(&path, format!("{venue}[[performances]]\nid = \"carmen\"\n{line}\n")).expect("a file");
-        let file = SaleFile::read(path.to_str().expect("a path")).expect("a good file");
+        let text = format!("{venue}[[performances]]\nid = \"carmen\"\n{line}\n");
+        let file = SaleFile::parse("carmen.toml", &text).expect("a good file");
         let section = &file.performances[0];
         let present = Performance { venue: "venues/hall".into(), ..present };
-        let (before, wanted) = change_performance(&file, section, present).expect("a performance");
-        let changes = file.compare(section, &before, &wanted).expect("both are performances");
+        let (before, wanted) = change_performance(section, "venues/hall", present).expect("a performance");
+        let changes = section.compare(&before, &wanted).expect("both are performances");
         (changes.into_iter().map(|change| change.field).collect(), wanted)
     }
 

@@ -1,0 +1,143 @@
+//! The performances of a file.
+
+use std::collections::{BTreeSet, HashMap};
+
+use earlybird_proto::names::of_performance;
+use earlybird_proto::v1::{
+    CreatePerformanceRequest, GetPerformanceRequest, GetVenueRequest, Performance, UpdatePerformanceRequest,
+    ValidatePerformanceRequest, Venue,
+};
+use tonic::Code;
+
+use super::spelling::respell_performance;
+use super::steps::{Review, Wanted, late_refusal, mask, request_id};
+use super::terms::change_performance;
+use super::venue::WantedVenue;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::sale_file::{FieldChange, Section};
+
+/// What a performance has for good.
+const FIXED_FIELDS: [&str; 3] = ["currency_code", "hold_ack", "venue"];
+
+pub(super) type WantedPerformance<'f> = Wanted<'f, Performance>;
+
+/// The file's venue as it will be, and the other venues that its performances name.
+pub(super) struct HostVenues {
+    own_name: String,
+    by_name: HashMap<String, Venue>,
+}
+
+impl HostVenues {
+    pub(super) fn new(own: &WantedVenue<'_>) -> Self {
+        let Wanted { name, wanted, .. } = &own.venue;
+        Self { own_name: name.clone(), by_name: HashMap::from([(name.clone(), wanted.clone())]) }
+    }
+
+    /// What `ValidatePerformance` reads of the venue of a performance.
+    async fn find(
+        &mut self,
+        on: &Node,
+        section: &Section,
+        wanted: &Performance,
+        review: &mut Review,
+    ) -> Result<Venue, Failure> {
+        if !self.by_name.contains_key(&wanted.venue) {
+            let request = GetVenueRequest { name: wanted.venue.clone() };
+            match on.catalog().get_venue(on.quick(request)).await {
+                Ok(found) => drop(self.by_name.insert(wanted.venue.clone(), found.into_inner())),
+                Err(status)
+                    if matches!(
+                        status.code(),
+                        Code::NotFound | Code::InvalidArgument | Code::PermissionDenied
+                    ) =>
+                {
+                    section.add_fault(&mut review.faults, "venue", Failure::from(status));
+                }
+                Err(status) => return Err(status.into()),
+            }
+        }
+        let known = self.by_name.get(&wanted.venue);
+        let mut venue = Venue {
+            time_zone: known.map(|venue| venue.time_zone.clone()).unwrap_or_default(),
+            ..Venue::default()
+        };
+        if let Some(known) = known.filter(|venue| !venue.categories.is_empty()) {
+            (venue.categories, venue.capacity) = (known.categories.clone(), known.capacity);
+        } else {
+            // The venue has an error of its own. The prices stand in for its categories, so that the other fields are checked.
+            let categories: BTreeSet<String> =
+                wanted.prices.iter().map(|price| price.category.clone()).collect();
+            (venue.categories, venue.capacity) = (categories.into_iter().collect(), u32::MAX);
+        }
+        Ok(venue)
+    }
+}
+
+pub(super) async fn compare_performance<'f>(
+    on: &Node,
+    section: &'f Section,
+    hosts: &mut HostVenues,
+    review: &mut Review,
+) -> Result<WantedPerformance<'f>, Failure> {
+    let name = of_performance(&section.id);
+    let request = GetPerformanceRequest { name: name.clone() };
+    let present = review.take_found(section, on.catalog().get_performance(on.quick(request)).await)?;
+    let exists = present.is_some();
+    let (before, mut wanted) = change_performance(section, &hosts.own_name, present.unwrap_or_default())?;
+    let venue = hosts.find(on, section, &wanted, review).await?;
+    respell_performance(&mut wanted, &before, &venue.categories);
+    let changes = section.compare(&before, &wanted)?;
+
+    let is_fixed = |field: &str| exists && FIXED_FIELDS.contains(&field);
+    for FieldChange { field, before, .. } in changes.iter().filter(|change| is_fixed(change.outer_field())) {
+        section.add_fault(&mut review.faults, field, format!("{field} is {before} and cannot change"));
+    }
+    let mut update_mask = mask(&changes);
+    update_mask.paths.retain(|field| !is_fixed(field));
+    if review.can_validate && !update_mask.paths.is_empty() {
+        let request = ValidatePerformanceRequest {
+            performance: Some(Performance { name: name.clone(), ..wanted.clone() }),
+            update_mask: exists.then_some(update_mask),
+            venue: Some(venue),
+        };
+        review.take_verdict(section, on.catalog().validate_performance(on.quick(request)).await.map(drop))?;
+    }
+    if section.has_field("phases") && leaves_sale_end_behind(&before, &wanted) {
+        review.notes.push(format!(
+            "warning: {name} gets a new start_time, but a phase in the file closes at the former one. The node moves that \
+             close_time with the start, and the next apply would move it back: write close_time = \"start\""
+        ));
+    }
+    Ok(Wanted { section, name, exists, wanted, changes })
+}
+
+fn leaves_sale_end_behind(before: &Performance, wanted: &Performance) -> bool {
+    wanted.start_time != before.start_time
+        && wanted.phases == before.phases
+        && wanted.phases.iter().any(|phase| phase.close_time == before.start_time)
+}
+
+pub(super) async fn put_performance(on: &Node, performance: WantedPerformance<'_>) -> Result<(), Failure> {
+    let Wanted { section, exists, wanted, changes, .. } = performance;
+    if changes.is_empty() {
+        return Ok(());
+    }
+    let put = if exists {
+        // It has the etag that was read: what somebody else has changed since then was not shown, and is not overwritten.
+        let request = UpdatePerformanceRequest {
+            performance: Some(wanted),
+            update_mask: Some(mask(&changes)),
+            request_id: request_id(),
+        };
+        on.admin().update_performance(on.quick(request)).await
+    } else {
+        let request = CreatePerformanceRequest {
+            performance_id: section.id.clone(),
+            performance: Some(wanted),
+            request_id: request_id(),
+        };
+        on.catalog().create_performance(on.quick(request)).await
+    };
+    put.map(drop).map_err(|status| late_refusal(section, status))
+}

@@ -1,0 +1,141 @@
+//! Checks the seating plan of a sale file with the importer that a node uses.
+
+use earlybird_engine::SeatIndex;
+use earlybird_plans::{
+    FrontPoint, ImportedPlan, NamedFront, SeatView, SeatingHints, check_hints, import_plan,
+};
+use earlybird_proto::v1::venue_front::Place;
+use earlybird_proto::v1::{ListSeatsRequest, Seat, Venue};
+use earlybird_text::names::find_name;
+
+use super::steps::Review;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::sale_file::{SEATING_PLAN, Section};
+
+const SEATS_PER_PAGE: i32 = 10_000;
+
+/// Imports the plan of a new venue, and notes its front and its warnings. None if the plan cannot be imported.
+pub(super) fn import_new_plan(
+    plan: &[u8],
+    section: &Section,
+    wanted: &Venue,
+    review: &mut Review,
+) -> Option<earlybird_plans::Venue> {
+    let front = match wanted.front.as_ref().and_then(|front| front.place.as_ref()) {
+        Some(Place::Area(text)) => Some(NamedFront::Area(text.clone())),
+        Some(Place::Point(point)) => FrontPoint::new(point.x, point.y).map(NamedFront::Point).or_else(|| {
+            section.add_fault(&mut review.faults, "front", "the point is out of range");
+            None
+        }),
+        None => None,
+    };
+    let hints = SeatingHints { front, wheelchair_categories: wanted.wheelchair_categories.clone() };
+    let error = match import_plan(plan, &hints) {
+        Ok(ImportedPlan { venue, front, warnings }) => {
+            review.notes.push(format!("The front of venues/{} is {front}.", section.id));
+            review.notes.extend(warnings.iter().map(|warning| format!("warning: seating_plan: {warning}")));
+            return Some(venue);
+        }
+        Err(error) => error,
+    };
+    // The import stops at its first error. If that is in a hint, the seats are still needed, and the other hints may be wrong too.
+    let seats = import_seats(plan).ok();
+    let hint_errors = seats.iter().flat_map(|venue| {
+        let front = SeatingHints { front: hints.front.clone(), ..SeatingHints::default() };
+        let categories = hints.wheelchair_categories.iter().enumerate().map(|(index, name)| {
+            let hint = SeatingHints { front: None, wheelchair_categories: vec![name.clone()] };
+            (format!("wheelchair_categories[{index}]"), hint)
+        });
+        let each = [("front".to_owned(), front)].into_iter().chain(categories);
+        each.filter_map(|(path, hint)| Some((path, check_hints(venue, hint).err()?.message)))
+    });
+    let hint_errors: Vec<(String, String)> = hint_errors.collect();
+    if hint_errors.is_empty() {
+        section.add_fault(&mut review.faults, SEATING_PLAN, format!("seating_plan: {error}"));
+    }
+    for (path, message) in hint_errors {
+        section.add_fault(&mut review.faults, &path, format!("{path}: {message}"));
+    }
+    seats
+}
+
+/// Imports a plan with a front that is valid in every plan.
+fn import_seats(plan: &[u8]) -> Result<earlybird_plans::Venue, earlybird_plans::PlanError> {
+    let hints =
+        SeatingHints { front: Some(NamedFront::Point(FrontPoint::default())), ..SeatingHints::default() };
+    import_plan(plan, &hints).map(|imported| imported.venue)
+}
+
+/// Refuses a plan whose seats are not those of the existing venue: the seats of a venue never change.
+pub(super) async fn compare_plan(
+    on: &Node,
+    plan: &[u8],
+    section: &Section,
+    present: &Venue,
+    review: &mut Review,
+) -> Result<(), Failure> {
+    let message = match import_seats(plan) {
+        Err(error) => format!("seating_plan: {error}"),
+        Ok(planned) => {
+            let Some(difference) = find_difference(on, &planned, present).await? else { return Ok(()) };
+            format!(
+                "the seating plan is not the one of {}: {difference}. The seats of a venue cannot change: give the venue a new id \
+                 to import this plan, or remove seating_plan to keep the venue",
+                present.name
+            )
+        }
+    };
+    section.add_fault(&mut review.faults, SEATING_PLAN, message);
+    Ok(())
+}
+
+async fn find_difference(
+    on: &Node,
+    planned: &earlybird_plans::Venue,
+    present: &Venue,
+) -> Result<Option<String>, Failure> {
+    if planned.capacity() != present.capacity as usize {
+        return Ok(Some(format!(
+            "it has {} seats, and the venue has {}",
+            planned.capacity(),
+            present.capacity
+        )));
+    }
+    let mut page_token = String::new();
+    loop {
+        let request =
+            ListSeatsRequest { parent: present.name.clone(), page_size: SEATS_PER_PAGE, page_token };
+        let page = on
+            .catalog()
+            .max_decoding_message_size(usize::MAX)
+            .list_seats(on.quick(request))
+            .await?
+            .into_inner();
+        let difference =
+            page.seats.iter().find_map(|seat| compare_seat(planned.seat(SeatIndex(seat.seat))?, seat));
+        if difference.is_some() || page.next_page_token.is_empty() {
+            return Ok(difference);
+        }
+        page_token = page.next_page_token;
+    }
+}
+
+fn compare_seat(planned: SeatView<'_>, present: &Seat) -> Option<String> {
+    let seat = || format!("seat {:?} in row {:?} of {:?}", present.number, present.row, present.zone);
+    for (what, planned, present) in [
+        ("zone", planned.zone, &present.zone),
+        ("row", planned.row, &present.row),
+        ("number", &*planned.label.number, &present.number),
+        ("category", planned.category, &present.category),
+    ] {
+        // An earlier release kept names apart that differ only in spelling.
+        if find_name(&[present], planned).is_none() {
+            return Some(format!("{} has the {what} {planned:?} instead of {present:?}", seat()));
+        }
+    }
+    let has_moved = |hundredths: i32, units: f64| (f64::from(hundredths) - units * 100.0).abs() > 1.5;
+    let label = planned.label;
+    (has_moved(label.x_hundredths, present.x) || has_moved(label.y_hundredths, present.y))
+        .then(|| format!("{} has another position", seat()))
+}

@@ -1,0 +1,46 @@
+//! The last line of `apply`: how many resources it creates, updates and leaves alone.
+
+/// The collections of the API, in the order in which they are changed.
+const COLLECTIONS: [&str; 3] = ["venues", "performances", "shows"];
+
+/// Counts by the index in [`COLLECTIONS`].
+#[derive(Default)]
+pub(super) struct Summary {
+    created: [usize; 3],
+    updated: [usize; 3],
+    unchanged: [usize; 3],
+}
+
+impl Summary {
+    /// Counts the resource with a name such as `shows/carmen`.
+    pub(super) fn count(&mut self, name: &str, exists: bool, has_changes: bool) {
+        let counts = match (exists, has_changes) {
+            (_, false) => &mut self.unchanged,
+            (true, true) => &mut self.updated,
+            (false, true) => &mut self.created,
+        };
+        for (count, collection) in counts.iter_mut().zip(COLLECTIONS) {
+            *count += usize::from(name.starts_with(collection));
+        }
+    }
+
+    pub(super) fn describe(&self, is_dry_run: bool) -> String {
+        let (title, verbs) = if is_dry_run {
+            ("Dry run", ["would create", "would update", "unchanged:"])
+        } else {
+            ("Applied", ["created", "updated", "unchanged:"])
+        };
+        let parts =
+            verbs.iter().zip([self.created, self.updated, self.unchanged]).filter_map(|(verb, counts)| {
+                let counted =
+                    counts.iter().zip(COLLECTIONS).filter(|(count, _)| **count > 0).map(|(count, plural)| {
+                        format!("{count} {}", if *count == 1 { plural.trim_end_matches('s') } else { plural })
+                    });
+                let counted: Vec<String> = counted.collect();
+                (!counted.is_empty()).then(|| format!("{verb} {}", counted.join(", ")))
+            });
+        let has_changes = self.created.iter().chain(&self.updated).any(|count| *count > 0);
+        let title = if has_changes { title } else { "Nothing to change" };
+        format!("{title}; {}.", parts.collect::<Vec<_>>().join("; "))
+    }
+}

@@ -1,0 +1,104 @@
+//! The venue of a file.
+
+use earlybird_proto::names::of_venue;
+use earlybird_proto::v1::{
+    GetVenueRequest, ImportVenueRequest, UpdateVenueRequest, ValidateVenueRequest, Venue,
+};
+
+use super::seating_plan::{compare_plan, import_new_plan};
+use super::spelling::respell_venue;
+use super::steps::{Review, Wanted, late_refusal, mask, request_id};
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::sale_file::{FieldChange, SEATING_PLAN, SaleFile, Section};
+
+pub(super) struct WantedVenue<'f> {
+    /// It has no categories if it is new and its plan cannot be imported.
+    pub(super) venue: Wanted<'f, Venue>,
+    /// The plan of a new venue, as it was checked.
+    seating_plan: Vec<u8>,
+}
+
+pub(super) async fn compare_venue<'f>(
+    on: &Node,
+    file: &'f SaleFile,
+    review: &mut Review,
+) -> Result<WantedVenue<'f>, Failure> {
+    let (section, name) = (&file.venue, of_venue(&file.venue.id));
+    let request = GetVenueRequest { name: name.clone() };
+    let present = review.take_found(section, on.catalog().get_venue(on.quick(request)).await)?;
+    let exists = present.is_some();
+    let mut before = present.unwrap_or_else(|| Venue { name: name.clone(), ..Venue::default() });
+    let mut seating_plan = Vec::new();
+    match file.read_seating_plan() {
+        Some(Ok(plan)) if exists => compare_plan(on, &plan, section, &before, review).await?,
+        Some(Ok(plan)) => {
+            if let Some(planned) = import_new_plan(&plan, section, &section.change(&before)?, review) {
+                before.categories = planned.layout.0.categories.iter().map(ToString::to_string).collect();
+                before.capacity = u32::try_from(planned.capacity()).map_err(Failure::failed)?;
+            }
+            seating_plan = plan;
+        }
+        Some(Err(cause)) if exists => {
+            review.notes.push(format!("warning: the seating plan was not compared with the venue: {cause}"));
+        }
+        Some(Err(cause)) => section.add_fault(&mut review.faults, SEATING_PLAN, cause),
+        None if exists => {}
+        None => {
+            let message = "the venue is new, so a seating_plan is needed: the name of a file beside this one";
+            section.add_fault(&mut review.faults, SEATING_PLAN, message);
+        }
+    }
+    let (wanted, mut changes) = change_venue(section, &before)?;
+    if review.can_validate && (!exists || !changes.is_empty()) {
+        let mut update_mask = mask(&changes);
+        // An empty name is no difference yet, but it will differ from the name in the plan.
+        if !exists && section.has_field("display_name") && wanted.display_name.is_empty() {
+            update_mask.paths.push("display_name".to_owned());
+        }
+        let request = ValidateVenueRequest {
+            venue: Some(wanted.clone()),
+            update_mask: Some(update_mask),
+            is_new: !exists,
+        };
+        review.take_verdict(section, on.catalog().validate_venue(on.quick(request)).await.map(drop))?;
+    }
+    if !exists {
+        let after = format!("{} bytes", seating_plan.len());
+        changes.push(FieldChange { field: SEATING_PLAN.to_owned(), before: String::new(), after });
+    }
+    Ok(WantedVenue { venue: Wanted { section, name, exists, wanted, changes }, seating_plan })
+}
+
+fn change_venue(section: &Section, present: &Venue) -> Result<(Venue, Vec<FieldChange>), Failure> {
+    let mut wanted = section.change(present)?;
+    respell_venue(&mut wanted, present);
+    let changes = section.compare(present, &wanted)?;
+    Ok((wanted, changes))
+}
+
+pub(super) async fn put_venue(on: &Node, venue: WantedVenue<'_>) -> Result<(), Failure> {
+    let Wanted { section, exists, mut wanted, mut changes, .. } = venue.venue;
+    if !exists {
+        let request = ImportVenueRequest {
+            venue_id: section.id.clone(),
+            seating_plan: venue.seating_plan.into(),
+            request_id: request_id(),
+            front: wanted.front,
+            wheelchair_categories: wanted.wheelchair_categories,
+        };
+        let imported = on.catalog().import_venue(on.patient(request)).await;
+        let imported = imported.map_err(|status| late_refusal(section, status))?.into_inner();
+        (wanted, changes) = change_venue(section, &imported)?;
+    }
+    if changes.is_empty() {
+        return Ok(());
+    }
+    let request = UpdateVenueRequest {
+        venue: Some(wanted),
+        update_mask: Some(mask(&changes)),
+        request_id: request_id(),
+    };
+    let updated = on.catalog().update_venue(on.quick(request)).await;
+    updated.map(drop).map_err(|status| late_refusal(section, status))
+}

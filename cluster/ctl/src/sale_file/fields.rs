@@ -1,0 +1,237 @@
+//! Puts the values of a table into a message of the API, and reports each value that does not fit its field.
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, ReflectMessage as _, Value};
+
+use super::compare::{DURATION, TIMESTAMP};
+use super::faults::Origin;
+use super::times::{TIME_NEEDED, read_span_from_start, read_time};
+use super::tree::{Content, Tree};
+
+/// Fields of a venue, a performance or a show that the server sets.
+const SET_BY_SERVER: [&str; 11] = [
+    "name",
+    "capacity",
+    "categories",
+    "zones",
+    "areas",
+    "create_time",
+    "payment_order_id_prefix",
+    "cancellation",
+    "pause",
+    "etag",
+    "import_report",
+];
+
+/// Fields that a file must state, by message. The API cannot tell a missing number from 0.
+const REQUIRED: [(&str, &str); 3] = [("Price", "amount_minor"), ("PlanPoint", "x"), ("PlanPoint", "y")];
+
+/// A value that cannot be used.
+#[derive(Debug)]
+pub(super) struct WrongField {
+    /// Such as `prices[0].amount_minor`.
+    pub(super) path: String,
+    pub(super) origin: Origin,
+    /// None if the cause has been reported elsewhere.
+    pub(super) message: Option<String>,
+}
+
+/// Sets the fields that `table` states. A wrong value is left out, and a wrong item of a list keeps its place with a default.
+/// `own_keys` are the keys of this table that are not fields; they are named beside the fields in an error.
+pub(super) fn merge_table(
+    table: &Tree,
+    own_keys: &[&str],
+    zone: &TimeZone,
+    message: &mut DynamicMessage,
+) -> Vec<WrongField> {
+    let mut reader = FieldReader { section: table, own_keys, zone, wrong: Vec::new() };
+    reader.merge(table, "", message);
+    reader.wrong
+}
+
+/// Reads a day with its time. The error is none if it has been reported already.
+pub(super) fn read_fixed_time(tree: &Tree, zone: &TimeZone) -> Result<Timestamp, Option<String>> {
+    match &tree.content {
+        Content::Time(text) | Content::Text(text) => read_time(text, zone).map_err(Some),
+        Content::Reported => Err(None),
+        _ => Err(Some(TIME_NEEDED.to_owned())),
+    }
+}
+
+struct FieldReader<'a> {
+    section: &'a Tree,
+    own_keys: &'a [&'a str],
+    zone: &'a TimeZone,
+    wrong: Vec<WrongField>,
+}
+
+impl FieldReader<'_> {
+    fn refuse(&mut self, path: &str, tree: &Tree, message: Option<String>) {
+        let message = message.filter(|_| !tree.is_reported());
+        self.wrong.push(WrongField { path: path.to_owned(), origin: tree.origin.clone(), message });
+    }
+
+    fn merge(&mut self, table: &Tree, outer: &str, message: &mut DynamicMessage) {
+        let descriptor = message.descriptor();
+        let own_keys = if outer.is_empty() { self.own_keys } else { &[] };
+        let is_writable =
+            |field: &FieldDescriptor| !outer.is_empty() || !SET_BY_SERVER.contains(&field.name());
+        let path_of = |key: &str| if outer.is_empty() { key.to_owned() } else { format!("{outer}.{key}") };
+        for (key, tree) in table.entries().iter().filter(|(key, _)| !own_keys.contains(&key.as_str())) {
+            let path = path_of(key);
+            let Some(field) = descriptor.get_field_by_name(key).filter(is_writable) else {
+                let known: Vec<FieldDescriptor> = descriptor.fields().filter(is_writable).collect();
+                let known: Vec<&str> =
+                    known.iter().map(FieldDescriptor::name).chain(own_keys.iter().copied()).collect();
+                let message = Some(format!("there is no field `{key}` here: {}", known.join(", ")));
+                self.wrong.push(WrongField { path, origin: tree.origin.clone(), message });
+                continue;
+            };
+            if let Some(other) = find_rival(&field, table) {
+                let message = format!("{} and {key} exclude each other; remove one of them", other.name());
+                self.refuse(&path, tree, Some(message));
+                continue;
+            }
+            let present = message.has_field(&field).then(|| message.get_field(&field).into_owned());
+            if let Some(value) = self.read_field(tree, &path, &field, present)
+                && message.try_set_field(&field, value).is_err()
+            {
+                self.refuse(&path, tree, Some(format!("{key} cannot be set in a file")));
+            }
+        }
+        for (_, key) in
+            REQUIRED.iter().filter(|(name, key)| *name == descriptor.name() && table.get(key).is_none())
+        {
+            self.refuse(
+                &path_of(key),
+                table,
+                Some(format!("{key} is missing; write {key} = 0 if it is meant to be 0")),
+            );
+        }
+    }
+
+    fn read_field(
+        &mut self,
+        tree: &Tree,
+        path: &str,
+        field: &FieldDescriptor,
+        present: Option<Value>,
+    ) -> Option<Value> {
+        let kind = field.kind();
+        if !field.is_list() {
+            return self.read_value(tree, path, &kind, present);
+        }
+        let Content::List(items) = &tree.content else {
+            let example = match kind {
+                Kind::Message(_) => "[{ … }, { … }]",
+                Kind::String => "[\"a\", \"b\"]",
+                _ => "[1, 2]",
+            };
+            self.refuse(path, tree, Some(format!("a list is needed, such as {} = {example}", field.name())));
+            return None;
+        };
+        let items = items.iter().enumerate().map(|(index, item)| {
+            self.read_value(item, &format!("{path}[{index}]"), &kind, None)
+                .unwrap_or_else(|| Value::default_value(&kind))
+        });
+        Some(Value::List(items.collect()))
+    }
+
+    /// The value of a message keeps the `present` fields that the table does not state.
+    fn read_value(&mut self, tree: &Tree, path: &str, kind: &Kind, present: Option<Value>) -> Option<Value> {
+        let value = match (kind, &tree.content) {
+            (Kind::String, Content::Text(text)) => Some(Value::String(text.clone())),
+            (Kind::Bool, Content::Bool(value)) => Some(Value::Bool(*value)),
+            (Kind::Int32, Content::Integer(number)) => (*number).try_into().ok().map(Value::I32),
+            (Kind::Int64, Content::Integer(number)) => Some(Value::I64(*number)),
+            (Kind::Uint32, Content::Integer(number)) => (*number).try_into().ok().map(Value::U32),
+            (Kind::Uint64, Content::Integer(number)) => (*number).try_into().ok().map(Value::U64),
+            (Kind::Double, Content::Integer(number)) => Some(Value::F64(*number as f64)),
+            (Kind::Double, Content::Float(number)) if number.is_finite() => Some(Value::F64(*number)),
+            (Kind::Enum(names), Content::Text(name)) => {
+                let value = names.get_value_by_name(&name.trim().to_ascii_uppercase());
+                value.map(|value| Value::EnumNumber(value.number()))
+            }
+            (Kind::Message(message), _) if message.full_name() == TIMESTAMP => {
+                let time =
+                    self.read_timestamp(tree, path).map_err(|cause| self.refuse(path, tree, cause)).ok()?;
+                Some(two_parts(message, time.as_second(), time.subsec_nanosecond()))
+            }
+            (Kind::Message(message), _) if message.full_name() == DURATION => {
+                tree.text().and_then(read_duration).map(|(seconds, nanos)| two_parts(message, seconds, nanos))
+            }
+            (Kind::Message(message), Content::Table(_)) => {
+                let mut inner = match present {
+                    Some(Value::Message(present)) => present,
+                    _ => DynamicMessage::new(message.clone()),
+                };
+                self.merge(tree, path, &mut inner);
+                Some(Value::Message(inner))
+            }
+            _ => None,
+        };
+        if value.is_none() {
+            let is_quoted_number = !matches!(kind, Kind::Message(_) | Kind::Enum(_) | Kind::Bool)
+                && tree.text().is_some_and(|text| text.parse::<i64>().is_ok());
+            let advice = if is_quoted_number { "; remove the quotes" } else { "" };
+            self.refuse(path, tree, Some(describe_accepted(kind, path) + advice));
+        }
+        value
+    }
+
+    fn read_timestamp(&self, tree: &Tree, path: &str) -> Result<Timestamp, Option<String>> {
+        let Some(span) = tree.text().filter(|_| path != "start_time").and_then(read_span_from_start) else {
+            return read_fixed_time(tree, self.zone);
+        };
+        let span = span?;
+        let start = self
+            .section
+            .get("start_time")
+            .ok_or_else(|| "a time relative to the start needs a start_time".to_owned())?;
+        // A wrong start has an error of its own.
+        let start = read_fixed_time(start, self.zone).map_err(|_| None)?;
+        let time = start.to_zoned(self.zone.clone()).checked_add(span);
+        Ok(time.map_err(|_| "the time is out of range".to_owned())?.timestamp())
+    }
+}
+
+/// An earlier field of the same `oneof` that the table states as well. The later field would silently replace it.
+fn find_rival(field: &FieldDescriptor, table: &Tree) -> Option<FieldDescriptor> {
+    let choice = field.containing_oneof()?;
+    choice.fields().find(|other| other.number() < field.number() && table.get(other.name()).is_some())
+}
+
+fn read_duration(text: &str) -> Option<(i64, i32)> {
+    let span = humantime::parse_duration(text).ok()?;
+    Some((span.as_secs().try_into().ok()?, span.subsec_nanos().try_into().ok()?))
+}
+
+/// A time or a duration: both have seconds and nanoseconds.
+fn two_parts(message: &MessageDescriptor, seconds: i64, nanos: i32) -> Value {
+    let mut value = DynamicMessage::new(message.clone());
+    value.set_field_by_number(1, Value::I64(seconds));
+    value.set_field_by_number(2, Value::I32(nanos));
+    Value::Message(value)
+}
+
+/// What a field of this kind takes.
+fn describe_accepted(kind: &Kind, path: &str) -> String {
+    let accepted = match kind {
+        Kind::String => "a text such as \"Carmen\"",
+        Kind::Bool => "true or false",
+        Kind::Double => "a number such as 1.5",
+        Kind::Enum(names) => {
+            let names: Vec<String> = names.values().skip(1).map(|value| value.name().to_owned()).collect();
+            return format!("one of \"{}\" is needed", names.join("\", \""));
+        }
+        Kind::Message(message) if message.full_name() == DURATION => "a time such as \"10m\" or \"3days\"",
+        Kind::Message(_) => "a table such as { … }",
+        _ if path.ends_with("_minor") => {
+            "a whole number of minor units, such as 90000 won or 2550 for 25.50 dollars,"
+        }
+        Kind::Uint32 | Kind::Uint64 => "a whole number from 0 on",
+        _ => "a whole number",
+    };
+    format!("{accepted} is needed")
+}

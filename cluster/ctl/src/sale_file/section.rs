@@ -1,0 +1,130 @@
+//! What a sale file states about one venue, performance or show.
+
+use std::fmt::Display;
+use std::rc::Rc;
+
+use jiff::tz::TimeZone;
+use prost_reflect::prost::Message;
+use prost_reflect::{DynamicMessage, MessageDescriptor};
+use tonic::Status;
+use tonic_types::StatusExt as _;
+
+use super::compare::{FieldChange, compare};
+use super::faults::Faults;
+use super::fields::{WrongField, merge_table};
+use super::ids::{check_id, suggest_id};
+use super::refund_steps::find_unreachable_steps;
+use super::tree::Tree;
+use crate::failure::Failure;
+
+#[derive(Debug)]
+pub(crate) struct Section {
+    /// Such as `carmen`. If the file's id is wrong, a valid id stands in for it, so that a node can check the other fields.
+    pub(crate) id: String,
+    pub(super) table: Rc<Tree>,
+    message: MessageDescriptor,
+    /// Of the venue: times without an offset are of its clocks.
+    zone: TimeZone,
+    shares_lines: bool,
+    /// The paths of the fields that have an error already.
+    wrong_paths: Vec<String>,
+}
+
+impl Section {
+    /// Checks the id and the form of every field.
+    pub(super) fn read(
+        table: Rc<Tree>,
+        message: MessageDescriptor,
+        zone: &TimeZone,
+        shares_lines: bool,
+        faults: &mut Faults,
+    ) -> Self {
+        let mut wrong =
+            merge_table(&table, own_keys(&message), zone, &mut DynamicMessage::new(message.clone()));
+        wrong.extend(find_unreachable_steps(&table));
+        let (Ok(id) | Err(id)) = table.find("id");
+        let checked =
+            id.text().map_or_else(|| Err("an id is needed, such as id = \"carmen\"".to_owned()), check_id);
+        if let Err(message) = checked {
+            let message = Some(message).filter(|_| !id.is_reported());
+            wrong.push(WrongField { path: "id".to_owned(), origin: id.origin.clone(), message });
+        }
+        let id = suggest_id(id.text().unwrap_or_default());
+        let mut wrong_paths = Vec::new();
+        for WrongField { path, origin, message } in wrong {
+            if let Some(message) = message {
+                faults.add(&origin, message);
+            }
+            wrong_paths.push(path);
+        }
+        Self { id, table, message, zone: zone.clone(), shares_lines, wrong_paths }
+    }
+
+    /// What the section makes of something that is `present`. What the file leaves out stays as it is.
+    pub(crate) fn change<T: Message + Default>(&self, present: &T) -> Result<T, Failure> {
+        let mut message = self.read_message(present)?;
+        merge_table(&self.table, own_keys(&self.message), &self.zone, &mut message);
+        message.transcode_to().map_err(Failure::failed)
+    }
+
+    /// The fields in which two versions of something differ.
+    pub(crate) fn compare<T: Message>(&self, before: &T, after: &T) -> Result<Vec<FieldChange>, Failure> {
+        Ok(compare(&self.read_message(before)?, &self.read_message(after)?, &self.zone))
+    }
+
+    /// Whether the section states a field, such as `refund_policy.close_time`.
+    pub(crate) fn has_field(&self, path: &str) -> bool {
+        self.table.find(path).is_ok()
+    }
+
+    /// Whether a field comes from a file of its own, which states all of it.
+    pub(crate) fn is_complete(&self, path: &str) -> bool {
+        self.table.find(path).is_ok_and(|field| field.is_complete)
+    }
+
+    /// Whether a field has an error already, or contains or is part of a field that has one.
+    pub(crate) fn is_wrong(&self, path: &str) -> bool {
+        let contains = |outer: &str, inner: &str| {
+            inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+        };
+        self.wrong_paths.iter().any(|wrong| contains(wrong, path) || contains(path, wrong))
+    }
+
+    /// Adds an error on the line of a field, unless it only follows from an earlier error. If the file does not state the field,
+    /// the line is that of the table which would have it.
+    pub(crate) fn add_fault(&self, faults: &mut Faults, path: &str, message: impl Display) {
+        let (Ok(field) | Err(field)) = self.table.find(path);
+        if !self.is_wrong(path) && !field.is_reported() {
+            faults.add_for(&field.origin, message, self.shares_lines.then_some(self.id.as_str()));
+        }
+    }
+
+    /// Adds what a node has refused: each field on its line, or else the whole refusal on the line of the id.
+    pub(crate) fn add_refusal(&self, faults: &mut Faults, status: Status) {
+        let violations = status.get_details_bad_request().map(|bad| bad.field_violations).unwrap_or_default();
+        if violations.is_empty() {
+            return self.add_fault(faults, "id", Failure::from(status));
+        }
+        for wrong in violations {
+            let messages = ["performance.", "venue.", "show."];
+            let path = messages.into_iter().find_map(|message| wrong.field.strip_prefix(message));
+            self.add_fault(
+                faults,
+                path.unwrap_or(&wrong.field),
+                format!("{}: {}", wrong.field, wrong.description),
+            );
+        }
+    }
+
+    /// A message of the API with names for its fields.
+    fn read_message(&self, message: &impl Message) -> Result<DynamicMessage, Failure> {
+        let mut read = DynamicMessage::new(self.message.clone());
+        read.transcode_from(message).map_err(Failure::failed)?;
+        Ok(read)
+    }
+}
+
+/// The keys of a table that are not fields of its message.
+fn own_keys(message: &MessageDescriptor) -> &'static [&'static str] {
+    if message.name() == "Venue" { &["id", "seating_plan"] } else { &["id"] }
+}

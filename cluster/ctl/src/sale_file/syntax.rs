@@ -1,0 +1,181 @@
+//! Parses TOML and JSON into a [`Tree`].
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::rc::Rc;
+
+use serde_json::value::RawValue;
+use toml_edit::{ImDocument, Item, TableLike, TomlError, Value};
+
+use super::faults::{Faults, Origin};
+use super::mistyped::{MARKER, check_values};
+use super::tree::{Content, Tree};
+
+/// A refund table is three levels deep.
+const JSON_DEPTH_MAX: usize = 8;
+
+/// Finds the line of a byte offset without counting from the start each time.
+struct LineIndex {
+    file: Rc<str>,
+    line_feeds: Vec<usize>,
+}
+
+impl LineIndex {
+    fn new(file: &str, text: &str) -> Self {
+        Self { file: file.into(), line_feeds: text.match_indices('\n').map(|(offset, _)| offset).collect() }
+    }
+
+    fn at_line(&self, line: usize) -> Origin {
+        Origin { file: Rc::clone(&self.file), line }
+    }
+
+    fn at_offset(&self, offset: usize) -> Origin {
+        self.at_line(self.line_feeds.partition_point(|line_feed| *line_feed < offset) + 1)
+    }
+
+    /// Tables that dotted keys imply have no span.
+    fn at_span(&self, span: Option<Range<usize>>, outer: &Origin) -> Origin {
+        span.map_or_else(|| outer.clone(), |span| self.at_offset(span.start))
+    }
+}
+
+/// None if the structure of the file is broken.
+pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<Rc<Tree>> {
+    let checked = check_values(text);
+    let checked =
+        checked.map_err(|(line, message)| faults.add(&Origin { file: file.into(), line }, message)).ok()?;
+    let lines = LineIndex::new(file, &checked.text);
+    let document = ImDocument::parse(checked.text.as_str());
+    let mut last_line = usize::MAX;
+    if let Err(error) = &document {
+        let offset = error.span().map_or(0, |span| span.start);
+        faults.add(&lines.at_offset(offset), explain(error, checked.text.get(offset..).unwrap_or_default()));
+        last_line = lines.at_offset(offset).line;
+    }
+    // After a broken structure, keys may have been taken for values.
+    for (line, message) in checked.faults.iter().filter(|(line, _)| *line <= last_line) {
+        faults.add(&lines.at_line(*line), message);
+    }
+    Some(read_table(document.ok()?.as_table(), lines.at_line(1), &lines))
+}
+
+/// The parser's message, with the usual remedy. `rest` is the text from the error on.
+fn explain(error: &TomlError, rest: &str) -> String {
+    let message = error.message().trim().replace('\n', ", ");
+    let advice = match rest.chars().next() {
+        Some(found) if !found.is_ascii() || (found.is_control() && found != '\n') => {
+            format!("the character {found:?} (U+{:04X}) is allowed only inside quotes", u32::from(found))
+        }
+        Some('`') => "remove the ``` lines around the text".to_owned(),
+        _ if message.contains("duplicate key") && message.contains("table header") => {
+            "a table appears once; start each performance with [[performances]], in double brackets"
+                .to_owned()
+        }
+        _ if message.contains("duplicate key") => {
+            "a key appears once in a table; remove one of the two".to_owned()
+        }
+        _ if message.contains("inline table") => {
+            "write { key = value, key = value } on one line, without a comma at its end".to_owned()
+        }
+        _ if message.contains("invalid array") => {
+            "put a comma between the items of a list, and ] after the last".to_owned()
+        }
+        _ => "write each line as key = value, [table] or # comment".to_owned(),
+    };
+    if message.is_empty() { advice } else { format!("{message}: {advice}") }
+}
+
+fn read_table(table: &dyn TableLike, origin: Origin, lines: &LineIndex) -> Rc<Tree> {
+    let entries = table.iter().filter_map(|(key, item)| {
+        let origin = lines.at_span(table.key(key).and_then(toml_edit::Key::span), &origin);
+        let tree = match item {
+            Item::None => return None,
+            Item::Value(value) => read_value(value, &origin, lines),
+            Item::Table(inner) => read_table(inner, lines.at_span(inner.span(), &origin), lines),
+            Item::ArrayOfTables(tables) => {
+                let items =
+                    tables.iter().map(|inner| read_table(inner, lines.at_span(inner.span(), &origin), lines));
+                let content = Content::List(items.collect());
+                Tree::new(origin, content)
+            }
+        };
+        Some((key.to_owned(), tree))
+    });
+    let content = Content::Table(entries.collect());
+    Tree::new(origin, content)
+}
+
+fn read_value(value: &Value, outer: &Origin, lines: &LineIndex) -> Rc<Tree> {
+    let origin = lines.at_span(value.span(), outer);
+    let content = match value {
+        Value::String(text) if text.value() == MARKER => Content::Reported,
+        Value::String(text) => Content::Text(text.value().clone()),
+        Value::Integer(number) => Content::Integer(*number.value()),
+        Value::Float(number) => Content::Float(*number.value()),
+        Value::Boolean(value) => Content::Bool(*value.value()),
+        Value::Datetime(time) => Content::Time(time.value().to_string()),
+        Value::Array(items) => {
+            Content::List(items.iter().map(|item| read_value(item, &origin, lines)).collect())
+        }
+        Value::InlineTable(table) => return read_table(table, origin, lines),
+    };
+    Tree::new(origin, content)
+}
+
+/// Parses a message in the JSON form of protobuf: keys may be in camel case, and amounts in quotes. None if it is not JSON.
+pub(super) fn parse_json(file: &str, text: &str, faults: &mut Faults) -> Option<Rc<Tree>> {
+    let lines = LineIndex::new(file, text);
+    let tree = serde_json::from_str(text).and_then(|root| read_json(root, "", 0, text, &lines));
+    tree.map_err(|error| faults.add(&lines.at_line(error.line().max(1)), format!("not valid JSON: {error}")))
+        .ok()
+}
+
+fn read_json(
+    raw: &RawValue,
+    key: &str,
+    depth: usize,
+    text: &str,
+    lines: &LineIndex,
+) -> serde_json::Result<Rc<Tree>> {
+    if depth > JSON_DEPTH_MAX {
+        return Err(serde::de::Error::custom(format!("more than {JSON_DEPTH_MAX} levels of brackets")));
+    }
+    // A raw value is a slice of the text.
+    let json = raw.get();
+    let origin = lines.at_offset(json.as_ptr().addr() - text.as_ptr().addr());
+    let content = match json.chars().next() {
+        Some('{') => {
+            let fields: BTreeMap<String, &RawValue> = serde_json::from_str(json)?;
+            let entries =
+                fields.into_iter().filter(|(_, value)| value.get() != "null").map(|(key, value)| {
+                    let key = to_snake_case(&key);
+                    read_json(value, &key, depth + 1, text, lines).map(|value| (key, value))
+                });
+            Content::Table(entries.collect::<Result<_, _>>()?)
+        }
+        Some('[') => {
+            let items: Vec<&RawValue> = serde_json::from_str(json)?;
+            let items = items.into_iter().map(|item| read_json(item, key, depth + 1, text, lines));
+            Content::List(items.collect::<Result<_, _>>()?)
+        }
+        Some('"') => {
+            let text: String = serde_json::from_str(json)?;
+            let amount = text.parse().ok().filter(|_| key.ends_with("_minor"));
+            amount.map_or(Content::Text(text), Content::Integer)
+        }
+        Some('t' | 'f') => Content::Bool(json == "true"),
+        _ => json.parse().map_or_else(|_| Content::Float(json.parse().unwrap_or(f64::NAN)), Content::Integer),
+    };
+    Ok(Tree::new(origin, content))
+}
+
+fn to_snake_case(key: &str) -> String {
+    let mut snake = String::new();
+    for character in key.chars() {
+        if character.is_ascii_uppercase() && snake.ends_with(|last: char| last.is_ascii_lowercase()) {
+            snake.push('_');
+        }
+        snake.push(character.to_ascii_lowercase());
+    }
+    snake
+}

@@ -1,0 +1,200 @@
+//! `earlybirdctl apply` validates a whole sale file, with a real node, before it changes anything.
+
+use std::path::Path;
+
+use earlybird_proto::v1;
+use earlybird_proto::v1::admin_client::AdminClient;
+use earlybird_proto::v1::catalog_client::CatalogClient;
+use earlybird_proto::v1::shows_client::ShowsClient;
+use uuid::Uuid;
+
+use super::ctl::run;
+use crate::support::Server;
+
+const PAGE: &str = include_str!("../../../../docs/operations/sale-files.md");
+const CLUB: &str = include_str!("../../../../venues/club.json");
+const REFUNDS: &str = include_str!("../../../../venues/refunds-korea.json");
+
+/// A node, and a folder with the files that the manual's example names.
+struct Office {
+    server: Server,
+    folder: tempfile::TempDir,
+}
+
+impl Office {
+    async fn open() -> Self {
+        let office = Self { server: Server::start().await, folder: tempfile::tempdir().expect("a folder") };
+        office.write("club.json", CLUB);
+        office.write("refunds-korea.json", REFUNDS);
+        office
+    }
+
+    fn write(&self, name: impl AsRef<Path>, text: &str) {
+        std::fs::write(self.folder.path().join(name), text).expect("the file is written");
+    }
+
+    /// Applies the manual's example with these replacements. Returns the exit code and the error stream.
+    async fn apply(&self, edits: &[(&str, &str)], flag: &str) -> (i32, String) {
+        let mut text = example().to_owned();
+        for (from, to) in edits {
+            assert!(text.contains(from), "{from}");
+            text = text.replacen(from, to, 1);
+        }
+        self.write("sale.toml", &text);
+        let file = self.folder.path().join("sale.toml");
+        let arguments = ["apply", file.to_str().expect("a path"), flag];
+        let output = run(&format!("http://{}", self.server.grpc()), &arguments).await;
+        (output.status.code().expect("it ends"), String::from_utf8(output.stderr).expect("text"))
+    }
+
+    async fn succeed(&self, edits: &[(&str, &str)], flag: &str, summary: &str) -> String {
+        let (code, said) = self.apply(edits, flag).await;
+        assert_eq!((code, said.lines().last()), (0, Some(summary)), "{said}");
+        said
+    }
+
+    /// Both a dry run and a real run list each cause on the line of the example that has its marker.
+    async fn refuse(&self, edits: &[(&str, &str)], code: i32, causes: &[(&str, &str)]) {
+        for flag in ["--dry-run", "--yes"] {
+            let (ended, said) = self.apply(edits, flag).await;
+            assert_eq!(ended, code, "{said}");
+            for (marker, cause) in causes {
+                let line = example().lines().position(|line| line.contains(marker)).expect("a line") + 1;
+                let place = format!("sale.toml:{line}: ");
+                assert!(
+                    said.lines().any(|told| told.contains(&place) && told.contains(cause)),
+                    "{cause}: {said}"
+                );
+            }
+            assert!(said.contains(&format!("\n{} error", causes.len())), "{said}");
+        }
+    }
+
+    async fn performance(&self, id: &str) -> v1::Performance {
+        let get = v1::GetPerformanceRequest { name: format!("performances/{id}") };
+        CatalogClient::new(self.server.channel()).get_performance(get).await.expect("it exists").into_inner()
+    }
+}
+
+fn example() -> &'static str {
+    PAGE.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example")
+}
+
+const CREATED: &str = "Applied; created 1 venue, 3 performances, 1 show.";
+const UNCHANGED: &str = "Nothing to change; unchanged: 1 venue, 3 performances, 1 show.";
+
+#[tokio::test]
+async fn example_of_the_manual_is_applied_once() {
+    let office = Office::open().await;
+    let typed = [
+        ("\"VIP\"", "\" vip\""),
+        ("\"club.json\"\n", "\"club.json\"\nfront = { x = 0, y = 0 }\nwheelchair_categories = [\"a\"]\n"),
+    ];
+    let said =
+        office.succeed(&typed, "--dry-run", "Dry run; would create 1 venue, 3 performances, 1 show.").await;
+    assert!(said.contains("The front of venues/early-bird-club is the point (0, 0)"), "{said}");
+    office.succeed(&typed, "--yes", CREATED).await;
+    office.succeed(&typed, "--yes", UNCHANGED).await;
+    let matinee = office.performance("carmen-20270502-1400").await;
+    assert_eq!(matinee.phases[0].close_time, matinee.start_time);
+    assert_eq!(matinee.refund_policy.expect("a policy").steps.len(), 6);
+    assert_eq!(office.performance("carmen-gala").await.booking_fee_minor, 2_000);
+
+    // Another refund table replaces the steps of the first, and a moved date takes the end of its sale along.
+    office.write("flat.toml", "fee_basis_points = 500\n");
+    let edits = [("refunds-korea.json", "flat.toml"), ("2027-05-02 19:30", "2027-04-20 19:30")];
+    office.succeed(&edits, "--yes", "Applied; updated 3 performances; unchanged: 1 venue, 1 show.").await;
+    office.succeed(&edits, "--yes", UNCHANGED).await;
+    let gala = office.performance("carmen-gala").await;
+    let policy = gala.refund_policy.expect("a policy");
+    assert_eq!(
+        (policy.steps.len(), policy.close_time, gala.phases[0].close_time),
+        (0, gala.start_time, gala.start_time)
+    );
+}
+
+#[tokio::test]
+async fn all_errors_are_listed_and_nothing_is_changed() {
+    let office = Office::open().await;
+    let edits = [
+        ("\"KRW\"", "\"won\""),
+        ("\"R\"", "\"Q\""),
+        ("title = \"Carmen\"", "title = \"\""),
+        ("\"club.json\"\n\n", "\"club.json\"\nfront = \"Moon\"\n"),
+        ("2027-05-02 14:00", "2027-03-02 14:00"),
+        ("2_000", "2,000"),
+    ];
+    let causes = [
+        ("KRW", "ISO 4217"),
+        ("\"R\"", "unknown category \"Q\""),
+        ("prices = [", "no price for category \"R\""),
+        ("title", "show.title"),
+        ("phases", "must be after open_time (in carmen-20270302-1400)"),
+        ("2_000", "without separators"),
+    ];
+    office.refuse(&[&edits[..3], &edits[4..]].concat(), 2, &causes).await;
+    office.refuse(&edits[..2], 1, &causes[..3]).await;
+    let (_, said) = office.apply(&edits[3..4], "--dry-run").await;
+    assert!(said.contains("sale.toml:5: front: no area has the text \"Moon\""), "{said}");
+    office
+        .refuse(&[("time_zone", "display_name = \"\"\ntime_zone")], 1, &[("time_zone", "venue.display_name")])
+        .await;
+    // A plan that cannot be imported does not hide the other errors.
+    office.write("club.json", "{");
+    office.refuse(&edits[..1], 1, &[causes[0], ("seating_plan", "not JSON")]).await;
+    let venues =
+        CatalogClient::new(office.server.channel()).list_venues(v1::ListVenuesRequest::default()).await;
+    assert_eq!(venues.expect("a page").into_inner().venues, []);
+}
+
+#[tokio::test]
+async fn changes_that_a_node_would_refuse_are_refused_first() {
+    let office = Office::open().await;
+    office.succeed(&[], "--yes", CREATED).await;
+    let channel = office.server.channel();
+    let request_id = || Uuid::new_v4().to_string();
+    let delete =
+        v1::DeleteShowRequest { name: "shows/carmen".into(), request_id: request_id(), ..Default::default() };
+    ShowsClient::new(channel.clone()).delete_show(delete).await.expect("it is deleted");
+    let delete =
+        v1::DeletePerformanceRequest { name: "performances/carmen-gala".into(), request_id: request_id() };
+    AdminClient::new(channel).delete_performance(delete).await.expect("it is deleted");
+    let cancel = ["cancel", "carmen-20270501-1930", "--reason", "illness", "--yes"];
+    assert!(run(&format!("http://{}", office.server.grpc()), &cancel).await.status.success());
+
+    let causes = [
+        ("id = \"carmen\"", "SHOW_EXISTS"),
+        ("carmen-gala", "PERFORMANCE_EXISTS"),
+        ("2027-05-01 19:30", "PERFORMANCE_CANCELLED"),
+        ("seating_plan", "no area has the text"),
+    ];
+    let edits = [
+        ("90_000", "95_000"),
+        (
+            "time_zone = \"Asia/Seoul\"\nseating_plan = \"club.json\"",
+            "time_zone = \"Asia/Seoul\"\nfront = \"Moon\"",
+        ),
+    ];
+    office.refuse(&edits, 1, &causes).await;
+    assert_eq!(office.performance("carmen-20270502-1400").await.prices[0].amount_minor, 90_000);
+}
+
+#[tokio::test]
+async fn edited_seating_plan_is_refused() {
+    let office = Office::open().await;
+    office.succeed(&[], "--yes", CREATED).await;
+    let plan: serde_json::Value = serde_json::from_str(CLUB).expect("JSON");
+    office.write("club.json", &format!("\u{feff}{plan:#}"));
+    office.succeed(&[], "--yes", UNCHANGED).await;
+    for (field, value, cause) in [
+        ("category", serde_json::json!("A"), "has the category \"A\" instead of"),
+        ("position", serde_json::json!({"x": -7, "y": 3}), "has another position"),
+    ] {
+        let mut edited = plan.clone();
+        edited["zones"][0]["rows"][0]["seats"][0][field] = value;
+        office.write("club.json", &edited.to_string());
+        office.refuse(&[], 1, &[("seating_plan", cause)]).await;
+    }
+    std::fs::remove_file(office.folder.path().join("club.json")).expect("it is removed");
+    assert!(office.succeed(&[], "--yes", UNCHANGED).await.contains("was not compared"));
+}
