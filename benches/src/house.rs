@@ -28,6 +28,7 @@ pub async fn import(dialer: &Dialer, id: &str, seats: u32) -> anyhow::Result<Str
         venue_id: id.to_owned(),
         seating_plan: plan(seats).into(),
         request_id: uuid::Uuid::new_v4().to_string(),
+        ..Default::default()
     };
     let venue = catalog(&dialer.channel(0)).import_venue(request).await.context("cannot import a venue")?;
     Ok(venue.into_inner().name)

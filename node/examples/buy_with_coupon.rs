@@ -136,8 +136,12 @@ async fn import_member(channel: &Channel) -> anyhow::Result<()> {
 async fn create_performance(channel: &Channel) -> anyhow::Result<String> {
     let mut catalog = CatalogClient::new(channel.clone());
     let id = format!("example-{}", new_id());
-    let venue =
-        v1::ImportVenueRequest { venue_id: id.clone(), seating_plan: CLUB.into(), request_id: new_id() };
+    let venue = v1::ImportVenueRequest {
+        venue_id: id.clone(),
+        seating_plan: CLUB.into(),
+        request_id: new_id(),
+        ..Default::default()
+    };
     let venue = catalog.import_venue(venue).await?.into_inner();
     let price = |category: &str| v1::Price { category: category.into(), amount_minor: 90_000 };
     #[expect(clippy::disallowed_methods, reason = "a client of a node has this machine's time alone")]

@@ -78,7 +78,8 @@ macro_rules! admin_change_queries {
                 .bind(saturating(venue.revision))
                 .bind(&*venue.display_name)
                 .bind(&*venue.time_zone)
-                .bind(venue.is_deleted);
+                .bind(venue.is_deleted)
+                .bind(venue.hints.as_deref());
             Ok(query.execute(connection).await.map_err(store_error)?.rows_affected())
         }
 
@@ -201,7 +202,14 @@ use crate::error::StoreError;
 use crate::rows::unsigned;
 
 fn venue_changes(
-    (venue, revision, display_name, time_zone, is_deleted): (String, i64, String, String, bool),
+    (venue, revision, display_name, time_zone, is_deleted, hints): (
+        String,
+        i64,
+        String,
+        String,
+        bool,
+        Option<Vec<u8>>,
+    ),
 ) -> Result<VenueChangesRow, StoreError> {
     Ok(VenueChangesRow {
         revision: unsigned(revision, &venue)?,
@@ -209,6 +217,7 @@ fn venue_changes(
         display_name: display_name.into(),
         time_zone: time_zone.into(),
         is_deleted,
+        hints,
     })
 }
 

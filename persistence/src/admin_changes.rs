@@ -43,6 +43,8 @@ pub struct VenueChangesRow {
     pub time_zone: Box<str>,
     /// Whether the venue is to be shown to nobody. Then it never changes again.
     pub is_deleted: bool,
+    /// The front and the wheelchair categories, as the node encodes them; none while those of the import hold.
+    pub hints: Option<Vec<u8>>,
 }
 
 #[async_trait]

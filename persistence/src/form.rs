@@ -73,7 +73,8 @@ macro_rules! additions {
             "snapshot_parts",
             "statistics",
             "outbox_at_once",
-            "outbox_order"
+            "outbox_order",
+            "venue_hints"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

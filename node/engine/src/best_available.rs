@@ -5,7 +5,7 @@
 //! ```
 //!
 //! **Score**, smaller is better: for each seat the distance of its row from the front plus its own distance from the
-//! centre of the row, summed over the seats. Equal scores go to the earlier row, then to the seats further left.
+//! axis of the hall, summed over the seats. Equal scores go to the earlier row, then to the seats further left.
 //!
 //! **Orphan**: a free seat that the choice would leave alone between taken seats or ends of a block. A choice that leaves
 //! one is made only when every other choice side by side does so too.

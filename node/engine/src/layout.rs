@@ -32,7 +32,7 @@ pub struct SeatPlace {
     /// Category, which decides the price.
     pub category: CategoryIndex,
     pub row: RowIndex,
-    /// Distance from the centre of the row, in the unit of [`Row::front_distance`].
+    /// How much worse the seat is than the front and centre of its row, in the unit of [`Row::front_distance`].
     pub centre_distance: u32,
     /// Whether it is for somebody in a wheelchair, or for who comes along. It follows from the venue's labels, and is not stored.
     #[serde(skip)]

@@ -29,8 +29,9 @@ pub(crate) fn read_plan(file: &[u8]) -> Result<Plan, PlanError> {
         (None, _) => {
             Err(PlanError::document("the seating plan is empty; a JSON object or a seat list is expected"))
         }
-        // A seat list can start with a title in square brackets.
-        (Some(b'{'), _) | (Some(b'['), Some(b'{' | b'[' | b']')) => {
+        // JSON, also behind a comment or a code fence, so that the error says so. A seat list can start with a title in
+        // square brackets.
+        (Some(b'{' | b'`'), _) | (Some(b'/'), Some(b'/' | b'*')) | (Some(b'['), Some(b'{' | b'[' | b']')) => {
             read_json(&decode_text(file).map_err(|error| PlanError::document(error.to_string()))?)
         }
         (Some(b'<'), Some(b'?' | b'!' | b's' | b'h')) => Err(PlanError::unsupported("XML, SVG or HTML")),

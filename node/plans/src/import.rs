@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::hash::Hash;
 
 use earlybird_engine::{CategoryIndex, Layout, Row, RowIndex, SeatIndex, SeatPlace, ZoneIndex};
+use earlybird_text::names::{Matching, comparison_key};
 
 use crate::areas::read_areas;
 use crate::bounds::{
@@ -51,6 +52,8 @@ pub fn import_plan(file: &[u8], named: &SeatingHints) -> Result<ImportedPlan, Pl
     }
     let (mut venue, mut warnings) = importer.build_venue(&plan)?;
     warn_of_repeated_seats(&venue, &mut warnings);
+    warn_of_similar_names(&venue.layout.0.zones, &mut warnings);
+    warn_of_similar_names(&venue.layout.0.categories, &mut warnings);
 
     let hints = check_hints(&venue, merge_hints(&plan, named)?)?;
     let front = find_front(&venue, hints.front.as_ref())?;
@@ -264,6 +267,17 @@ fn warn_of_repeated_seats(venue: &Venue, warnings: &mut Warnings) {
         .filter(|(.., number)| !number.is_empty());
     for (zone, row, number) in find_repeated(labels) {
         warnings.add(Warning::RepeatedLabel, || format!("{:?}", format!("{zone} {row} {number}").trim()));
+    }
+}
+
+fn warn_of_similar_names(names: &[Box<str>], warnings: &mut Warnings) {
+    let mut first_by_letters = HashMap::new();
+    for name in names {
+        let letters = comparison_key(name, Matching::Search).replace([' ', '.', ',', '_'], "");
+        let first = *first_by_letters.entry(letters).or_insert(name);
+        if first != name {
+            warnings.add(Warning::SimilarNames, || format!("{first:?} and {name:?}"));
+        }
     }
 }
 

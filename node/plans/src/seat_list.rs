@@ -17,10 +17,16 @@ const ROW_GAP: f64 = 30.0;
 const ZONE_GAP: f64 = 30.0;
 
 pub(crate) fn read_seat_list(file: &[u8]) -> Result<Plan, PlanError> {
-    let seats = earlybird_tables::read_seat_list(file, SEATS_MAX).map_err(|error| {
+    let mut seats = earlybird_tables::read_seat_list(file, SEATS_MAX).map_err(|error| {
         PlanError::document(format!("the file is not JSON, so it is read as a seat list: {error}"))
     })?;
     seats.iter().try_for_each(check_seat)?;
+    for label in seats.iter_mut().flat_map(|seat| [&mut seat.row, &mut seat.seat]) {
+        // Some programs export a column of whole numbers as 1.0, 2.0, ….
+        if label.strip_suffix(".0").is_some_and(|whole| whole.parse::<u32>().is_ok()) {
+            label.truncate(label.len() - ".0".len());
+        }
+    }
     let mut categories = NameIndex::default();
     for seat in seats.iter().filter(|seat| !seat.category.is_empty()) {
         categories.find_or_add(&seat.category);
@@ -53,6 +59,9 @@ fn check_seat(seat: &ListedSeat) -> Result<(), PlanError> {
     {
         find_label_fault(&Label::from(text.as_str()))
             .map_err(|fault| refuse(format!("the {column} {fault}")))?;
+        if text == "#N/A" || (text.starts_with('#') && text.ends_with(['!', '?'])) {
+            return Err(refuse(format!("the {column} is the spreadsheet error {text}")));
+        }
     }
     if seat.position.is_some_and(|(x, y)| !is_in_range(Point { x, y })) {
         return Err(refuse("x and y must be between -1000000 and 1000000".to_owned()));

@@ -1,6 +1,8 @@
 //! Guesses the front of a hall from its seats alone: an empty middle that the seats surround, or the side from which the
 //! rows are numbered.
 
+use earlybird_text::names::{Matching, comparison_key};
+
 use crate::geometry::{Rectangle, distance, lower_median, mean_point};
 use crate::plan::Point;
 use crate::venue::Venue;
@@ -64,12 +66,13 @@ fn find_row_steps(venue: &Venue, points: &[Point]) -> Vec<(Point, Point)> {
 
 /// The place of a row label in its series: "7", "Row 7", "7열", "G" and "사" are all 7.
 pub(crate) fn row_ordinal(label: &str) -> Option<u32> {
+    let label = comparison_key(label, Matching::Search);
     let digits: String =
         label.chars().skip_while(|sign| !sign.is_ascii_digit()).take_while(char::is_ascii_digit).collect();
     if !digits.is_empty() {
         return digits.parse().ok();
     }
-    let mut letters = label.trim().trim_end_matches('열').chars();
+    let mut letters = label.trim_end_matches('열').chars();
     let letter = letters.next().filter(|_| letters.next().is_none())?.to_ascii_uppercase();
     let series = ["ABCDEFGHIJKLMNOPQRSTUVWXYZ", "가나다라마바사아자차카타파하"];
     series

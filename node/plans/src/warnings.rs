@@ -12,6 +12,7 @@ pub(crate) enum Warning {
     NoCategory,
     UndeclaredCategory,
     RepeatedCategory,
+    SimilarNames,
     AreaLeftOut,
 }
 
@@ -25,6 +26,9 @@ impl Warning {
             }
             Self::UndeclaredCategory => "categories that seats use but the plan does not list; each is added",
             Self::RepeatedCategory => "categories that are listed twice; each is imported once",
+            Self::SimilarNames => {
+                "zones or categories that differ only in punctuation, accents or width; each is kept"
+            }
             Self::AreaLeftOut => "areas that cannot be drawn and are left out",
         }
     }

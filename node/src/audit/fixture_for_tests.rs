@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 use super::script_for_tests::{layout, settings};
 use crate::audit::{AuditOptions, AuditReport, audit_journal};
-use crate::catalog::{Catalog, PerformanceInfo, PerformanceSpec, SeatLabel, Venue};
+use crate::catalog::{Catalog, PerformanceInfo, PerformanceSpec, SeatLabel, Venue, VenueBytes as _};
 
 /// A store file with one performance of forty seats in it.
 pub(crate) struct Fixture {
@@ -64,6 +64,7 @@ impl Fixture {
             categories: layout.categories.clone(),
             settings: (*settings()).clone(),
             hold_ack_memory: false,
+            hints: None,
             capacity: 40,
             created_at: earlybird_engine::Timestamp(0),
         };

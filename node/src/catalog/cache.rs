@@ -9,16 +9,16 @@ use earlybird_persistence::{
     ChangeOutcome, ChangeRequest, CreateOutcome, NewPerformance, NewVenue, PerformanceChangesRow,
     PerformanceId, PerformanceRow, Store, StoreError, UnixMillis, VenueChangesRow, VenueId, VenueRow,
 };
+use earlybird_plans::{SeatingHints, Venue, VenueArea};
 use quick_cache::Weighter;
 use quick_cache::sync::Cache;
 use tokio::time::Instant;
 
-use super::areas::VenueArea;
-use super::body::{BodyError, decode_body, encode_body};
+use super::body::{BodyError, decode_extended, encode_extended};
 use super::changes::PerformanceChanges;
 use super::info::PerformanceInfo;
 use super::spec::PerformanceSpec;
-use super::venue::Venue;
+use super::venue::VenueBytes as _;
 
 /// About a kilobyte each. Active performances hold their data themselves, so thousands at rest need no place here.
 const PERFORMANCES_CACHED_MAX: usize = 1_000;
@@ -63,6 +63,8 @@ pub struct VenueSummary {
     pub categories: Vec<Box<str>>,
     pub zones: Vec<Box<str>>,
     pub areas: Vec<VenueArea>,
+    /// As named for the import.
+    pub hints: SeatingHints,
 }
 
 impl VenueSummary {
@@ -77,19 +79,26 @@ impl VenueSummary {
             categories: layout.categories.clone(),
             zones: layout.zones.clone(),
             areas: venue.areas.clone(),
+            hints: venue.hints(),
         }
     }
 
     fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        let Self { id: _, created_at, display_name, capacity, categories, zones, areas } = self;
-        encode_body(SUMMARY_VERSION, &(created_at.0, display_name, capacity, categories, zones, areas))
+        let Self { id: _, created_at, display_name, capacity, categories, zones, areas, hints } = self;
+        let body = (created_at.0, display_name, capacity, categories, zones, areas);
+        encode_extended(
+            SUMMARY_VERSION,
+            &body,
+            Some(hints).filter(|hints| **hints != SeatingHints::default()),
+        )
     }
 
     fn decode(id: &VenueId, body: &[u8]) -> Result<Self, BodyError> {
-        let (created_at_ms, display_name, capacity, categories, zones, areas) =
-            decode_body(SUMMARY_VERSION, body)?;
+        let ((created_at_ms, display_name, capacity, categories, zones, areas), hints) =
+            decode_extended(SUMMARY_VERSION, body)?;
+        let hints = *hints.unwrap_or_default();
         let (id, created_at) = (id.clone(), UnixMillis(created_at_ms));
-        Ok(Self { id, created_at, display_name, capacity, categories, zones, areas })
+        Ok(Self { id, created_at, display_name, capacity, categories, zones, areas, hints })
     }
 }
 
@@ -135,7 +144,11 @@ impl Weighter<VenueId, Arc<VenueSummary>> for ByBytes {
     fn weight(&self, _: &VenueId, summary: &Arc<VenueSummary>) -> u64 {
         let names =
             summary.zones.iter().chain(&summary.categories).map(|name| size_of_val(name) + name.len());
-        let areas = summary.areas.iter().map(|area| size_of_val(area) + size_of_val(&*area.corners));
+        let areas = summary.areas.iter().map(|area| {
+            size_of_val(area)
+                + size_of_val(&*area.corners)
+                + area.text.as_ref().map_or(0, |text| text.text.len())
+        });
         (size_of::<VenueSummary>() + names.chain(areas).sum::<usize>()) as u64
     }
 }
@@ -212,7 +225,8 @@ impl Catalog {
             let Some(summary) = self.summarize_venue(&id).await? else { continue };
             let (listed, weight) = (venues.len(), ByBytes.weight(&id, &summary));
             venues.push(summary);
-            if bytes >= PAGE_BYTES_MAX {
+            // A large venue gets a page of its own, so that no page exceeds gRPC's default limit.
+            if listed > 0 && bytes + weight > PAGE_BYTES_MAX {
                 return Ok((venues, listed));
             }
             bytes += weight;
@@ -400,7 +414,6 @@ mod tests {
     use earlybird_persistence::{Fingerprint, RequestId};
 
     use super::*;
-    use crate::catalog::import_venue;
 
     const CLUB: &[u8] = include_bytes!("../../../venues/club.json");
 
@@ -409,7 +422,8 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let url = format!("sqlite://{}", folder.path().join("test.db").display());
         let store = earlybird_persistence::open(&url).await.expect("the store opens");
-        let club = import_venue(CLUB).expect("the plan is a venue");
+        let club =
+            earlybird_plans::import_plan(CLUB, &SeatingHints::default()).expect("the plan is a venue").venue;
         for (number, id) in (1..).zip(["attic", "cellar"]) {
             let row = NewVenue {
                 id: id.into(),

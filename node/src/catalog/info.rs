@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use earlybird_engine::{Layout, Settings};
 use earlybird_persistence::{Bucket, PerformanceId, PerformanceRow, VenueId};
+use earlybird_plans::{Venue, apply_hints};
 use earlybird_proto::names;
 
 use super::body::BodyError;
 use super::spec::PerformanceSpec;
-use super::venue::Venue;
 
 /// Immutable, and shared by all parts that serve the performance.
 #[derive(Debug)]
@@ -20,7 +20,7 @@ pub struct PerformanceInfo {
     /// Performances of one bucket have one owner, and move to another node together.
     pub bucket: Bucket,
     pub venue: VenueId,
-    /// One allocation for all performances at a venue.
+    /// One allocation for all performances at a venue, except those with hints of their own.
     pub layout: Arc<Layout>,
     /// Phases, limits and prices.
     pub settings: Arc<Settings>,
@@ -36,7 +36,12 @@ impl PerformanceInfo {
     /// The body cannot be read, or does not fit the venue.
     pub fn from_row(row: &PerformanceRow, venue: &Venue) -> Result<Self, BodyError> {
         let spec = PerformanceSpec::decode(&row.body)?;
-        let layout = venue.layout.0.clone();
+        let layout = match &spec.hints {
+            Some(hints) => apply_hints(venue, hints)
+                .map_err(|_| BodyError::Contradiction("the venue lacks the front"))?
+                .into(),
+            None => Arc::clone(&venue.layout.0),
+        };
         if spec.capacity as usize != layout.capacity() {
             return Err(BodyError::Contradiction("the venue has another number of seats"));
         }

@@ -1,6 +1,8 @@
 //! The settings that a performance was created with, in their stored form.
 
-use earlybird_engine::{Form, LimitsOverTime, ReturnPolicy, Settings, SettingsV4, Timestamp};
+use earlybird_engine::{Form, LimitsOverTime, ReturnPolicy, Settings, SettingsV4, TermsExtension, Timestamp};
+use earlybird_plans::SeatingHints;
+use prost::Message;
 use serde::{Deserialize, Serialize};
 
 use super::body::{BodyError, decode_body, decode_extended, encode_body, encode_extended};
@@ -24,6 +26,18 @@ pub struct PerformanceSpec {
     /// In seats.
     pub capacity: u32,
     pub created_at: Timestamp,
+    /// The venue's front and wheelchair categories at the creation, if they differed from those of its import.
+    #[serde(skip)]
+    pub hints: Option<SeatingHints>,
+}
+
+/// Fields of a performance that format 8 does not have.
+#[derive(Clone, PartialEq, Message)]
+struct SpecExtension {
+    #[prost(message, optional, boxed, tag = "1")]
+    terms: Option<Box<TermsExtension>>,
+    #[prost(message, optional, tag = "2")]
+    hints: Option<SeatingHints>,
 }
 
 /// The same in an older version, which had other settings.
@@ -45,7 +59,11 @@ impl PerformanceSpec {
     /// None that a checked performance can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
         match self.oldest_form() {
-            form if form >= Form::V5 => encode_extended(VERSION, self, self.settings.extension.as_deref()),
+            form if form >= Form::V5 => {
+                let extension =
+                    SpecExtension { terms: self.settings.extension.clone(), hints: self.hints.clone() };
+                encode_extended(VERSION, self, (form >= Form::V9).then_some(&extension))
+            }
             Form::V4 => encode_body(3, &OldSpec::<SettingsV4>::from(self.clone())),
             _ => encode_body(2, &OldSpec::<SettingsV2>::from(self.clone())),
         }
@@ -56,7 +74,7 @@ impl PerformanceSpec {
     pub fn oldest_form(&self) -> Form {
         let Settings { limits, ticket_types, seat_prices, booking_fee_minor, refunds, returns, .. } =
             &self.settings;
-        if self.settings.extension.is_some() {
+        if self.settings.extension.is_some() || self.hints.is_some() {
             return Form::V9;
         }
         if !seat_prices.is_empty() {
@@ -81,7 +99,8 @@ impl PerformanceSpec {
             Some(3) => decode_body::<OldSpec<SettingsV4>>(3, bytes)?.into(),
             _ => {
                 let (mut spec, extension): (Self, _) = decode_extended(VERSION, bytes)?;
-                spec.settings.extension = extension;
+                let SpecExtension { terms, hints } = *extension.unwrap_or_default();
+                (spec.settings.extension, spec.hints) = (terms, hints);
                 spec
             }
         };
@@ -102,6 +121,7 @@ impl<S: Into<Settings>> From<OldSpec<S>> for PerformanceSpec {
             hold_ack_memory: old.hold_ack_memory,
             capacity: old.capacity,
             created_at: old.created_at,
+            hints: None,
         }
     }
 }

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use toss_sim::{Behaviour, SECRET_KEY, Simulator};
 
 use super::Node;
-use crate::catalog::{PerformanceSpec, import_venue};
+use crate::catalog::{PerformanceSpec, VenueBytes as _};
 use crate::config::{ClusterConfig, Config, Gateway, PaymentsConfig, ShardConfig, TossConfig};
 use crate::payments::{PaymentOutcome, Window};
 use crate::sale::directory::ActivateError;
@@ -73,7 +73,8 @@ impl House {
 
     /// Creates the venue, and a performance in it.
     pub(crate) async fn create(&self, store: &dyn Store, name: &str) -> PerformanceId {
-        let venue = import_venue(self.plan).expect("the plan is a venue");
+        let venue =
+            earlybird_plans::import_plan(self.plan, &Default::default()).expect("the plan is a venue").venue;
         let club = VenueId::from("club");
         let body = venue.encode().expect("a venue encodes").into();
         let row = NewVenue {
@@ -96,6 +97,7 @@ impl House {
         let spec = PerformanceSpec {
             display_name: name.into(),
             start_time: self.starts_at,
+            hints: None,
             settings: Settings {
                 phases: vec![phase],
                 limits: self.limits,

@@ -23,6 +23,7 @@ fn renamed(id: &str, revision: u64, display_name: &str) -> VenueChangesRow {
         display_name: display_name.into(),
         time_zone: "Asia/Seoul".into(),
         is_deleted: false,
+        hints: Some(display_name.into()),
     }
 }
 

@@ -144,6 +144,7 @@ async fn import_venue(wire: &Wire, options: &OnsaleOptions, path: &Path) -> anyh
         venue_id: venue_id.clone(),
         seating_plan: seating_plan.into(),
         request_id: uuid::Uuid::new_v4().to_string(),
+        ..Default::default()
     };
     let call = || async { catalog(wire).import_venue(request.clone()).await };
     match until_reachable(options.patience, call).await {

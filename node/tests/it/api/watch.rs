@@ -160,6 +160,7 @@ async fn a_watcher_that_does_not_read_starts_over() {
         venue_id: "arena".into(),
         seating_plan: arena.into(),
         request_id: request_id(),
+        ..Default::default()
     };
     let venue = catalog.import_venue(arena).await.expect("a good plan").into_inner();
     let price = |category: &String| v1::Price { category: category.clone(), amount_minor: 1 };

@@ -80,6 +80,7 @@ impl Client {
             venue_id: "club".into(),
             seating_plan: plan_json(rows).into(),
             request_id: request_id(),
+            ..Default::default()
         };
         self.catalog.clone().import_venue(request).await.expect("the club is imported");
     }

@@ -29,6 +29,7 @@ async fn check_venues(mut server: Server) {
     assert_eq!(arena.categories, ["VIP", "R", "S", "A"]);
     let again = client.import_venue(request.clone()).await.expect("the same answer").into_inner();
     assert_eq!(again, arena);
+    let arena = v1::Venue { import_report: None, ..arena };
     let listed = client.list_venues(v1::ListVenuesRequest::default()).await.expect("a page").into_inner();
     assert_eq!(listed.venues, std::slice::from_ref(&arena));
 

@@ -24,19 +24,9 @@ async fn a_malformed_plan_is_refused_by_its_field_and_nothing_is_stored() {
         assert!(CLUB.contains(from));
         CLUB.replacen(from, to, 1)
     };
-    refused(
-        &server,
-        changed("\"category\":\"VIP\"", "\"category\":\"X\""),
-        "seating_plan.zones[0].rows[0].seats[0].category: unknown category \"X\"; the plan has \"VIP\", \"R\", \"S\", \"A\"",
-    )
-    .await;
-    refused(
-        &server,
-        changed("\"ST-A-2\"", "\"ST-A-1\""),
-        "seating_plan.zones[0].rows[0].seats[1].seat_guid: seat_guid \"ST-A-1\" is also that of zones[0].rows[0].seats[0]",
-    )
-    .await;
-    refused(&server, &b"seats"[..], "seating_plan: not JSON: expected value at line 1 column 1").await;
+    let field = "seating_plan.zones[0].rows[0].seats[0].category: invalid type";
+    refused(&server, changed("\"category\":\"VIP\"", "\"category\":true"), field).await;
+    refused(&server, &b"seats"[..], "seating_plan: the file is not JSON, so it is read as a seat list").await;
     refused(&server, &b""[..], "seating_plan: the seating plan is empty").await;
     refused(
         &server,

@@ -56,7 +56,7 @@ async fn so_it_is_on_postgresql() {
 
 async fn check_changes(mut server: Server) {
     let imported = catalog(&server).import_venue(import("club", CLUB)).await.expect("a good plan");
-    let imported = imported.into_inner();
+    let imported = v1::Venue { import_report: None, ..imported.into_inner() };
     let wanted = v1::Venue { time_zone: "asia/seoul".into(), ..named("The Club", &imported.etag) };
     let request = update_request(wanted, &["display_name", "time_zone"]);
     let updated = catalog(&server).update_venue(request.clone()).await.expect("a good name").into_inner();
@@ -128,7 +128,10 @@ async fn wrong_changes_of_venues_are_refused_by_their_field() {
     for fields in [&["capacity"][..], &[]] {
         let status = update(&server, named("Barn", ""), fields).await.expect_err("it cannot change");
         assert_eq!(reason(&status), (Code::InvalidArgument, Reason::InvalidField));
-        assert_eq!(status.message(), "update_mask: must name some of display_name, time_zone");
+        assert_eq!(
+            status.message(),
+            "update_mask: must name some of display_name, time_zone, front, wheelchair_categories"
+        );
     }
     let mut request = update_request(named("Barn", ""), &["display_name"]);
     catalog(&server).update_venue(request.clone()).await.expect("a good name");

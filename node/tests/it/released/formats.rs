@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird::catalog::{Catalog, PerformanceInfo, Venue};
+use earlybird::catalog::{Catalog, PerformanceInfo, Venue, VenueBytes as _};
 use earlybird_engine::{
     Entry, Event, State, decode_entry, decode_snapshot, encode_entry, encode_snapshot, evolve,
 };

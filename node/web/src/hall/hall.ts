@@ -13,6 +13,8 @@ export interface RowPlaces {
   categories: ArrayLike<number>;
   x: ArrayLike<number>;
   y: ArrayLike<number>;
+  /** 1 for each wheelchair place. */
+  wheelchair?: ArrayLike<number>;
 }
 
 /** A shape that is drawn beside the seats, such as the stage. */
@@ -80,13 +82,17 @@ export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[]
   const category = new Uint16Array(count);
   const row = new Array<string>(count);
   const number = new Array<string>(count);
+  const wheelchair = new Set<number>();
   let first = 0;
   rows.forEach(places => {
     x.set(places.x, first);
     y.set(places.y, first);
     category.set(places.categories, first);
     row.fill(places.row, first, first + places.seats.length);
-    for (let at = 0; at < places.seats.length; at++) number[first + at] = places.seats[at];
+    for (let at = 0; at < places.seats.length; at++) {
+      number[first + at] = places.seats[at];
+      if (places.wheelchair?.[at]) wheelchair.add(first + at);
+    }
     first += places.seats.length;
   });
   const runs = splitIntoBlocks(rows);
@@ -97,25 +103,9 @@ export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[]
   const box = surround(blocks, areas, pitch * MARGIN);
   return {
     count, x, y, cos, sin, category, block, row, number, categories, blocks, areas, box, pitch,
-    wheelchair: findWheelchairPlaces(blocks, category, categories),
+    wheelchair,
     grid: buildGrid(x, y, box, pitch * 4),
   };
-}
-
-/** A plan tells them by the name of their category, zone or row. */
-function findWheelchairPlaces(blocks: Block[], category: Uint16Array, categories: string[]): Set<number> {
-  const isNamed = (name: string) => /wheelchair|휠체어|rollstuhl|fauteuil roulant|silla de ruedas|車椅子|轮椅/i.test(name);
-  const named = categories.map(isNamed);
-  const found = new Set<number>();
-  for (const { name, rows } of blocks) {
-    const isBlock = isNamed(name);
-    for (const { label, first, end } of rows) {
-      const isRow = isBlock || isNamed(label);
-      if (!isRow && !named.includes(true)) continue;
-      for (let seat = first; seat < end; seat++) if (isRow || named[category[seat]]) found.add(seat);
-    }
-  }
-  return found;
 }
 
 /** Seats that follow each other in one zone are a block, and those of one row label in it a row. */

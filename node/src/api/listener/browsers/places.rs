@@ -33,7 +33,14 @@ fn write_names(rows: &[RowSeats<'_>]) -> String {
         });
         named.extend(seats.first().map(|(seat, _)| (seat.zone, seat.row, numbering)));
     }
-    json!({ "numberings": numberings, "rows": named }).to_string()
+    let mut names = json!({ "numberings": numberings, "rows": named });
+    let seats = (0_u32..).zip(rows.iter().flatten());
+    let wheelchair: Vec<u32> =
+        seats.filter(|(_, (seat, _))| seat.is_for_wheelchair).map(|(index, _)| index).collect();
+    if !wheelchair.is_empty() {
+        names["wheelchair"] = wheelchair.into();
+    }
+    names.to_string()
 }
 
 /// Steps along a row repeat, so a cache compresses them much better than the places themselves.

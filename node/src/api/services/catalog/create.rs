@@ -5,11 +5,13 @@ use earlybird_persistence::{
     Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, RequestId, StoreError,
     VenueId,
 };
+use earlybird_plans::{ImportedPlan, PlanError, SeatingHints, import_plan};
 use earlybird_proto::v1;
 use prost::Message;
 use tonic::Status;
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
+use super::hints::{changed_hints, read_front};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
 use super::venue::wire_venue;
@@ -17,7 +19,7 @@ use super::{CatalogService, venue_not_found};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
-use crate::catalog::{BodyError, PerformanceSpec, PlanError, Venue, import_venue};
+use crate::catalog::{BodyError, PerformanceSpec, VenueBytes as _};
 use crate::runtime::time::{from_store, to_store};
 
 impl CatalogService {
@@ -25,10 +27,14 @@ impl CatalogService {
         let mut wrong = Violations::default();
         let request_id = wrong.check_field(validate::stored_request_id(&request.request_id));
         wrong.check_field(names::chosen_id("venue_id", &request.venue_id));
+        let front = wrong.check_value("front", read_front(request.front.as_ref())).flatten();
         wrong.into_result(Reason::InvalidVenue)?;
         let Some(request_id) = request_id else { return Err(internal_error()) };
 
-        let (venue, [body, areas], fingerprint) = self.read_plan(&request).await?;
+        let named = SeatingHints { front, wheelchair_categories: request.wheelchair_categories.clone() };
+        let (ImportedPlan { venue, front, warnings }, [body, areas], fingerprint) =
+            self.read_plan(&request, named).await?;
+        let import_report = Some(v1::ImportReport { front, warnings });
         let id = VenueId::from(request.venue_id);
         let new = NewVenue {
             id: id.clone(),
@@ -39,8 +45,10 @@ impl CatalogService {
             areas: areas.into(),
             created_at: to_store(self.node.clock.now()),
         };
-        let summarize =
-            async |created_at| wire_venue(&*self.node.catalog.keep_summary(&id, &venue, created_at).await);
+        let summarize = async |created_at| v1::Venue {
+            import_report,
+            ..wire_venue(&*self.node.catalog.keep_summary(&id, &venue, created_at).await)
+        };
         match self.node.catalog.create_venue(&new).await.map_err(Problem::from)? {
             CreateOutcome::Created => Ok(summarize(new.created_at).await),
             // The same plan under the same id: only the time differs.
@@ -58,19 +66,26 @@ impl CatalogService {
     async fn read_plan(
         &self,
         request: &v1::ImportVenueRequest,
-    ) -> Result<(Venue, [Vec<u8>; 2], Fingerprint), Status> {
+        named: SeatingHints,
+    ) -> Result<(ImportedPlan, [Vec<u8>; 2], Fingerprint), Status> {
         let permit = self.imports.clone().acquire_owned().await.map_err(|_| internal_error())?;
         let (plan, id) = (request.seating_plan.clone(), request.venue_id.clone());
+        let form = self.node.cluster.journal_form().form_to_write();
         let work = move || {
             let _permit = permit;
-            let venue = import_venue(&plan).map_err(|error| plan_error(&error))?;
+            let mut imported = import_plan(&plan, &named).map_err(|error| plan_error(&error, &named))?;
+            if form < Form::V9 {
+                drop_extension(&mut imported)?;
+            }
+            let venue = &imported.venue;
             let bodies = venue.encode().and_then(|body| Ok([body, venue.encode_areas()?]));
             let bodies = bodies.map_err(|error| encoding_failed(&error))?;
             let mut hash = Xxh3::new();
             hash.update(&(id.len() as u64).to_le_bytes());
             hash.update(id.as_bytes());
             hash.update(&plan);
-            Ok((venue, bodies, Fingerprint(hash.digest())))
+            hash.update(&named.encode_to_vec());
+            Ok((imported, bodies, Fingerprint(hash.digest())))
         };
         tokio::task::spawn_blocking(work).await.map_err(|_| internal_error())?
     }
@@ -94,13 +109,20 @@ impl CatalogService {
             return Err(wrong.into_result(Reason::InvalidPerformance).err().unwrap_or_else(internal_error));
         };
         let venue = VenueId::from(venue);
-        let layout = self.find_venue(&venue).await?.venue.layout.0.clone();
+        let imported = self.find_venue(&venue).await?;
+        let layout = imported.venue.layout.0.clone();
         let now = self.node.clock.now();
         // A copy: the request as it was sent is what its repetition is known by.
         let mut performance = performance.clone();
         count_days_at_venue(&*self.node.store, &mut performance, &venue).await?;
         let mut spec = check_spec(&performance, &layout, now, &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
+        // Read from the store, because the cache can be a second behind a change on another node.
+        if let Some(changes) =
+            self.node.store.venue_changes(&venue, &venue).await.map_err(Problem::from)?.pop()
+        {
+            spec.hints = changed_hints(&changes)?.filter(|hints| *hints != imported.venue.hints());
+        }
         let form = self.node.cluster.journal_form().form_to_write();
         if form < Form::V4 {
             // Releases of that time do not know of them, and could not read the performance.
@@ -157,9 +179,28 @@ impl CatalogService {
     }
 }
 
-fn plan_error(error: &PlanError) -> Status {
-    let separator = if error.path.is_empty() { "" } else { "." };
-    let field = format!("seating_plan{separator}{}", error.path);
+/// Keeps a venue readable for nodes without format 9. Its seats stay ranked from the front that was named.
+fn drop_extension(imported: &mut ImportedPlan) -> Result<(), Status> {
+    if !imported.venue.hints().wheelchair_categories.is_empty() {
+        return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
+    }
+    if imported.venue.extension.take().is_some_and(|extension| !extension.labels.is_empty()) {
+        imported
+            .warnings
+            .push("row_label and seat_label are not stored, because format 9 has not begun".to_owned());
+    }
+    Ok(())
+}
+
+/// Names the field of the request if that has the fault, and otherwise the field of the plan.
+fn plan_error(error: &PlanError, named: &SeatingHints) -> Status {
+    let is_of_request = (error.path == "front" && named.front.is_some())
+        || (error.path.starts_with("wheelchair_categories") && !named.wheelchair_categories.is_empty());
+    let field = match error.path.as_str() {
+        path if is_of_request => path.to_owned(),
+        "" => "seating_plan".to_owned(),
+        path => format!("seating_plan.{path}"),
+    };
     Problem::new(Reason::InvalidVenue, "").with_field(field, error.message.clone()).into()
 }
 

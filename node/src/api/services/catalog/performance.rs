@@ -49,6 +49,7 @@ pub(super) fn check_spec(
         display_name: wire.display_name.as_str().into(),
         start_time,
         categories: layout.categories.clone(),
+        hints: None,
         settings: Settings {
             phases,
             limits,

@@ -4,6 +4,7 @@ use earlybird_engine::SeatIndex;
 use earlybird_persistence::VenueChangesRow;
 use earlybird_proto::v1;
 
+use super::hints::{changed_hints, show_hints};
 use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
 use crate::catalog::{Venue, VenueArea, VenueSummary};
@@ -11,7 +12,7 @@ use crate::runtime::time::from_store;
 
 /// A venue without its seats, as it was imported.
 pub(super) fn wire_venue(venue: &VenueSummary) -> v1::Venue {
-    v1::Venue {
+    let mut shown = v1::Venue {
         name: names::of_venue(&venue.id),
         display_name: venue.display_name.to_string(),
         capacity: venue.capacity as u32,
@@ -21,7 +22,10 @@ pub(super) fn wire_venue(venue: &VenueSummary) -> v1::Venue {
         areas: venue.areas.iter().map(wire_area).collect(),
         time_zone: String::new(),
         etag: "0".to_owned(),
-    }
+        ..v1::Venue::default()
+    };
+    show_hints(&mut shown, &venue.hints);
+    shown
 }
 
 /// Shows a venue, written as it was imported, as it is after these changes.
@@ -29,6 +33,10 @@ pub(super) fn show_venue_changes(shown: &mut v1::Venue, changes: &VenueChangesRo
     shown.display_name = changes.display_name.to_string();
     shown.time_zone = changes.time_zone.to_string();
     shown.etag = changes.revision.to_string();
+    // Damaged hints are reported when a performance is created, so that they do not hide the venue.
+    if let Ok(Some(hints)) = changed_hints(changes) {
+        show_hints(shown, &hints);
+    }
 }
 
 fn wire_area(area: &VenueArea) -> v1::VenueArea {
@@ -50,7 +58,11 @@ fn in_units(hundredths: i32) -> f64 {
 /// A seat with its labels; none when there is no such seat.
 pub(super) fn wire_seat(seat: SeatIndex, venue: &Venue) -> Option<v1::Seat> {
     let view = venue.seat(seat)?;
+    let (row_label, seat_label) = venue.worded_labels(seat);
     Some(v1::Seat {
+        row_label,
+        seat_label,
+        wheelchair: view.is_for_wheelchair,
         seat: seat.0,
         guid: view.label.guid.to_string(),
         zone: view.zone.to_owned(),

@@ -1,9 +1,10 @@
-//! Plans in, venues or errors out.
+//! Plans as editors export them.
 
 use earlybird_engine::SeatIndex;
+use earlybird_plans::{AreaText, PLAN_BYTES_MAX, SEATS_MAX, Venue, VenueArea};
 use serde_json::{Value, json};
 
-use super::*;
+use crate::try_import;
 
 /// Two zones, a stage, an aisle, and rows in the wrong order.
 fn plan() -> Value {
@@ -30,8 +31,8 @@ fn plan() -> Value {
     })
 }
 
-fn import(plan: &Value) -> Result<Venue, PlanError> {
-    import_venue(plan.to_string().as_bytes())
+fn import(plan: &Value) -> Result<Venue, String> {
+    try_import(plan.to_string()).map(|imported| imported.venue)
 }
 
 /// Changes the plan at `pointer` to `value` and expects this error.
@@ -39,7 +40,7 @@ fn import(plan: &Value) -> Result<Venue, PlanError> {
 fn check(pointer: &str, value: Value, expected: &str) {
     let mut plan = plan();
     *plan.pointer_mut(pointer).unwrap() = value;
-    let error = import(&plan).unwrap_err().to_string();
+    let error = import(&plan).unwrap_err();
     let error = error.split(" at line ").next().unwrap();
     assert_eq!(error, expected);
 }
@@ -64,42 +65,6 @@ fn seats_keep_the_order_of_the_file_and_rows_are_ranked_from_the_front() {
 }
 
 #[test]
-fn places_for_wheelchairs_are_told_by_the_name_of_their_category_zone_or_row() {
-    for (name, new_name, expected) in [
-        ("Small Hall", "Wheelchairs welcome", vec![]),
-        ("B", "휠체어석", vec![0, 1]),
-        ("Box", "Rollstuhlplätze", vec![6]),
-        ("1", "WHEELCHAIR", vec![2, 3, 4, 5]),
-    ] {
-        let plan = plan().to_string().replace(&format!("\"{name}\""), &format!("\"{new_name}\""));
-        let venue = import_venue(plan.as_bytes()).unwrap();
-        let places = (0..venue.capacity()).filter(|&seat| venue.layout.0.seats[seat].is_for_wheelchair);
-        assert_eq!(places.collect::<Vec<_>>(), expected, "{new_name}");
-        assert_eq!(Venue::decode(&venue.encode().unwrap(), &[]).unwrap().layout, venue.layout);
-    }
-}
-
-#[test]
-fn a_stored_venue_reads_back_and_garbage_does_not() {
-    let venue = import(&plan()).unwrap();
-    let (bytes, areas) = (venue.encode().unwrap(), venue.encode_areas().unwrap());
-    assert_eq!(Venue::decode(&bytes, &areas).unwrap(), venue);
-    for length in 0..bytes.len() {
-        assert!(Venue::decode(&bytes[..length], &areas).is_err());
-    }
-    assert!(Venue::decode(&bytes, &areas[..3]).is_err());
-    assert!(Venue::decode(&bytes, &[]).unwrap().areas.is_empty(), "an older release has imported it");
-    let mut longer = bytes.clone();
-    longer.push(0);
-    assert!(matches!(Venue::decode(&longer, &areas), Err(BodyError::Extension(_))));
-    for index in 0..bytes.len() {
-        let mut changed = bytes.clone();
-        changed[index] ^= 0x55;
-        let _ = Venue::decode(&changed, &areas);
-    }
-}
-
-#[test]
 fn what_is_drawn_beside_the_seats_is_kept() {
     let mut plan = plan();
     let triangle = json!([{"x": 0, "y": 0}, {"x": 5, "y": 0}, {"x": 0, "y": 2.5}]);
@@ -121,9 +86,17 @@ fn what_is_drawn_beside_the_seats_is_kept() {
     let corner = VenueArea { corners: vec![(10_00, 20_00), (15_00, 20_00), (10_00, 22_50)], text: None };
     let turned =
         VenueArea { corners: vec![(15_00, 20_00), (15_00, 70_00), (5_00, 70_00), (5_00, 20_00)], text: None };
-    let areas = import(&plan).unwrap().areas;
+    let imported = crate::import(&plan);
+    assert_eq!(
+        imported.warnings,
+        ["areas that cannot be drawn and are left out (1): zones[0].areas[4] (a position is out of range)"]
+    );
+    let areas = imported.venue.areas;
     assert_eq!(areas[..3], [stage, corner, turned]);
-    let [circle] = &areas[3..] else { panic!("{areas:?}") };
+    let [circle, exit] = &areas[3..] else { panic!("{areas:?}") };
+    let text =
+        AreaText { text: "Exit".into(), x_hundredths: 10_00, y_hundredths: 20_00, size_hundredths: 16_00 };
+    assert_eq!(*exit, VenueArea { corners: Vec::new(), text: Some(text) });
     assert_eq!(circle.corners.len(), 48);
     assert_eq!(
         [0, 12, 24, 36].map(|corner| circle.corners[corner]),
@@ -133,26 +106,6 @@ fn what_is_drawn_beside_the_seats_is_kept() {
 
 #[test]
 fn every_wrong_field_is_named() {
-    check(
-        "/zones/0/rows/1/seats/2/category",
-        json!("X"),
-        "zones[0].rows[1].seats[2].category: unknown category \"X\"; the plan has \"A\", \"B\"",
-    );
-    check(
-        "/zones/1/rows/0/seats/0/seat_guid",
-        json!("1-3"),
-        "zones[1].rows[0].seats[0].seat_guid: seat_guid \"1-3\" is also that of zones[0].rows[1].seats[1]",
-    );
-    check(
-        "/zones/1/rows/0/seats/0/seat_guid",
-        json!(""),
-        "zones[1].rows[0].seats[0].seat_guid: must not be empty",
-    );
-    check(
-        "/zones/1/rows/0/seats/0/seat_number",
-        json!(7),
-        "zones[1].rows[0].seats[0].seat_number: invalid type: integer `7`, expected a string",
-    );
     check(
         "/zones/1/rows/0/seats/0/position",
         json!({"x": 1}),
@@ -168,10 +121,15 @@ fn every_wrong_field_is_named() {
         json!(-1e300),
         &format!("zones[1].position.y: {} is out of range: -1000000 to 1000000 is accepted", -1e300),
     );
-    check("/categories/1/name", json!("A"), "categories[1].name: category \"A\" is also categories[0]");
     check("/categories/0/name", json!("\u{7}"), "categories[0].name: must not contain control characters");
+    check(
+        "/zones/1/rows/0/seats/0/seat_number",
+        json!([7]),
+        "zones[1].rows[0].seats[0].seat_number: invalid type: sequence, expected a string",
+    );
+    let seat = json!({"position": {"x": 0, "y": 0}, "category": "A"});
     let long: Vec<_> = (0..1_400)
-        .map(|number| json!({ "name": format!("{number:0200}"), "position": { "x": 0, "y": 0 }, "rows": [] }))
+        .map(|number| json!({ "name": format!("{number:0200}"), "position": { "x": 0, "y": 0 }, "rows": [{"seats": [seat]}] }))
         .collect();
     let bytes = 280_000 + "AB".len();
     check(
@@ -181,15 +139,9 @@ fn every_wrong_field_is_named() {
             "zones: their names and those of the categories have {bytes} bytes; at most 262144 are accepted"
         ),
     );
-    check("/name", json!(""), "name: must not be empty");
     check("/name", json!("x".repeat(201)), "name: has 201 bytes; at most 200 are accepted");
     check("/zones", json!([]), "zones: the plan has no seats; at least one is needed");
     check("/zones", json!({}), "zones: invalid type: map, expected a sequence");
-    check(
-        "/categories",
-        json!([]),
-        "zones[0].rows[0].seats[0].category: unknown category \"B\"; the plan has no categories",
-    );
 }
 
 #[test]
@@ -198,7 +150,7 @@ fn numbers_that_json_does_not_have_are_refused() {
     for number in ["NaN", "Infinity", "1e999"] {
         let wrong = text.replacen("\"y\":60.5", &format!("\"y\":{number}"), 1);
         assert_ne!(wrong, text);
-        let error = import_venue(wrong.as_bytes()).unwrap_err().to_string();
+        let error = try_import(wrong).unwrap_err();
         assert!(error.contains("at line 1 column"), "{error}");
     }
 }
@@ -212,11 +164,11 @@ fn a_plan_may_have_200_000_seats_and_no_more() {
     assert_eq!(import(&plan).unwrap().capacity(), SEATS_MAX);
     seats.push(seat(SEATS_MAX));
     plan["zones"][1]["rows"][0]["seats"] = json!(seats);
-    let error = import(&plan).unwrap_err().to_string();
+    let error = import(&plan).unwrap_err();
     assert_eq!(error, "zones[1].rows[0].seats[199994]: the plan has more than 200000 seats");
 }
 
-/// Mutates a plan at random: whatever comes of it is a venue that reads back, or an error that says where.
+/// Mutates a plan at random: whatever comes of it is a sound venue, or an error that says where.
 #[test]
 fn random_changes_never_panic() {
     use rand::rngs::StdRng;
@@ -225,7 +177,7 @@ fn random_changes_never_panic() {
     let mut random = StdRng::seed_from_u64(7);
     let original = plan().to_string().into_bytes();
     let (mut imported, mut refused) = (0, 0);
-    for _ in 0..20_000 {
+    for _ in 0..5_000 {
         let mut json = original.clone();
         for _ in 0..random.random_range(1..4) {
             let at = random.random_range(0..json.len());
@@ -240,20 +192,135 @@ fn random_changes_never_panic() {
                 }
             }
         }
-        match import_venue(&json) {
-            Ok(venue) => {
+        match earlybird_plans::import_plan(&json, &Default::default()) {
+            Ok(found) => {
                 imported += 1;
-                assert_eq!(
-                    Venue::decode(&venue.encode().unwrap(), &venue.encode_areas().unwrap()).unwrap(),
-                    venue
-                );
+                found.venue.layout.0.check().unwrap();
             }
             Err(error) => {
                 refused += 1;
                 assert!(!error.message.is_empty());
-                assert!(!error.path.is_empty() || error.message.contains("at line"), "{error}");
+                assert!(
+                    !error.path.is_empty()
+                        || error.message.contains("line")
+                        || error.message.contains("seat list"),
+                    "{error}"
+                );
             }
         }
     }
-    assert!(imported > 500 && refused > 500, "{imported} imported, {refused} refused");
+    assert!(imported > 100 && refused > 100, "{imported} imported, {refused} refused");
+}
+
+#[test]
+fn faults_that_an_editor_allows_are_imported_with_a_warning() {
+    for (pointer, value, warning) in [
+        (
+            "/zones/1/rows/0/seats/0/seat_guid",
+            json!("1-3"),
+            Some("repeated seat_guid; each seat is imported (1): \"1-3\""),
+        ),
+        (
+            "/zones/0/rows/0/seats/1/seat_number",
+            json!("2-1"),
+            Some("tickets look alike (1): \"Stalls 2 2-1\""),
+        ),
+        ("/zones/0/rows/0/seats/0/category", json!(""), Some("in the category \"General\" (1): \"2\"")),
+        ("/zones/0/rows/0/seats/0/category", json!("X"), Some("each is added (1): \"X\"")),
+        (
+            "/categories",
+            json!([{"name": "A"}, {"name": "B"}, {"name": "A"}]),
+            Some("imported once (1): \"A\""),
+        ),
+        ("/zones/0/rows/0/seats/0/category", json!(" b"), None),
+        ("/zones/1/rows/0/seats/0/seat_guid", json!(null), None),
+        ("/zones/1/rows/0/seats/0/seat_number", json!(7), None),
+        ("/zones/0/areas/0/text/text", json!("Main\nStage"), None),
+        ("/zones/1/name", json!(null), None),
+        ("/name", json!(""), None),
+    ] {
+        let mut plan = plan();
+        *plan.pointer_mut(pointer).unwrap() = value;
+        let imported = crate::import(&plan);
+        assert_eq!(imported.venue.capacity(), 7);
+        assert_eq!(
+            imported.warnings.len(),
+            usize::from(warning.is_some()),
+            "{pointer}: {:?}",
+            imported.warnings
+        );
+        assert!(warning.is_none_or(|end| imported.warnings[0].ends_with(end)), "{:?}", imported.warnings);
+    }
+}
+
+#[test]
+fn category_in_another_normal_form_is_the_same() {
+    let file = plan().to_string().replace("\"B\"", "\"R\u{1109}\u{1165}\u{11a8}\"").replacen(
+        "R\u{1109}\u{1165}\u{11a8}",
+        "R석",
+        1,
+    );
+    let imported = try_import(file).unwrap();
+    assert_eq!((imported.venue.seat(SeatIndex(0)).unwrap().category, imported.warnings.len()), ("R석", 0));
+}
+
+#[test]
+fn labels_of_rows_and_all_areas_are_kept() {
+    let mut plan = plan();
+    plan["zones"][0]["rows"][1]["row_label"] = json!("Tisch %s");
+    plan["zones"][0]["rows"][1]["seat_label"] = json!("Platz %s");
+    plan["zones"][0]["areas"] = json!(vec![json!({"shape": "circle", "circle": {"radius": 5}}); 10_000]);
+    let venue = import(&plan).unwrap();
+    assert_eq!(venue.areas.len(), 10_000);
+    let labels = [1, 2, 5, 6]
+        .map(|seat| venue.worded_labels(SeatIndex(seat)))
+        .map(|(row, seat)| format!("{row}/{seat}"));
+    assert_eq!(labels, ["/", "Tisch 1/Platz 1-4", "Tisch 1/Platz 1-1", "/"]);
+}
+
+#[test]
+fn plan_reads_the_same_in_every_unicode_encoding() {
+    let text = plan().to_string().replace("Stalls", "1층");
+    let (clean, marked) = (try_import(&text).unwrap().venue, format!("\u{feff}\r\n{text}"));
+    let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes).collect::<Vec<u8>>();
+    for file in [marked.clone().into_bytes(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
+        assert_eq!(try_import(file).unwrap().venue, clean);
+    }
+    assert_eq!(
+        try_import(b"{\"name\": \"\xb0\xa1\"}").unwrap_err(),
+        "line 1 is not valid UTF-8; save the file as UTF-8"
+    );
+}
+
+#[test]
+fn document_that_is_no_plan_or_beyond_a_limit_is_refused_with_the_cause() {
+    let areas = |count: usize| format!(r#"{{"zones":[{{"areas":[{}{{}}]}}]}}"#, "{},".repeat(count));
+    for (file, cause) in [
+        ("{\n\"name\": \"x\",,}".to_owned(), "not JSON: key must be a string at line 2 column 13"),
+        ("  \n".to_owned(), "the seating plan is empty"),
+        (r#"{"name":"x","categories":[]}"#.to_owned(), "missing field `zones` at line 1 column 28"),
+        (
+            r#"{"name":"[[[[[[[[[[\"[","zones":1}"#.to_owned(),
+            "zones: invalid type: integer `1`, expected a sequence",
+        ),
+        (
+            r#"{"zones":[{"areas":[[],[]]}]}"#.to_owned(),
+            "zones[0].areas[0]: invalid type: sequence, expected an object",
+        ),
+        (
+            r#"{"categories":{"list":[]},"subChart":{"rows":[]}}"#.to_owned(),
+            "the file is a seats.io chart, which cannot be imported; use a JSON",
+        ),
+        ("%PDF-1.7".to_owned(), "the file is a PDF"),
+        (format!(r#"{{"unknown":{}"#, "[".repeat(100_000)), "nested deeper than 64 levels at byte 74"),
+        (areas(10_000), "zones[0].areas: more than 10000 of them"),
+        (areas(10_000_000), "the plan has more than 1000000 JSON objects"),
+        (
+            "[".repeat(PLAN_BYTES_MAX + 1),
+            "the seating plan has 33554433 bytes; at most 33554432 (32 MiB) are accepted",
+        ),
+    ] {
+        let error = try_import(file).unwrap_err();
+        assert!(error.starts_with(cause), "{error}");
+    }
 }

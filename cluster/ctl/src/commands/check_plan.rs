@@ -1,0 +1,105 @@
+//! `earlybirdctl check-plan`: imports a seating plan without a node, and shows what a node would make of it.
+
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path;
+
+use earlybird_engine::SeatIndex;
+use earlybird_plans::{ImportedPlan, PLAN_BYTES_MAX, SeatingHints, Venue, import_plan, seat_score};
+use serde::Serialize;
+
+use crate::failure::Failure;
+use crate::output::{Output, Row, Shown, table};
+use crate::plan_picture::draw_plan;
+
+#[derive(Serialize)]
+struct PlanSummary {
+    name: String,
+    seats: usize,
+    rows: usize,
+    zones: usize,
+    areas: usize,
+    wheelchair_places: usize,
+    categories: Vec<CategoryCount>,
+    front: String,
+    /// None if every seat is a wheelchair place.
+    best_seat: Option<String>,
+    warnings: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct CategoryCount {
+    category: String,
+    seats: usize,
+}
+
+impl Row for CategoryCount {
+    const HEADER: &'static [&'static str] = &["category", " seats"];
+
+    fn cells(&self) -> Vec<String> {
+        vec![self.category.clone(), self.seats.to_string()]
+    }
+}
+
+impl Shown for PlanSummary {
+    fn text(&self) -> String {
+        let Self { name, seats, rows, zones, areas, wheelchair_places, .. } = self;
+        let mut lines = vec![
+            format!(
+                "{name}: seats {seats}, rows {rows}, zones {zones}, areas {areas}, wheelchair places {wheelchair_places}"
+            ),
+            table(&self.categories, ""),
+            format!("front: {}", self.front),
+        ];
+        lines.extend(self.best_seat.iter().map(|seat| format!("best seat: {seat}")));
+        lines.extend(self.warnings.iter().map(|warning| format!("warning: {warning}")));
+        lines.join("\n")
+    }
+}
+
+pub(super) fn check_plan(output: Output, file: &Path, svg: Option<&Path>) -> Result<(), Failure> {
+    let refuse = |why: &dyn std::fmt::Display| Failure::failed(format!("{}: {why}", file.display()));
+    let mut bytes = Vec::new();
+    let read =
+        File::open(file).and_then(|opened| opened.take(PLAN_BYTES_MAX as u64 + 1).read_to_end(&mut bytes));
+    if read.map_err(|error| refuse(&error))? > PLAN_BYTES_MAX {
+        return Err(refuse(&"the file is larger than 32 MiB, which is the limit"));
+    }
+    let ImportedPlan { venue, front, warnings } =
+        import_plan(&bytes, &SeatingHints::default()).map_err(|error| refuse(&error))?;
+    let ranked = rank_seats(&venue);
+    if let Some(svg) = svg {
+        let written = std::fs::write(svg, draw_plan(&venue, &ranked));
+        written.map_err(|error| Failure::failed(format!("cannot write {}: {error}", svg.display())))?;
+    }
+    let layout = &venue.layout.0;
+    let mut categories: Vec<_> =
+        layout.categories.iter().map(|name| CategoryCount { category: name.to_string(), seats: 0 }).collect();
+    for place in &layout.seats {
+        categories[usize::from(place.category.0)].seats += 1;
+    }
+    let best_seat = ranked.first().and_then(|seat| venue.seat(*seat));
+    output.print(&PlanSummary {
+        name: venue.display_name.to_string(),
+        seats: venue.capacity(),
+        rows: layout.rows.len(),
+        zones: layout.zones.len(),
+        areas: venue.areas.len(),
+        wheelchair_places: venue.capacity() - ranked.len(),
+        categories,
+        front,
+        best_seat: best_seat.map(|seat| {
+            format!("{} row {} seat {}", seat.zone, seat.row, seat.label.number).trim().to_owned()
+        }),
+        warnings,
+    })
+}
+
+/// The seats that best available can choose, from best to worst.
+fn rank_seats(venue: &Venue) -> Vec<SeatIndex> {
+    let layout = &venue.layout.0;
+    let seats = (0..).zip(&layout.seats).filter(|(_, place)| !place.is_for_wheelchair);
+    let mut ranked: Vec<SeatIndex> = seats.map(|(seat, _)| SeatIndex(seat)).collect();
+    ranked.sort_by_key(|seat| seat_score(layout, *seat));
+    ranked
+}

@@ -1,0 +1,70 @@
+//! Seat lists as seating plans.
+
+use earlybird_plans::Venue;
+
+use crate::{best_seat, try_import};
+
+/// Each row as its label and its blocks of seat numbers, front first.
+fn rows(venue: &Venue) -> Vec<String> {
+    let block = |seats: &Vec<earlybird_engine::SeatIndex>| {
+        seats.iter().map(|seat| &*venue.seat_labels[seat.as_usize()].number).collect::<Vec<_>>().join(" ")
+    };
+    let rows = venue.row_labels.iter().zip(&venue.layout.0.rows);
+    rows.map(|(label, row)| {
+        format!("{label}: {}", row.blocks.iter().map(block).collect::<Vec<_>>().join(" | "))
+    })
+    .collect()
+}
+
+fn list(rows: &[(&str, &[u32])]) -> String {
+    let lines =
+        rows.iter().flat_map(|(row, seats)| seats.iter().map(move |seat| format!("Stalls,{row},{seat},R\n")));
+    format!("zone,row,seat,category\n{}", lines.collect::<String>())
+}
+
+#[test]
+fn list_without_positions_is_laid_out_by_its_numbers() {
+    let file = list(&[("1", &[1, 10, 11, 2, 3]), ("10", &[1, 3, 5]), ("2", &[5, 3, 1, 2, 4])]);
+    let venue = try_import(file).unwrap().venue;
+    assert_eq!(rows(&venue), ["1: 1 2 3 | 10 11", "2: 5 3 1 2 4", "10: 1 3 5"]);
+    assert_eq!(
+        best_seat(&try_import(list(&[("B", &[1, 2, 3]), ("A", &[1, 2, 3])])).unwrap().venue),
+        "Stalls A 2"
+    );
+}
+
+#[test]
+fn positions_of_a_list_are_kept() {
+    let venue = try_import("row;seat;x;y\nA;1;0;50\nA;2;10,5;50\nA;3;21;50\nA;4;90;50\n").unwrap().venue;
+    assert_eq!((rows(&venue), venue.seat_labels[1].x_hundredths), (vec!["A: 1 2 3 | 4".to_owned()], 10_50));
+}
+
+#[test]
+fn other_spellings_of_a_name_are_the_same_zone_and_category() {
+    let imported =
+        try_import("[Seats]\n구역,열,좌석,등급\nStalls,A,1,VIP\nstalls ,a,2,vip\nSTALLS,A,2,Vip\n").unwrap();
+    let layout = &imported.venue.layout.0;
+    assert_eq!((layout.zones.len(), layout.rows.len(), layout.categories.len()), (1, 1, 1));
+    assert!(imported.warnings[0].ends_with("(1): \"Stalls A 2\""), "{:?}", imported.warnings);
+}
+
+#[test]
+fn fault_of_a_list_names_its_line() {
+    let error = try_import(format!("row,seat\nA,1\nA,{}\n", "9".repeat(201))).unwrap_err();
+    assert_eq!(error, "line 3: the seat has 201 bytes; at most 200 are accepted");
+    assert!(
+        try_import("seats!").unwrap_err().starts_with("the file is not JSON, so it is read as a seat list: ")
+    );
+}
+
+#[test]
+fn leftovers_of_exports_are_read_or_named() {
+    let imported = try_import("zone,row,seat\nBox,1.0,2.0\nBox,1,１\nBox.,1,1\n").unwrap();
+    assert_eq!(rows(&imported.venue), ["1: １ 2", "1: 1"]);
+    assert!(imported.warnings[1].ends_with("(1): \"Box\" and \"Box.\""), "{:?}", imported.warnings);
+    assert_eq!(
+        try_import("row,seat\nA,#REF!\n").unwrap_err(),
+        "line 2: the seat is the spreadsheet error #REF!"
+    );
+    assert!(try_import("// hall\n{}").unwrap_err().starts_with("not JSON: expected value at line 1"));
+}
