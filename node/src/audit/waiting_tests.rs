@@ -1,6 +1,6 @@
 //! I6, I7, I8.
 
-use earlybird_engine::{Event, SeatIndex};
+use earlybird_engine::{Event, SeatIndex, Settings, Terms, Timestamp};
 
 use super::script_for_tests::*;
 use crate::audit::rule::Rule;
@@ -24,6 +24,31 @@ fn who_has_enough_is_passed_over_and_keeps_the_place() {
     let offer = script.offered("ben", 1);
     script.entry([released(3), offer]);
     script.assert_violates(Rule::NobodyPassedOver, 1, "offered to ben, who has 2 seats already");
+}
+
+#[test]
+fn offers_end_with_the_last_phase_and_are_due_when_it_reopens() {
+    let close_at = |revision, closes_at| {
+        let mut settings = Settings::clone(&settings());
+        settings.phases[0].closes_at = Timestamp(closes_at);
+        let terms = Terms { revision, display_name: "Carmen".into(), start_time: None, settings };
+        Event::TermsChanged { terms: Box::new(terms) }
+    };
+    let closed = || {
+        let mut script = Script::new();
+        script.hold("ann", &[1]).join("ben", 1).entry([close_at(1, BEGINNING)]);
+        script
+    };
+    let mut script = closed();
+    let offer = script.offered("ben", 1);
+    script.entry([released(1), offer]);
+    script.assert_violates(Rule::NobodyPassedOver, 1, "offered after the last phase has closed");
+
+    let mut script = closed();
+    script.entry([released(1)]).entry([close_at(2, BEGINNING + 1)]);
+    let found = violations(script.replay());
+    let is_passed_over = |line: &String| line.contains("entry 5: seat 1 is free and not offered to ben");
+    assert!(found.iter().flat_map(|(_, lines)| lines).any(is_passed_over), "{found:?}");
 }
 
 #[test]

@@ -232,12 +232,28 @@ async fn a_buyer_who_still_holds_a_seat_keeps_the_name() {
 /// Nobody knows that it is over.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_keeps_the_name_where_a_performance_has_no_start_time() {
+    let (_simulator, config) = provider().await;
     let house = House::new();
-    let (node, shard) = house.start(&Config::default()).await;
+    let (node, shard) = house.start(&config).await;
     held(shard.submit_and_wait(hold(1, "ben", 1), None).await);
+    let payment = Action::BeginPayment {
+        buyer: BuyerId::from(GUEST),
+        hold: held(shard.submit_and_wait(hold(2, GUEST, 2), None).await),
+        tickets: Box::default(),
+        amount_minor: 1_000,
+        payment_key: "key".into(),
+        coupon: None,
+    };
+    shard.submit_and_wait(command(3, payment), None).await.expect("the payment begins");
+    assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
     let join = Action::JoinWaitlist { buyer: BuyerId::from(GUEST), grade: None, seat: SeatIndex(1) };
-    shard.submit_and_wait(command(2, join), None).await.expect("the guest queues");
+    shard.submit_and_wait(command(4, join), None).await.expect("the guest queues");
     assert_eq!(erase(&node, 1).await.state, JobState::Failed);
+    assert_eq!(
+        shard.read_state(|state| state.waiter_count(SeatIndex(1))),
+        1,
+        "a refused erasure ends no entry"
+    );
     node.drain().await;
 }
 

@@ -18,6 +18,7 @@ struct Order {
     charged_minor: i64,
     settled_minor: i64,
     is_reverted: bool,
+    is_deposit_cancelled: bool,
     /// Where no provider is asked.
     settle_by: Option<Timestamp>,
 }
@@ -71,6 +72,11 @@ impl Audit {
         self.sells_late = matches!(entry.events.last(), Some(Event::LateSold { .. }));
         for event in &entry.events {
             self.event(entry.at, event, settings);
+        }
+        if entry.form >= Form::V9 && settings.phases.iter().all(|phase| phase.closes_at <= entry.at) {
+            let is_offer = |event: &Event| matches!(event, Event::Offered { .. });
+            assert!(!entry.events.iter().any(is_offer), "I7: no offer after the last phase");
+            return;
         }
         for (seat, buyer) in &self.queue {
             let eligible = !self.claims.contains_key(seat) && self.is_eligible(buyer, settings);
@@ -185,6 +191,7 @@ impl Audit {
                     charged_minor: *amount_minor,
                     settled_minor: 0,
                     is_reverted: false,
+                    is_deposit_cancelled: false,
                     settle_by: None,
                 };
                 assert!(self.orders.insert(*order, record).is_none());
@@ -213,17 +220,23 @@ impl Audit {
                 let ttl = settings.deposit_ttl_ms.expect("it takes virtual accounts");
                 assert!(*deadline <= at.plus(ttl), "a deposit is awaited for so long and no longer");
             }
+            Event::DepositCancelled { order, .. } => {
+                let order = self.orders.get_mut(order).expect("it has begun");
+                assert!(self.paying.contains(&order.hold), "only a payment under way is cancelled");
+                order.is_deposit_cancelled = true;
+            }
             Event::SettlementAwaited { order, deadline } => {
                 let record = self.orders.get_mut(order).expect("it has just begun");
                 assert!(*deadline >= self.holds[&record.hold].deadline, "its seats are bound until then");
                 record.settle_by = Some(*deadline);
             }
             Event::PaymentDeclined { order, freed, reason } => {
-                let Order { hold, settle_by, .. } = self.orders[order];
+                let Order { hold, settle_by, is_deposit_cancelled, .. } = self.orders[order];
                 let is_due = settle_by.is_some_and(|settle_by| settle_by <= at);
                 assert!(is_due || &**reason != "NOT_SETTLED", "nobody is declined for it before");
                 self.paying.remove(&hold);
-                let is_over = hold_time >= self.holds[&hold].deadline || self.cancelled;
+                let is_over =
+                    hold_time >= self.holds[&hold].deadline || self.cancelled || is_deposit_cancelled;
                 assert_eq!(*freed, is_over, "I5: the time that is left stays");
                 if *freed {
                     self.free_hold(hold);

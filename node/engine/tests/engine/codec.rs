@@ -40,7 +40,10 @@ fn random_state(seed: u64) -> State {
 
 #[test]
 fn refuses_other_forms_and_more_or_fewer_bytes() {
-    let bytes = encode_snapshot(&busy_state().snapshot());
+    // Without an extension, because the body before an extension is a whole snapshot, too.
+    let has_only_body = |bytes: &Vec<u8>| decode_snapshot(&[&[8], &bytes[1..]].concat()).is_ok();
+    let mut snapshots = (0..).map(|seed| encode_snapshot(&random_state(seed).snapshot()));
+    let bytes = snapshots.find(|bytes| bytes.len() > 1_000 && has_only_body(bytes)).unwrap();
     assert_eq!(decode_snapshot(&[]), Err(CodecError::Empty));
     assert_eq!(decode_snapshot(&[99, 0]), Err(CodecError::UnknownForm(99)));
     assert_eq!(decode_entry(&[0]), Err(CodecError::UnknownForm(0)));

@@ -85,7 +85,7 @@ pub(crate) fn settings(random: &mut StdRng, layout: &Layout) -> Settings {
             waitlist_open: random.random_bool(0.5),
             ..general(OPENS + 100, OPENS + 3_000)
         };
-        vec![presale, general(OPENS + 3_500, OPENS + random.random_range(10_000..40_000))]
+        vec![presale, general(OPENS + 3_500, OPENS + random.random_range(4_000..20_000))]
     };
     let prices = layout.categories.iter().map(|_| random.random_range(0..5) * 777);
     let price_minor_by_category = prices.collect();
@@ -220,7 +220,9 @@ fn terms(random: &mut StdRng, model: &Model) -> Terms {
     let (old, other) = (&model.settings, settings(random, &model.layout));
     let Limits { request_memory_ms, requests_remembered_max, over_time, .. } = old.limits;
     let limits = Limits { request_memory_ms, requests_remembered_max, over_time, ..other.limits };
-    let phases = if random.random_bool(0.1) { other.phases } else { old.phases.clone() };
+    let has_end = old.phases.iter().all(|phase| phase.closes_at.0 < u64::MAX);
+    let phases =
+        if random.random_bool(if has_end { 0.3 } else { 0.1 }) { other.phases } else { old.phases.clone() };
     let settings = Settings { phases, limits, returns: old.returns, ..other };
     let revision = model.revision + u64::from(random.random_bool(0.95));
     let start_time = random.random_bool(0.3).then(|| Timestamp(OPENS + random.random_range(1_000..15_000)));
@@ -241,7 +243,11 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
     if random.random_bool(if model.holds_accepted > 0 { 0.001 } else { 0.002 }) {
         return Action::DeletePerformance;
     }
-    if random.random_bool(0.005) {
+    // More often once an offer was withheld, so that sales reopen.
+    let is_withheld = |(seat, buyer): &(SeatIndex, BuyerId)| {
+        model.seats[seat.as_usize()] == Seat::Free && model.room(buyer, 1).is_ok()
+    };
+    if random.random_bool(0.005) || (random.random_bool(0.05) && model.queue.iter().any(is_withheld)) {
         return Action::ChangeTerms { terms: Box::new(terms(random, model)) };
     }
     let buyer = buyers.choose(random).expect("there are buyers").clone();
@@ -250,7 +256,7 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
         1 => Some(Grade("silver".into())),
         _ => None,
     };
-    match random.random_range(0..108) {
+    match random.random_range(0..110) {
         0..16 => {
             let count = random.random_range(1..=3);
             Action::Hold { buyer, grade, seats: some_seats(random, model, |seat| seat == Seat::Free, count) }
@@ -347,8 +353,14 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
             let order = some_order(random, model, OrderStateName::Paid);
             Action::RevertDeposit { order, note: "recalled".into() }
         }
+        108 | 109 => {
+            let order = some_order(random, model, OrderStateName::Paying);
+            let owner = model.order_of(order).map_or(buyer.clone(), |order| order.buyer.clone());
+            let buyer = [None, Some(owner), Some(buyer)].choose(random).cloned().flatten();
+            Action::CancelDeposit { buyer, order, note: "changed my mind".into() }
+        }
         // Late, or the rest of the history says little.
-        107 if model.sequence > 250 && random.random_bool(0.5) => Action::CancelPerformance,
+        107 if model.sequence > 250 && random.random_bool(0.65) => Action::CancelPerformance,
         _ => {
             let count = random.random_range(1..=3);
             Action::Unblock { seats: some_seats(random, model, |seat| seat == Seat::Blocked, count) }

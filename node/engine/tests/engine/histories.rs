@@ -28,6 +28,9 @@ const CANCELLED_WORLDS_MIN: u64 = 200;
 /// Nothing happens in a world after that.
 const DELETED_WORLDS_MIN: u64 = 5;
 
+/// For cases that need several rare steps in a row.
+const RARE_CASES_MIN: u64 = 10;
+
 /// How often each kind of command was sent and accepted, and each kind of event happened.
 #[derive(Default)]
 struct Tally {
@@ -37,6 +40,9 @@ struct Tally {
     replays: u64,
     /// Waiters who were passed over by an offer, since they had all seats that they may have.
     passed_over: u64,
+    /// Entries that made no offer because the sale was over, and changes of terms that then made one.
+    withheld: u64,
+    reopened: u64,
 }
 
 #[test]
@@ -60,15 +66,21 @@ fn engine_model_and_audit_agree() {
     }
     println!("events: {:?}\nrejections: {:?}", tally.events, tally.rejections);
     if commands >= COMMANDS_DEFAULT {
-        assert_eq!(tally.events.len(), 26, "some kind of event never happened");
+        assert_eq!(tally.events.len(), 27, "some kind of event never happened");
         let is_rare = |(kind, count): &(&&str, &u64)| match **kind {
             "performance_cancelled" => **count < CANCELLED_WORLDS_MIN,
             "performance_deleted" => **count < DELETED_WORLDS_MIN,
+            "deposit_cancelled" => **count < RARE_CASES_MIN,
             _ => **count < EVENTS_OF_EACH_KIND_MIN,
         };
         let rare: Vec<_> = tally.events.iter().filter(is_rare).collect();
         assert!(rare.is_empty(), "too rare: {rare:?}");
         assert!(tally.passed_over > EVENTS_OF_EACH_KIND_MIN, "I7 was tried {} times", tally.passed_over);
+        let Tally { withheld, reopened, .. } = tally;
+        assert!(
+            withheld.min(reopened) >= RARE_CASES_MIN,
+            "{withheld} offers withheld, {reopened} sales reopened"
+        );
         assert!(tally.replays > EVENTS_OF_EACH_KIND_MIN, "I8 was tried {} times", tally.replays);
         // All but AmountOverflow, which small prices cannot reach: `begin_payment` has a test of it.
         assert_eq!(tally.rejections.len(), 55, "some rejection never happened");
@@ -152,11 +164,15 @@ impl World {
             Ok(Decision::Commit(entry)) => Luck::of(&entry.events),
             _ => Luck::default(),
         };
+        let was_over = self.model.is_sale_over(self.now);
         let expected = self.model.handle(self.now, &command);
         match decision {
             Err(rejection) => {
                 assert_eq!(Err(&rejection), expected.as_ref(), "{command:?}");
                 *tally.rejections.entry(reason(&rejection)).or_default() += 1;
+            }
+            Ok(Decision::Replay(Answer::Done)) if self.model.is_cancelled_already(&command.action) => {
+                assert_eq!(Ok(Outcome::Replay(Answer::Done)), expected, "{command:?}");
             }
             Ok(Decision::Replay(answer)) => {
                 let is_payment = matches!(answer, Answer::PaymentBegun { .. });
@@ -170,6 +186,10 @@ impl World {
             }
             Ok(Decision::Commit(entry)) => {
                 counted.1 += 1;
+                tally.withheld +=
+                    u64::from(entry.extension.as_ref().is_some_and(|extension| extension.withholds_offers));
+                tally.reopened +=
+                    u64::from(was_over && matches!(entry.events.last(), Some(Event::Offered { .. })));
                 let answer = self.commit(&entry);
                 assert_eq!(Ok(Outcome::New(answer)), expected, "{command:?}");
                 for event in &entry.events {

@@ -51,6 +51,7 @@ pub(crate) struct Order {
     pub(crate) fees_minor: i64,
     pub(crate) coupon: Option<CouponUse>,
     pub(crate) deposit_deadline: Option<Timestamp>,
+    pub(crate) is_deposit_cancelled: bool,
     /// Where no provider is asked.
     pub(crate) settle_by: Option<Timestamp>,
     pub(crate) captured_late: bool,
@@ -144,6 +145,9 @@ impl Model {
             return if same { Ok(Outcome::Replay(answer.clone())) } else { Err(Rejection::RequestIdReused) };
         }
         self.check_shape(&command.action)?;
+        if self.is_cancelled_already(&command.action) {
+            return Ok(Outcome::Replay(Answer::Done));
+        }
         let answer = match self.act(now, &command.action) {
             Err(Rejection::HoldNotFound) if command.request.is_some() => {
                 let answer = self.paid_before(&command.action);
@@ -236,6 +240,11 @@ impl Model {
     pub(crate) fn hold_time(&self, now: Timestamp) -> Timestamp {
         let waits_since = self.pause.as_ref().filter(|pause| pause.holds_wait).map(|pause| pause.since);
         waits_since.unwrap_or(now)
+    }
+
+    /// Whether offers have ended.
+    pub(crate) fn is_sale_over(&self, now: Timestamp) -> bool {
+        self.form >= Form::V9 && self.settings.phases.iter().all(|phase| phase.closes_at <= now)
     }
 
     pub(crate) fn phase(&self, now: Timestamp, grade: Option<&Grade>) -> Result<SalePhase, Rejection> {
@@ -448,6 +457,9 @@ impl Model {
 
     /// Offers each of these free seats to the first who waits for it and may have it.
     pub(crate) fn offer(&mut self, now: Timestamp, candidates: Vec<SeatIndex>) {
+        if self.is_sale_over(now) {
+            return;
+        }
         let max = self.settings.limits.seats_per_buyer_max as usize;
         for seat in candidates {
             let first =

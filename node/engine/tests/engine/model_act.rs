@@ -4,8 +4,17 @@ use std::sync::Arc;
 
 use earlybird_engine::*;
 
-use crate::model::{Model, Seat};
+use crate::model::{Hold, Model, Seat};
 use crate::model_best;
+
+/// The answer to an extension, when the time of holds has stood still for `waited`.
+fn extended(hold: &Hold, form: Form, waited: Millis) -> Answer {
+    let Hold { id: hold, seats, deadline, is_offer, .. } = hold.clone();
+    if form < Form::V9 {
+        return Answer::Extended { hold, seats, deadline };
+    }
+    Answer::ExtendedUntil { hold, seats, expires_at: deadline.plus(waited), is_offer }
+}
 
 impl Model {
     pub(crate) fn act(&mut self, now: Timestamp, action: &Action) -> Result<Answer, Rejection> {
@@ -25,6 +34,7 @@ impl Model {
                 Ok(Answer::Released { hold: *hold })
             }
             Action::ExpireHold { hold } => self.expire(now, *hold),
+            Action::RenewOffer { .. } if self.is_sale_over(now) => Err(Rejection::NotDue),
             Action::RenewOffer { hold } => self.renew(now, *hold),
             Action::BeginPayment { buyer, hold, tickets, amount_minor, coupon, .. } => {
                 self.begin_payment(now, buyer, *hold, tickets, (*amount_minor, coupon.as_ref()))
@@ -43,6 +53,7 @@ impl Model {
                 Ok(answer)
             }
             Action::AwaitDeposit { order, deadline } => self.await_deposit(now, *order, *deadline),
+            Action::CancelDeposit { buyer, order, .. } => self.cancel_deposit(buyer.as_ref(), *order),
             Action::CaptureLate { order, has_coupon, starts_at, .. } => {
                 let has_begun = starts_at.is_some_and(|starts_at| starts_at <= now);
                 self.capture_late(now, *order, *has_coupon, has_begun)
@@ -196,7 +207,7 @@ impl Model {
     fn extend(&mut self, now: Timestamp, buyer: &BuyerId, hold: HoldId) -> Result<Answer, Rejection> {
         let limits = self.settings.limits;
         let at = self.usable(now, buyer, hold)?;
-        let now = self.hold_time(now);
+        let (waited, now) = (now.since(self.hold_time(now)), self.hold_time(now));
         let hold = &mut self.holds[at];
         let max = u64::from(limits.hold_extensions_max);
         if u64::from(hold.extensions) >= max {
@@ -211,7 +222,7 @@ impl Model {
         }
         hold.deadline = deadline;
         hold.extensions += 1;
-        Ok(Answer::Extended { hold: hold.id, seats: hold.seats.clone(), deadline })
+        Ok(extended(hold, self.form, waited))
     }
 
     fn expire(&mut self, now: Timestamp, hold: HoldId) -> Result<Answer, Rejection> {
@@ -232,6 +243,7 @@ impl Model {
     }
 
     fn renew(&mut self, now: Timestamp, hold: HoldId) -> Result<Answer, Rejection> {
+        let waited = now.since(self.hold_time(now));
         let (limits, now) = (self.settings.limits, self.hold_time(now));
         let hold = self.holds.iter_mut().find(|other| other.id == hold).ok_or(Rejection::HoldNotFound)?;
         if let Some(order) = hold.order {
@@ -243,7 +255,7 @@ impl Model {
         }
         hold.deadline = deadline;
         hold.extensions += 1;
-        Ok(Answer::Extended { hold: hold.id, seats: hold.seats.clone(), deadline })
+        Ok(extended(hold, self.form, waited))
     }
 
     fn join(

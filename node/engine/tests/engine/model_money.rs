@@ -63,6 +63,7 @@ impl Model {
             fees_minor: 0,
             coupon: coupon.map(|coupon| coupon.applied.clone()),
             deposit_deadline: None,
+            is_deposit_cancelled: false,
             settle_by: None,
             captured_late: false,
             accounts_given: 0,
@@ -131,6 +132,34 @@ impl Model {
         Ok(Answer::Done)
     }
 
+    pub(crate) fn is_cancelled_already(&self, action: &Action) -> bool {
+        let Action::CancelDeposit { buyer, order, .. } = action else { return false };
+        self.order_of(*order).is_ok_and(|order| {
+            order.is_deposit_cancelled
+                && matches!(order.state, OrderStateName::Paying | OrderStateName::Declined)
+                && buyer.as_ref().is_none_or(|buyer| *buyer == order.buyer)
+        })
+    }
+
+    pub(crate) fn cancel_deposit(
+        &mut self,
+        buyer: Option<&BuyerId>,
+        id: OrderId,
+    ) -> Result<Answer, Rejection> {
+        let order = self.order_of(id)?;
+        if buyer.is_some_and(|buyer| *buyer != order.buyer) {
+            return Err(Rejection::NotHolder);
+        }
+        if order.state != OrderStateName::Paying || order.deposit_deadline.is_none() {
+            return Err(Rejection::OrderState(order.state));
+        }
+        if self.form < Form::V9 {
+            return Err(Rejection::OlderNodes);
+        }
+        self.order_in(id, OrderStateName::Paying)?.is_deposit_cancelled = true;
+        Ok(Answer::Done)
+    }
+
     pub(crate) fn confirm(&mut self, now: Timestamp, id: OrderId) -> Result<Answer, Rejection> {
         let hold = self.order_in(id, OrderStateName::Paying)?.hold;
         self.holds.retain(|other| other.id != hold);
@@ -156,10 +185,10 @@ impl Model {
         order.state = OrderStateName::Declined;
         order.decline_reason = Some(reason.into());
         order.declined_at = Some(now);
-        let hold = order.hold;
+        let (hold, is_cancelled) = (order.hold, order.is_deposit_cancelled);
         let at = self.holds.iter().position(|other| other.id == hold).expect("it is being paid");
         self.holds[at].order = None;
-        if self.hold_time(now) >= self.holds[at].deadline || self.cancelled_at.is_some() {
+        if self.hold_time(now) >= self.holds[at].deadline || self.cancelled_at.is_some() || is_cancelled {
             self.end_unpaid_hold(now, at);
         }
         Ok(Answer::Done)

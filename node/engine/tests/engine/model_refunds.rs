@@ -35,6 +35,9 @@ impl Model {
             order.accounts_given += u32::from(self.form >= Form::V4);
             return Ok(Answer::RefundBegun { refund, order: id, amount_minor });
         }
+        if let Some(deadline) = order.deposit_deadline.filter(|_| order.state == OrderStateName::Paying) {
+            return Err(Rejection::DepositAwaited { deadline });
+        }
         if order.state != OrderStateName::Paid {
             return Err(Rejection::OrderState(order.state));
         }

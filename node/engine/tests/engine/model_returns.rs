@@ -39,6 +39,9 @@ impl Model {
 
     /// Each of these free seats goes to one who waits for any seat of its category, if one of them may have it.
     pub(crate) fn draw(&mut self, now: Timestamp, seats: Vec<SeatIndex>, former: Option<&BuyerId>) {
+        if self.is_sale_over(now) {
+            return;
+        }
         let layout = self.layout.clone();
         let category = |seat: SeatIndex| layout.seats[seat.as_usize()].category;
         let before = self.queue.clone();

@@ -166,7 +166,12 @@ fn table() -> Vec<(Rejection, Reason, Code, Metadata)> {
         (Rejection::PerformanceDeleted, Reason::PerformanceNotFound, NotFound, &[]),
         (Rejection::PerformanceInUse, Reason::PerformanceInUse, FailedPrecondition, &[]),
         (Rejection::VirtualAccountNotAllowed, Reason::Internal, Internal, &[]),
-        (Rejection::DepositAwaited { deadline: Timestamp(1) }, Reason::Internal, Internal, &[]),
+        (
+            Rejection::DepositAwaited { deadline: Timestamp(1) },
+            Reason::OrderState,
+            FailedPrecondition,
+            &[("state", "PAYING")],
+        ),
         (
             limit(LimitKind::PaymentAttempts),
             Reason::LimitReached,

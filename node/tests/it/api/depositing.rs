@@ -103,13 +103,13 @@ impl Shop {
     }
 
     /// Bob queues for a seat.
-    async fn bob_waits_for(&self, seat: u32) {
+    pub(super) async fn bob_waits_for(&self, seat: u32) {
         let join = v1::JoinWaitlistRequest { performance: WITH_DEPOSITS.into(), ..join_request("bob", seat) };
         self.house.waitlist.clone().join_waitlist(join).await.expect("it is taken");
     }
 
     /// Bob is offered the seat.
-    async fn until_bob_has(&self, seat: u32) {
+    pub(super) async fn until_bob_has(&self, seat: u32) {
         let list = v1::ListHoldsRequest { parent: WITH_DEPOSITS.into(), buyer_id: "bob".into() };
         eventually("bob is offered the seat", async || {
             let holds = self.house.seating.clone().list_holds(list.clone()).await.ok()?.into_inner().holds;
