@@ -478,8 +478,8 @@ pub struct SalePhase {
     /// First moment of the window.
     #[prost(message, optional, tag = "3")]
     pub open_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// First moment after the window. While it is the same as `start_time`, it follows when that changes, and so does the `open_time` of a
-    /// phase that opens at the same moment.
+    /// First moment after the window. While it is the same as `start_time`, it follows when that changes, and later phases move by the
+    /// same span.
     #[prost(message, optional, tag = "4")]
     pub close_time: ::core::option::Option<::prost_types::Timestamp>,
     /// Whether buyers may join waitlists in this window.
