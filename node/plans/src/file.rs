@@ -7,9 +7,10 @@ use crate::error::PlanError;
 use crate::json::read_json;
 use crate::plan::Plan;
 use crate::seat_list::read_seat_list;
+use crate::warnings::Warnings;
 
 /// Reads a JSON plan, or a seat list as CSV or xlsx. The size is checked first.
-pub(crate) fn read_plan(file: &[u8]) -> Result<Plan, PlanError> {
+pub(crate) fn read_plan(file: &[u8], warnings: &mut Warnings) -> Result<Plan, PlanError> {
     if file.len() > PLAN_BYTES_MAX {
         return Err(PlanError::document(format!(
             "the seating plan has {} bytes; at most {PLAN_BYTES_MAX} (32 MiB) are accepted",
@@ -35,6 +36,6 @@ pub(crate) fn read_plan(file: &[u8]) -> Result<Plan, PlanError> {
             read_json(&decode_text(file).map_err(|error| PlanError::document(error.to_string()))?)
         }
         (Some(b'<'), Some(b'?' | b'!' | b's' | b'h')) => Err(PlanError::unsupported("XML, SVG or HTML")),
-        _ => read_seat_list(file),
+        _ => read_seat_list(file, warnings),
     }
 }

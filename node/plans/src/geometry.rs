@@ -100,7 +100,7 @@ impl Rectangle {
     }
 
     /// How far a point is outside the rectangle, along each axis.
-    pub(crate) fn offset_of(self, Point { x, y }: Point) -> Point {
+    fn offset_of(self, Point { x, y }: Point) -> Point {
         Point {
             x: (self.left - x).max(x - self.right).max(0.0),
             y: (self.top - y).max(y - self.bottom).max(0.0),

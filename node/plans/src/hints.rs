@@ -1,4 +1,4 @@
-//! What an operator can say about a hall, so that the import need not guess it. Format 9 stores these messages.
+//! Facts about a hall that an operator names, so that the import need not guess them. Format 9 stores these messages.
 
 use prost::{Message, Oneof};
 

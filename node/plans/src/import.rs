@@ -43,9 +43,9 @@ pub struct ImportedPlan {
 /// # Errors
 /// The first field that is wrong, by its path.
 pub fn import_plan(file: &[u8], named: &SeatingHints) -> Result<ImportedPlan, PlanError> {
-    let plan = read_plan(file)?;
-    check_label("name", &plan.name)?;
     let mut importer = Importer::default();
+    let plan = read_plan(file, &mut importer.warnings)?;
+    check_label("name", &plan.name)?;
     importer.declare_categories(&plan)?;
     for (index, zone) in plan.zones.iter().enumerate() {
         importer.add_zone(&format!("zones[{index}]"), zone)?;
@@ -58,7 +58,7 @@ pub fn import_plan(file: &[u8], named: &SeatingHints) -> Result<ImportedPlan, Pl
     let hints = check_hints(&venue, merge_hints(&plan, named)?)?;
     let front = find_front(&venue, hints.front.as_ref())?;
     let mut layout = Layout::clone(&venue.layout.0);
-    rank_seats(&mut layout, &venue.points(), &front);
+    rank_seats(&mut layout, &venue, &front);
     sort_rows(&mut layout, &mut venue.row_labels);
     mark_wheelchair_places(&mut layout, &venue.row_labels, &hints.wheelchair_categories);
     venue.layout = layout.into();

@@ -21,6 +21,7 @@ mod name_index;
 mod plan;
 mod ranking;
 mod seat_list;
+mod tiers;
 mod unlabelled_front;
 mod venue;
 mod warnings;

@@ -11,6 +11,7 @@ use crate::front::{Front, find_front};
 use crate::geometry::{Rectangle, hundredths, mean_point};
 use crate::hints::SeatingHints;
 use crate::plan::Point;
+use crate::tiers::place_tiers;
 use crate::venue::Venue;
 use crate::wheelchairs::mark_wheelchair_places;
 
@@ -54,23 +55,24 @@ pub fn check_hints(venue: &Venue, mut hints: SeatingHints) -> Result<SeatingHint
 pub fn apply_hints(venue: &Venue, hints: &SeatingHints) -> Result<Layout, PlanError> {
     let mut layout = Layout::clone(&venue.layout.0);
     if hints.front != venue.hints().front {
-        rank_seats(&mut layout, &venue.points(), &find_front(venue, hints.front.as_ref())?);
+        rank_seats(&mut layout, venue, &find_front(venue, hints.front.as_ref())?);
     }
     mark_wheelchair_places(&mut layout, &venue.row_labels, &hints.wheelchair_categories);
     Ok(layout)
 }
 
 /// Sets the distances of a layout. A row gets that of its nearest seat, and each seat the rest of its score.
-pub(crate) fn rank_seats(layout: &mut Layout, points: &[Point], front: &Front) {
-    let (front, axis) = (front.bounds, find_axis(front.bounds, points));
+pub(crate) fn rank_seats(layout: &mut Layout, venue: &Venue, front: &Front) {
+    let points = place_tiers(venue, Some(front.bounds));
+    let (front, axis) = (front.bounds, find_axis(front.bounds, &points));
     for row in &mut layout.rows {
         let seats = || row.blocks.iter().flatten().map(|seat| (seat.as_usize(), points[seat.as_usize()]));
         let nearest = seats().map(|(_, point)| front.distance_to(point)).fold(f64::MAX, f64::min);
         for (seat, point) in seats() {
-            let offset = front.offset_of(point);
-            // Around a pitch, each stand has the centre line that crosses it.
-            let along = axis.unwrap_or(if offset.y >= offset.x { DOWN } else { RIGHT });
             let (x, y) = (point.x - front.centre().x, point.y - front.centre().y);
+            // Around a pitch, each stand has the centre line that crosses it.
+            let is_above_or_below = y.abs() - front.height() / 2.0 >= x.abs() - front.width() / 2.0;
+            let along = axis.unwrap_or(if is_above_or_below { DOWN } else { RIGHT });
             let off_axis = (x * along.y - y * along.x).abs();
             layout.seats[seat].centre_distance = hundredths(front.distance_to(point) - nearest + off_axis);
         }

@@ -2,7 +2,7 @@
 //!
 //! Without positions, zones stand one below the other, rows are centred, and a missing seat number is a gap.
 
-use earlybird_tables::ListedSeat;
+use earlybird_tables::{ListedSeat, SeatList};
 
 use crate::bounds::{SEATS_MAX, find_label_fault, is_in_range};
 use crate::error::PlanError;
@@ -10,17 +10,23 @@ use crate::fields::{Label, List};
 use crate::name_index::NameIndex;
 use crate::plan::{Category, Plan, Point, Row, Seat, Zone};
 use crate::unlabelled_front::row_ordinal;
+use crate::warnings::{Warning, Warnings};
 
 /// Distances in units of the plan.
 const SEAT_GAP: f64 = 25.0;
 const ROW_GAP: f64 = 30.0;
 const ZONE_GAP: f64 = 30.0;
 
-pub(crate) fn read_seat_list(file: &[u8]) -> Result<Plan, PlanError> {
-    let mut seats = earlybird_tables::read_seat_list(file, SEATS_MAX).map_err(|error| {
-        PlanError::document(format!("the file is not JSON, so it is read as a seat list: {error}"))
-    })?;
+pub(crate) fn read_seat_list(file: &[u8], warnings: &mut Warnings) -> Result<Plan, PlanError> {
+    let SeatList { mut seats, ignored_columns } =
+        earlybird_tables::read_seat_list(file, SEATS_MAX).map_err(|error| {
+            PlanError::document(format!("the file is not JSON, so it is read as a seat list: {error}"))
+        })?;
     seats.iter().try_for_each(check_seat)?;
+    for heading in ignored_columns {
+        warnings.add(Warning::IgnoredColumn, || format!("{heading:?}"));
+    }
+    warn_of_doubtful_seats(&seats, warnings);
     for label in seats.iter_mut().flat_map(|seat| [&mut seat.row, &mut seat.seat]) {
         // Some programs export a column of whole numbers as 1.0, 2.0, ….
         if label.strip_suffix(".0").is_some_and(|whole| whole.parse::<u32>().is_ok()) {
@@ -59,14 +65,26 @@ fn check_seat(seat: &ListedSeat) -> Result<(), PlanError> {
     {
         find_label_fault(&Label::from(text.as_str()))
             .map_err(|fault| refuse(format!("the {column} {fault}")))?;
-        if text == "#N/A" || (text.starts_with('#') && text.ends_with(['!', '?'])) {
-            return Err(refuse(format!("the {column} is the spreadsheet error {text}")));
-        }
     }
     if seat.position.is_some_and(|(x, y)| !is_in_range(Point { x, y })) {
         return Err(refuse("x and y must be between -1000000 and 1000000".to_owned()));
     }
     Ok(())
+}
+
+fn warn_of_doubtful_seats(seats: &[ListedSeat], warnings: &mut Warnings) {
+    let has_zones = seats.iter().any(|seat| !seat.zone.is_empty());
+    for seat in seats {
+        if has_zones && seat.zone.is_empty() {
+            warnings.add(Warning::NoZone, || format!("line {}", seat.line));
+        }
+        let number = |text: &str| text.trim().parse::<u32>().ok();
+        let ends =
+            seat.seat.split_once(['-', '–', '~']).and_then(|(first, last)| number(first).zip(number(last)));
+        if ends.is_some_and(|(first, last)| first < last) {
+            warnings.add(Warning::SeatRange, || format!("line {}", seat.line));
+        }
+    }
 }
 
 /// Groups in the order in which their names first occur, in any spelling.

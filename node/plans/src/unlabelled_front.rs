@@ -5,6 +5,7 @@ use earlybird_text::names::{Matching, comparison_key};
 
 use crate::geometry::{Rectangle, distance, lower_median, mean_point};
 use crate::plan::Point;
+use crate::tiers::place_tiers;
 use crate::venue::Venue;
 
 /// An empty middle is a pitch only if each side is as long as this many seats, and this share of the hall. Aisles and
@@ -14,7 +15,7 @@ const PITCH_SHARE_MIN: f64 = 0.2;
 
 /// Returns the front and words for it.
 pub(crate) fn guess_front(venue: &Venue) -> (Rectangle, &'static str) {
-    let points = venue.points();
+    let points = place_tiers(venue, None);
     let hall = Rectangle::around(points.iter().copied());
     let steps = find_row_steps(venue, &points);
     let agreement = |front: Rectangle| {

@@ -7,6 +7,9 @@ const LISTED_MAX: usize = 100;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Warning {
+    IgnoredColumn,
+    NoZone,
+    SeatRange,
     RepeatedGuid,
     RepeatedLabel,
     NoCategory,
@@ -19,6 +22,11 @@ pub(crate) enum Warning {
 impl Warning {
     fn describe(self) -> &'static str {
         match self {
+            Self::IgnoredColumn => "columns that are not read",
+            Self::NoZone => "seats without a zone, although others have one",
+            Self::SeatRange => {
+                "seat numbers that look like ranges; each is one seat, so write one line for each seat"
+            }
             Self::RepeatedGuid => "repeated seat_guid; each seat is imported",
             Self::RepeatedLabel => "seats with the same zone, row and number; their tickets look alike",
             Self::NoCategory => {

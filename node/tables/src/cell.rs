@@ -29,6 +29,7 @@ impl Cell {
             text if text.len() > CELL_BYTES_MAX => {
                 Self::Unusable(format!("is longer than {CELL_BYTES_MAX} bytes"))
             }
+            text if is_formula_error(text) => Self::Unusable(format!("has the formula error {text}")),
             text => Self::Text(text.to_owned()),
         }
     }
@@ -45,6 +46,13 @@ impl Cell {
             Self::Unusable(cause) => Err(cause.clone()),
         }
     }
+}
+
+/// Whether a spreadsheet wrote this text in place of a formula's result, such as `#N/A` or `#REF!`.
+fn is_formula_error(text: &str) -> bool {
+    let Some(name) = text.strip_prefix('#') else { return false };
+    let is_code = |code: &str| code.chars().all(|sign| sign.is_uppercase() || "/0".contains(sign));
+    matches!(name, "N/A" | "NV" | "N/D") || name.strip_suffix(['!', '?']).is_some_and(is_code)
 }
 
 /// A row that is not empty, with all its cells.

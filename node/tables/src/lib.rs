@@ -20,5 +20,5 @@ pub use code_page::TextEncoding;
 pub use error::{RowFault, TableError};
 pub use escape::{escape_controls, is_terminal_control, quote_csv_text};
 pub use header::{Column, Header};
-pub use seat_list::{ListedSeat, read_seat_list};
+pub use seat_list::{ListedSeat, SeatList, read_seat_list};
 pub use table::{TableOptions, read_table};

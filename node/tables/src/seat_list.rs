@@ -45,11 +45,18 @@ pub struct ListedSeat {
     pub position: Option<(f64, f64)>,
 }
 
+#[derive(Clone, Debug, PartialEq)]
+pub struct SeatList {
+    pub seats: Vec<ListedSeat>,
+    /// The headings of the columns that are not read.
+    pub ignored_columns: Vec<String>,
+}
+
 /// Reads a seat list from CSV or xlsx.
 ///
 /// # Errors
 /// The file is no seat list, has no seats or more than `seats_max`, or has wrong rows.
-pub fn read_seat_list(file: &[u8], seats_max: usize) -> Result<Vec<ListedSeat>, TableError> {
+pub fn read_seat_list(file: &[u8], seats_max: usize) -> Result<SeatList, TableError> {
     let (mut seats, mut coordinates, mut faults) = (Vec::new(), Vec::new(), Vec::new());
     let options = TableOptions { encoding: None, sheet: None, bytes_max: BYTES_MAX };
     let header = read_table(Cursor::new(file), options, &COLUMNS, |TableRow { line, cells }| {
@@ -92,7 +99,7 @@ pub fn read_seat_list(file: &[u8], seats_max: usize) -> Result<Vec<ListedSeat>, 
     if seats.is_empty() {
         return Err(TableError::at_line(header.line, "no seats follow the header"));
     }
-    Ok(seats)
+    Ok(SeatList { seats, ignored_columns: header.ignored().map(str::to_owned).collect() })
 }
 
 /// The text of each cell, on one line.

@@ -10,7 +10,7 @@ use super::*;
 fn read(file: impl AsRef<[u8]>) -> String {
     let show = |s: &ListedSeat| format!("{} {}/{}/{}/{}", s.line, s.zone, s.row, s.seat, s.category);
     match read_seat_list(file.as_ref(), 10_000) {
-        Ok(seats) => seats.iter().map(show).collect::<Vec<_>>().join(", "),
+        Ok(list) => list.seats.iter().map(show).collect::<Vec<_>>().join(", "),
         Err(error) => error.to_string(),
     }
 }
@@ -123,7 +123,7 @@ fn code_page_is_told_by_evidence() {
 #[test]
 fn coordinates_have_a_decimal_point_or_comma() {
     let positions = |rows: &str| {
-        let seats = read_seat_list(format!("row;seat;x;y\n{rows}").as_bytes(), 9).unwrap();
+        let seats = read_seat_list(format!("row;seat;x;y\n{rows}").as_bytes(), 9).unwrap().seats;
         seats.into_iter().map(|seat| seat.position).collect::<Vec<_>>()
     };
     assert_eq!(positions("A;1;1,5;-2\nA;2;1,250;1.250"), [Some((1.5, -2.0)), Some((1.25, 1250.0))]);
@@ -197,4 +197,13 @@ fn workbook_that_unpacks_beyond_the_limit_is_refused() {
     assert!(error.to_string().starts_with("the workbook unpacks to more than 1 MiB"), "{error}");
     let file = workbook(&[&sheet(&[(1, &"a".repeat(3 << 20))])]);
     assert!(read(file).starts_with("one value of the workbook unpacks to more than 1 MiB"));
+}
+
+#[test]
+fn formula_error_in_a_csv_file_makes_the_row_wrong() {
+    for error in ["#N/A", "#VALUE!", "#NAME?", "#NV", "#BEZUG!"] {
+        let found = read(format!("row,seat\nA,{error}"));
+        assert!(found.contains(&format!("line 2: seat has the formula error {error}")), "{found}");
+    }
+    assert_eq!(read("row,seat\nA,#12"), "2 /A/#12/");
 }

@@ -9,7 +9,15 @@ const MONTHS: [&str; 12] = [
     "january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november",
     "december",
 ];
-const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+#[rustfmt::skip]
+const GERMAN_MONTHS: [&str; 12] = [
+    "januar", "februar", "marz", "april", "mai", "juni", "juli", "august", "september", "oktober", "november", "dezember",
+];
+#[rustfmt::skip]
+const WEEKDAYS: [&str; 14] = [
+    "monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday",
+    "월요일", "화요일", "수요일", "목요일", "금요일", "토요일", "일요일",
+];
 const FILLERS: [&str; 12] = ["st", "nd", "rd", "th", "of", "월", "일", "일생", "생", "月", "日", "the"];
 /// The earliest year that a node accepts.
 const YEAR_MIN: i16 = 1900;
@@ -92,9 +100,10 @@ fn list_readings(text: &str, today: Date) -> Vec<(DateFormat, Date)> {
     let (mut parts, mut named_month, mut is_year_first) = (Vec::<&str>::new(), None, false);
     for word in split_words(text) {
         let abbreviates = |name: &&str| word.len() >= 3 && name.starts_with(word);
+        let month = [MONTHS, GERMAN_MONTHS].iter().find_map(|names| names.iter().position(abbreviates));
         if word.starts_with(|c: char| c.is_ascii_digit()) {
             parts.push(word);
-        } else if let (Some(index), None) = (MONTHS.iter().position(abbreviates), named_month) {
+        } else if let (Some(index), None) = (month, named_month) {
             named_month = Some((parts.len(), index as i8 + 1));
             parts.push(word);
         } else if matches!(word, "년" | "年") {
@@ -170,7 +179,8 @@ mod tests {
     fn common_spellings_give_the_same_date() {
         let spellings = "1985-12-25|1985/12/25|1985. 12. 25.|19851225|851225|1985년 12월 25일|85년 12월 25일생|\
             25/12/1985|12/25/1985|25.12.85|25121985|25 Dec 1985|25-DEC-85|December 25th, 1985|Wed, 25 Dec 1985|\
-            1985-12-25 00:00:00|1985-12-25T00:00:00Z|12/25/1985 12:00 AM|1985-12-25 오전 12:00:00|１９８５/１２/２５";
+            1985-12-25 00:00:00|1985-12-25T00:00:00Z|12/25/1985 12:00 AM|1985-12-25 오전 12:00:00|１９８５/１２/２５|\
+            1985년 12월 25일 수요일|1985. 12. 25. (수)|25. Dezember 1985|25. Dez. 1985";
         for text in spellings.split('|') {
             assert_eq!(parse(text, None), Ok(date(1985, 12, 25)), "{text}");
         }

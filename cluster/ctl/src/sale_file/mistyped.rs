@@ -146,7 +146,7 @@ fn advise(token: &str) -> String {
         "write a whole number without separators or leading zeros, such as 90000 or 90_000; amounts are in minor \
          units, so 25.50 dollars are 2550"
             .to_owned()
-    } else if is_made_of("-/") {
+    } else if is_made_of("-/. ") {
         "write a day with its time, such as 2027-05-01 19:30".to_owned()
     } else if ["true", "false", "yes", "no"].iter().any(|word| token.eq_ignore_ascii_case(word)) {
         "write true or false, in lower case".to_owned()

@@ -128,8 +128,11 @@ fn read_venue_keys(venue: &Rc<Tree>, faults: &mut Faults) -> (Rc<Tree>, TimeZone
             (venue.with("time_zone", wrong), TimeZone::UTC)
         }
     };
-    if venue.get(SEATING_PLAN).is_some_and(|name| name.text().is_none()) {
-        table = table.with(SEATING_PLAN, refuse(SEATING_PLAN, "a file name such as \"hall.json\" is needed"));
+    if let Some(named) = venue.get(SEATING_PLAN) {
+        let name = named.text().ok_or_else(|| "a file name such as \"hall.json\" is needed".to_owned());
+        if let Err(cause) = name.and_then(|name| files::find_beside(&named.origin.file, name)) {
+            table = table.with(SEATING_PLAN, refuse(SEATING_PLAN, &cause));
+        }
     }
     if let Some(front) = venue.get("front") {
         let front = match &front.content {

@@ -243,7 +243,8 @@ fn all_errors_are_listed_once_with_their_lines_and_causes() {
         ("ticket_types = [{ name = \"child\", prices = [{ category = \"R\" }] }]", "amount_minor is missing"),
         ("display_name = “Carmen”", "straight quotes"),
         ("currency_code = KRW", "as in \"KRW\""),
-        ("start_time = 2027-02-30 19:30", "2027-02-30 19:30 is not a valid time"),
+        ("start_time = 2027-02-30 19:30", "2027-02-30 19:30 is not a valid time: the day does not exist"),
+        ("limits = 2027-03-03 19.30", "such as 2027-05-01 19:30"),
         ("refund_policy = { fee_basis_points = 1, fee_per_seat_minor = 4 }", "exclude each other"),
         ("seat_prices = [{ seats = [1], category = \"R\", amount_minor = 4 }]", "exclude each other"),
         ("return_policy = { draw = True }", "true or false"),
@@ -256,7 +257,7 @@ fn all_errors_are_listed_once_with_their_lines_and_causes() {
     for (index, (told, (_, cause))) in wrong.lines().zip(lines).enumerate() {
         assert!(told.starts_with(&format!("carmen.toml:{}: ", index + 5)) && told.contains(cause), "{wrong}");
     }
-    assert!(wrong.ends_with("\n13 errors; nothing was changed"), "{wrong}");
+    assert!(wrong.ends_with("\n14 errors; nothing was changed"), "{wrong}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Reads the times of a sale file: on the venue's clocks, with an offset, or relative to the start of a performance.
 
-use jiff::civil::DateTime;
+use jiff::civil::{Date, DateTime};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 use jiff::{Span, Timestamp};
 
@@ -17,7 +17,7 @@ pub(super) fn read_time(text: &str, zone: &TimeZone) -> Result<Timestamp, String
         return Ok(time);
     }
     let local = text.parse::<DateTime>().or_else(|_| DateTime::strptime("%Y-%m-%d %H:%M", text));
-    let local = local.map_err(|_| format!("{text} is not a valid time: {TIME_NEEDED}"))?;
+    let local = local.map_err(|_| format!("{text} is not a valid time: {}", explain_invalid(text)))?;
     let candidates = zone.to_ambiguous_timestamp(local);
     if let AmbiguousOffset::Gap { before, after } = candidates.offset() {
         let name = zone.iana_name().unwrap_or_default();
@@ -26,6 +26,14 @@ pub(super) fn read_time(text: &str, zone: &TimeZone) -> Result<Timestamp, String
         ));
     }
     candidates.earlier().map_err(|_| format!("{text} is out of range"))
+}
+
+fn explain_invalid(text: &str) -> &'static str {
+    let numbers = text.get(..10).map(|day| day.split('-').map(str::parse::<i16>).collect::<Vec<_>>());
+    match numbers.as_deref() {
+        Some([Ok(1000..), Ok(_), Ok(_)]) if text[..10].parse::<Date>().is_err() => "the day does not exist",
+        _ => TIME_NEEDED,
+    }
 }
 
 /// Reads `start`, `30m before start` or `1h after start` as a span from the start. None for any other form.

@@ -1,6 +1,7 @@
 //! The front, the axis and the wheelchair places of halls of several shapes.
 
-use earlybird_plans::{FrontPoint, NamedFront, SeatingHints, Venue, apply_hints, import_plan};
+use earlybird_engine::SeatIndex;
+use earlybird_plans::{FrontPoint, NamedFront, SeatingHints, Venue, apply_hints, import_plan, seat_score};
 use serde_json::{Value, json};
 
 use crate::{best_seat, import, try_import};
@@ -97,6 +98,43 @@ fn sports_hall_is_ranked_from_its_pitch() {
 fn gap_before_a_balcony_is_no_pitch() {
     let tiers = [("Stalls", 0), ("Balcony", 500)].map(|(name, y)| block(name, 15, (0, y), (25, 0), (0, 30)));
     assert_eq!(best_seat(&import(&hall(tiers.into(), &[])).venue), "Stalls 1 8");
+}
+
+/// The row and number of the best seat of each zone, the best zone first.
+fn best_of_each_zone(venue: &Venue) -> Vec<String> {
+    let mut seats: Vec<SeatIndex> = (0..venue.capacity() as u32).map(SeatIndex).collect();
+    seats.sort_by_key(|seat| seat_score(&venue.layout.0, *seat));
+    let mut best: Vec<String> = Vec::new();
+    for seat in seats.into_iter().map(|seat| venue.seat(seat).unwrap()) {
+        if !best.iter().any(|known| known.starts_with(seat.zone)) {
+            best.push(format!("{} {} {}", seat.zone, seat.row, seat.label.number));
+        }
+    }
+    best
+}
+
+#[test]
+fn each_stand_is_best_in_its_middle() {
+    let mut best = best_of_each_zone(&import(&hall(stands(), &[])).venue);
+    best.sort();
+    assert_eq!(best, ["East 1 7", "North 1 13", "South 1 13", "West 1 7"]);
+}
+
+#[test]
+fn tiers_that_are_drawn_side_by_side_rank_behind_each_other() {
+    for back in [30, -30] {
+        let tiers = [("Stalls", 0), ("1. Rang", 500), ("Balcony", 1000)];
+        let tiers = tiers.map(|(name, x)| block(name, 11, (x, back * 3), (25, 0), (0, back)));
+        for areas in [vec![area("Stage", (25, -20), (200, 40))], vec![]] {
+            let venue = import(&hall(tiers.to_vec(), &areas)).venue;
+            assert_eq!(best_of_each_zone(&venue), ["Stalls 1 6", "1. Rang 1 6", "Balcony 1 6"], "{back}");
+        }
+    }
+    // Side balconies are drawn where they are.
+    let sides = [("Balcony left", -300), ("Stalls", 0), ("Balcony right", 300)];
+    let sides = sides.map(|(name, x)| block(name, 11, (x, 0), (25, 0), (0, 30)));
+    let best = best_of_each_zone(&import(&hall(sides.into(), &[])).venue);
+    assert_eq!(best, ["Stalls 1 6", "Balcony left 1 11", "Balcony right 1 1"]);
 }
 
 #[test]

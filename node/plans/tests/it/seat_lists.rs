@@ -62,9 +62,22 @@ fn leftovers_of_exports_are_read_or_named() {
     let imported = try_import("zone,row,seat\nBox,1.0,2.0\nBox,1,１\nBox.,1,1\n").unwrap();
     assert_eq!(rows(&imported.venue), ["1: １ 2", "1: 1"]);
     assert!(imported.warnings[1].ends_with("(1): \"Box\" and \"Box.\""), "{:?}", imported.warnings);
-    assert_eq!(
-        try_import("row,seat\nA,#REF!\n").unwrap_err(),
-        "line 2: the seat is the spreadsheet error #REF!"
+    assert!(
+        try_import("row,seat\nA,#REF!\n").unwrap_err().contains("line 2: seat has the formula error #REF!")
     );
     assert!(try_import("// hall\n{}").unwrap_err().starts_with("not JSON: expected value at line 1"));
+}
+
+#[test]
+fn doubtful_parts_of_a_list_are_named() {
+    let file =
+        "층,구역,열,좌석,등급,Kategorie\n1층,A,1,1,R,x\n1층,,1,2,R,x\n1층,A,2,1-20,R,x\n1층,A,3,1~20,R,x\n";
+    assert_eq!(
+        try_import(file).unwrap().warnings,
+        [
+            "columns that are not read (2): \"층\", \"Kategorie\"",
+            "seats without a zone, although others have one (1): line 3",
+            "seat numbers that look like ranges; each is one seat, so write one line for each seat (2): line 4, line 5",
+        ]
+    );
 }

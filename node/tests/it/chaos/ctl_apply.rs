@@ -195,6 +195,13 @@ async fn edited_seating_plan_is_refused() {
         office.write("club.json", &edited.to_string());
         office.refuse(&[], 1, &[("seating_plan", cause)]).await;
     }
+    let mut with_front = plan.clone();
+    with_front["front"] = serde_json::json!({"x": 0, "y": 900});
+    office.write("club.json", &with_front.to_string());
+    assert!(office.succeed(&[], "--yes", UNCHANGED).await.contains("names another front than the venue has"));
+    office
+        .refuse(&[("\"club.json\"", "\"plans\\new.json\"")], 2, &[("seating_plan", "in single quotes")])
+        .await;
     std::fs::remove_file(office.folder.path().join("club.json")).expect("it is removed");
     assert!(office.succeed(&[], "--yes", UNCHANGED).await.contains("was not compared"));
 }

@@ -22,15 +22,10 @@ pub(super) fn import_new_plan(
     wanted: &Venue,
     review: &mut Review,
 ) -> Option<earlybird_plans::Venue> {
-    let front = match wanted.front.as_ref().and_then(|front| front.place.as_ref()) {
-        Some(Place::Area(text)) => Some(NamedFront::Area(text.clone())),
-        Some(Place::Point(point)) => FrontPoint::new(point.x, point.y).map(NamedFront::Point).or_else(|| {
-            section.add_fault(&mut review.faults, "front", "the point is out of range");
-            None
-        }),
-        None => None,
-    };
-    let hints = SeatingHints { front, wheelchair_categories: wanted.wheelchair_categories.clone() };
+    let hints = read_hints(wanted);
+    if hints.front.is_none() && wanted.front.as_ref().is_some_and(|front| front.place.is_some()) {
+        section.add_fault(&mut review.faults, "front", "the point is out of range");
+    }
     let error = match import_plan(plan, &hints) {
         Ok(ImportedPlan { venue, front, warnings }) => {
             review.notes.push(format!("The front of venues/{} is {front}.", section.id));
@@ -60,6 +55,32 @@ pub(super) fn import_new_plan(
     seats
 }
 
+/// A point that is out of range is left out.
+fn read_hints(venue: &Venue) -> SeatingHints {
+    let front = venue.front.as_ref().and_then(|front| match front.place.as_ref()? {
+        Place::Area(text) => Some(NamedFront::Area(text.clone())),
+        Place::Point(point) => FrontPoint::new(point.x, point.y).map(NamedFront::Point),
+    });
+    SeatingHints { front, wheelchair_categories: venue.wheelchair_categories.clone() }
+}
+
+/// Only the import reads the hints of a plan, so an edit of them has no effect on an existing venue.
+fn warn_of_edited_hints(planned: &SeatingHints, section: &Section, present: &Venue, review: &mut Review) {
+    let present = read_hints(present);
+    let has_other_categories = !planned.wheelchair_categories.is_empty()
+        && planned.wheelchair_categories != present.wheelchair_categories;
+    for (key, what, differs) in [
+        ("front", "another front", planned.front.is_some() && planned.front != present.front),
+        ("wheelchair_categories", "other wheelchair categories", has_other_categories),
+    ] {
+        if differs && !section.has_field(key) {
+            review.notes.push(format!(
+                "warning: the seating plan names {what} than the venue has; to change the venue, set {key} in [venue]"
+            ));
+        }
+    }
+}
+
 /// Imports a plan with a front that is valid in every plan.
 fn import_seats(plan: &[u8]) -> Result<earlybird_plans::Venue, earlybird_plans::PlanError> {
     let hints =
@@ -75,7 +96,11 @@ pub(super) async fn compare_plan(
     present: &Venue,
     review: &mut Review,
 ) -> Result<(), Failure> {
-    let message = match import_seats(plan) {
+    let imported = import_plan(plan, &SeatingHints::default()).map(|imported| imported.venue);
+    if let Ok(planned) = &imported {
+        warn_of_edited_hints(&planned.hints(), section, present, review);
+    }
+    let message = match imported.or_else(|_| import_seats(plan)) {
         Err(error) => format!("seating_plan: {error}"),
         Ok(planned) => {
             let Some(difference) = find_difference(on, &planned, present).await? else { return Ok(()) };
