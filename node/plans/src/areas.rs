@@ -31,7 +31,7 @@ pub struct VenueArea {
     pub text: Option<AreaText>,
 }
 
-/// What is written in an area.
+/// The text of an area.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AreaText {
     pub text: Box<str>,

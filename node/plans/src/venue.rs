@@ -18,7 +18,7 @@ pub struct Venue {
     pub row_labels: Vec<Box<str>>,
     /// Labels of the seats, by [`SeatIndex`].
     pub seat_labels: Vec<SeatLabel>,
-    /// What is drawn beside the seats. It is stored apart: releases before could not read a venue that has it.
+    /// Shapes and texts beside the seats. They are stored apart, because older releases cannot read a venue that has them.
     #[serde(skip)]
     pub areas: Vec<VenueArea>,
     /// Fields that format 8 does not have.

@@ -55,7 +55,7 @@ pub(crate) fn detect_encoding(
     evidence.conclude().map_err(|cause| TableError::Encoding { line, cause: cause.to_owned() })
 }
 
-/// What the lines with bytes outside ASCII suggest.
+/// Evidence from the lines with bytes outside ASCII.
 #[derive(Default)]
 struct Evidence {
     utf8_lines: u64,

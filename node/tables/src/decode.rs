@@ -23,7 +23,7 @@ pub(crate) struct DecodedText<R> {
     chunk: io::Cursor<Vec<u8>>,
     lines: u64,
     follows_carriage_return: bool,
-    /// What follows the current chunk.
+    /// How the stream ends after the current chunk.
     pending_end: Option<StreamEnd>,
     /// Set once a read has returned no bytes.
     pub(crate) end: Option<StreamEnd>,

@@ -8,7 +8,7 @@ use crate::error::TableError;
 use crate::header::{Column, Header};
 use crate::{csv_file, xlsx_file};
 
-/// What the file itself may not tell, and its limit.
+/// Settings that cannot always be detected from the file, and its size limit.
 #[derive(Clone, Copy, Debug)]
 pub struct TableOptions<'a> {
     /// The encoding of a CSV file without a byte order mark; none to detect it.

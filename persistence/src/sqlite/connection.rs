@@ -20,7 +20,7 @@ use crate::error::Cause;
 use crate::options::StoreOptions;
 use crate::wait::{answer_within, free_within};
 
-/// What SQLite's hooks have reported during the current call.
+/// The events that SQLite's hooks have reported during the current call.
 #[derive(Debug, Default)]
 struct CommitWatch {
     has_begun: AtomicBool,

@@ -20,7 +20,7 @@ const BATCH_ROWS: usize = 2_000;
 /// Messages that may be unanswered. This bounds the memory.
 const BATCHES_AHEAD: usize = 4;
 
-/// What stays here of a message until it is answered.
+/// The parts of a sent message that are needed to read its reply.
 #[derive(Default)]
 struct SentBatch {
     /// The line of each member that was sent.

@@ -215,7 +215,7 @@ fn two_parts(message: &MessageDescriptor, seconds: i64, nanos: i32) -> Value {
     Value::Message(value)
 }
 
-/// What a field of this kind takes.
+/// Describes the values that a field of this kind accepts.
 fn describe_accepted(kind: &Kind, path: &str) -> String {
     let accepted = match kind {
         Kind::String => "a text such as \"Carmen\"",

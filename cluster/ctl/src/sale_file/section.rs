@@ -1,4 +1,4 @@
-//! What a sale file states about one venue, performance or show.
+//! The part of a sale file about one venue, performance or show.
 
 use std::fmt::Display;
 use std::rc::Rc;
@@ -60,7 +60,7 @@ impl Section {
         Self { id, table, message, zone: zone.clone(), shares_lines, wrong_paths }
     }
 
-    /// What the section makes of something that is `present`. What the file leaves out stays as it is.
+    /// Applies the section to `present`. Fields that the file leaves out keep their values.
     pub(crate) fn change<T: Message + Default>(&self, present: &T) -> Result<T, Failure> {
         let mut message = self.read_message(present)?;
         merge_table(&self.table, own_keys(&self.message), &self.zone, &mut message);

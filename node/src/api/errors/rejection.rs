@@ -157,9 +157,10 @@ fn without_facts(rejection: &Rejection) -> Problem {
         }
         Rejection::SaleNotPaused => (Reason::SaleNotPaused, "the sale is not paused"),
         Rejection::TermsChanged => (Reason::EtagMismatch, "the performance was changed since it was read"),
-        Rejection::OlderNodes => {
-            (Reason::OlderNodes, "nodes of an older release could not read it: upgrade all of them first")
-        }
+        Rejection::OlderNodes => (
+            Reason::OlderNodes,
+            "this change needs a newer data format: upgrade all nodes, and remove store.form_max from their settings",
+        ),
         Rejection::OrderNotFound => (Reason::OrderNotFound, "no such order"),
         Rejection::AlreadyWaiting => (Reason::AlreadyWaiting, "the buyer waits for the seat already"),
         Rejection::NotWaiting => (Reason::NotWaiting, "the buyer does not wait for the seat"),

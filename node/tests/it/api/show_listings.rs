@@ -1,4 +1,4 @@
-//! What a show lists of its venues and prices, and how searches find it.
+//! The venues and prices that a show lists, and how searches find it.
 
 use earlybird::catalog::{ListedSale, ShowSpec};
 use earlybird_persistence as store;

@@ -152,6 +152,7 @@ async fn no_venue_is_deleted_beside_older_nodes() {
     update(&server, named("Barn", ""), &["display_name"]).await.expect("they show the name as it was");
     let status = delete(&server, "").await.expect_err("it stays");
     assert_eq!(reason(&status), (Code::FailedPrecondition, Reason::OlderNodes));
+    assert!(status.message().contains("store.form_max"), "{status}");
 }
 
 #[tokio::test]

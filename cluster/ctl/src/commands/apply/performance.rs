@@ -17,7 +17,7 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::sale_file::{FieldChange, Section};
 
-/// What a performance has for good.
+/// The fields of a performance that never change.
 const FIXED_FIELDS: [&str; 3] = ["currency_code", "hold_ack", "venue"];
 
 pub(super) type WantedPerformance<'f> = Wanted<'f, Performance>;
@@ -34,7 +34,7 @@ impl HostVenues {
         Self { own_name: name.clone(), by_name: HashMap::from([(name.clone(), wanted.clone())]) }
     }
 
-    /// What `ValidatePerformance` reads of the venue of a performance.
+    /// The parts of a performance's venue that `ValidatePerformance` reads.
     async fn find(
         &mut self,
         on: &Node,

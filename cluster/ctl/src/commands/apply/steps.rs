@@ -19,7 +19,7 @@ pub(super) struct Wanted<'f, T> {
     pub(super) changes: Vec<FieldChange>,
 }
 
-/// What the comparison of a file with a node has found so far.
+/// The findings so far of comparing a file with a node.
 pub(super) struct Review {
     pub(super) faults: Faults,
     /// Warnings, and the front of a new venue.
