@@ -60,6 +60,23 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await page.context().close();
 });
 
+// Its prices are those of VIP seats, so it runs before other tests hold the best of them.
+test("a child's ticket is chosen after the seats, and costs half", async () => {
+  const page = await openPage(browser, house.url);
+  await holdTwoSeats(page);
+  await page.getByLabel("Ticket").first().selectOption("Child: ₩99,000");
+  await page.getByRole("button", { name: "Pay ₩301,000" }).waitFor();
+  await page.getByText("₩99,000", { exact: true }).waitFor();
+  await page.getByText("What is kept if you give tickets back").click();
+  await page.getByText("Until 7 days before").waitFor();
+  await checkPage(page);
+  await page.getByRole("button", { name: "Pay ₩301,000" }).click();
+  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByText(/, Child$/).waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test("the pages may call no other host than the node, and axe finds nothing on them in the dark", async () => {
   const page = await openPage(browser, house.url, { colorScheme: "dark" });
   await checkPage(page);
@@ -111,22 +128,6 @@ test("no coupon is taken without a hold", async () => {
   const body = new URLSearchParams({ coupon: "campaigns/welcome" });
   await fetch(`${house.url}/choice/performances/late-set/holds/999`, { method: "POST", headers: { origin: house.url }, body });
   assert.equal(await count(), before);
-});
-
-test("a child's ticket is chosen after the seats, and costs half", async () => {
-  const page = await openPage(browser, house.url);
-  await holdTwoSeats(page);
-  await page.getByLabel("Ticket").first().selectOption("Child: ₩99,000");
-  await page.getByRole("button", { name: "Pay ₩301,000" }).waitFor();
-  await page.getByText("₩99,000", { exact: true }).waitFor();
-  await page.getByText("What is kept if you give tickets back").click();
-  await page.getByText("Until 7 days before").waitFor();
-  await checkPage(page);
-  await page.getByRole("button", { name: "Pay ₩301,000" }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
-  await page.getByText(/, Child$/).waitFor();
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
 });
 
 test("each page tells the date by the clocks of the venue", async () => {
