@@ -15,6 +15,7 @@ pub mod load;
 pub mod machine;
 pub mod options;
 pub mod outside;
+pub mod page;
 pub mod peers;
 pub mod process;
 pub mod row;

@@ -7,8 +7,8 @@ use earlybird_benches::bench;
 use earlybird_benches::machine::Machine;
 use earlybird_benches::options::{Options, Role};
 use earlybird_benches::peers::echo_server;
-use earlybird_benches::table;
 use earlybird_benches::world::World;
+use earlybird_benches::{page, table};
 use tokio::signal::unix::{SignalKind, signal};
 
 /// The same allocator as the server, so that the echo and the client are not slower for their own reasons.
@@ -40,11 +40,16 @@ async fn run(options: Options) -> anyhow::Result<()> {
     let world = World::new(options.quick, options.old)?;
     let measured = bench::run(&world, &options.only).await?;
     println!("{machine}{}\n", if options.quick { ", quick" } else { "" });
-    println!("{}", table::render(&measured.rows));
+    let results = table::render(&measured.rows);
+    println!("{results}");
     if let Some(path) = &options.json {
         table::write_json(path, &machine, &measured.rows)?;
     }
-    measured.into_result()
+    measured.into_result()?;
+    match &options.page {
+        Some(path) => page::write_results(path, &format!("Hardware: {machine}.\n\n{results}")),
+        None => Ok(()),
+    }
 }
 
 /// Waits for SIGINT or SIGTERM.

@@ -13,7 +13,7 @@ pub struct Options {
     /// Only benchmarks with this name; may be given several times.
     #[arg(long, value_name = "NAME")]
     pub only: Vec<String>,
-    /// Short runs and fewer holds: to see that all works, not to record.
+    /// Short runs with fewer holds. Use it to check the setup, not to record figures.
     #[arg(long)]
     pub quick: bool,
     /// The program of an older release, to be measured beside this one.
@@ -22,6 +22,9 @@ pub struct Options {
     /// Also writes the figures to this file.
     #[arg(long, value_name = "FILE")]
     pub json: Option<PathBuf>,
+    /// Also writes the table into this Markdown page, between its result markers. Needs a full run.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["only", "quick"])]
+    pub page: Option<PathBuf>,
     /// What a child process of the benchmark does.
     #[command(subcommand)]
     pub role: Option<Role>,

@@ -10,12 +10,12 @@ use serde::Serialize;
 use crate::machine::Machine;
 use crate::row::{Figure, Goal, Row, Unit, Verdict};
 
-/// The table, in Markdown so that it can be pasted into `README.md`.
+/// The table, in Markdown.
 #[must_use]
 pub fn render(rows: &[Row]) -> String {
     let mut table = Table::new();
     table.load_preset(ASCII_MARKDOWN);
-    table.set_header(["what", "measured", "peer", "ratio", "target", ""]);
+    table.set_header(["benchmark", "measured", "peer", "ratio", "target", "result"]);
     for row in rows {
         table.add_row([
             row.what.clone(),

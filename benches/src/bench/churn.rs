@@ -17,12 +17,11 @@ const PERFORMANCES: u32 = 4;
 const SEATS: u32 = 10_000;
 /// Commands in flight of each session when it goes as fast as it can.
 const IN_FLIGHT: usize = 1_024;
-/// What has to be reached, also beside an older release, and what 99% of the latencies may not exceed at half of that.
-const PER_SECOND_MIN: f64 = 30_000.0;
+/// The target beside an older release. There are no absolute targets: they would measure the disk.
 const TIMES_OLD: f64 = 1.5;
-const P99_MS_MAX: f64 = 50.0;
-/// The same at half of the most that was reached.
-const P99_AT_HALF_MS_MAX: f64 = 30.0;
+/// Latency is measured at this rate, and at half of the highest rate.
+const MODERATE_PER_SECOND: f64 = 15_000.0;
+const WITHOUT_NODE: &str = "PostgreSQL alone";
 /// From one snapshot of a performance to the next, once it remembers its million requests.
 const ENTRIES_BETWEEN_SNAPSHOTS: f64 = 2_000_000.0;
 /// Files of 16 MiB that PostgreSQL's log takes from one such snapshot of each performance to the next.
@@ -55,28 +54,34 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let in_flight = IN_FLIGHT * PERFORMANCES as usize;
     let what = format!("churn (hold, release), durable on PostgreSQL, {in_flight} in flight");
     let row = |goal| Row::new(&what, Figure::per_second(most), goal);
-    let mut rows = vec![row(Goal::AtLeast(PER_SECOND_MIN))];
+    let mut rows = Vec::new();
     if !old_rates.is_empty() {
         let old = Figure::per_second(median(old_rates));
         rows.push(row(Goal::TimesPeer(TIMES_OLD)).against("the older release", old));
     }
     make_log_files(world, &database).await?;
-    for (per_second, p99_ms_max) in [(PER_SECOND_MIN / 2.0, P99_MS_MAX), (most / 2.0, P99_AT_HALF_MS_MAX)] {
+    let mut paced = Vec::new();
+    for per_second in [MODERATE_PER_SECOND, most / 2.0] {
         let span = world.span();
         let timing = Timing { per_second, warm_up: span.warm_up, measured: span.measured * 2 };
         let (latency, tally, same) = open(&node.dialer, scripts, timing).await?;
         scripts = same;
         ensure!(tally.failed == 0, "commands failed at {per_second:.0}/s: {tally:?}");
-        let at = |share: &str| format!("churn at {per_second:.0}/s, from the intended moment: {share}");
-        let quantile = |share| Figure::milliseconds(quantile_ms(&latency, share));
-        rows.push(Row::new(at("p50"), quantile(0.5), Goal::None));
-        rows.push(Row::new(at("p99"), quantile(0.99), Goal::AtMost(p99_ms_max)));
+        paced.push((timing, latency));
     }
     // After the short runs, which it would disturb: it needs both cores.
     let mut writer = PlainWriter::open(&database, &world.make_database().await?, &performances).await?;
     let alone = writer.measure_rate(entries).await?;
-    let peer = format!("the same entries without a node, {entries} a commit");
-    rows.insert(1, row(Goal::None).against(peer, Figure::per_second(alone)));
+    let peer = format!("{WITHOUT_NODE}, {entries} a commit");
+    rows.insert(0, row(Goal::None).against(peer, Figure::per_second(alone)));
+    for (timing, latency) in paced {
+        let alone = writer.measure_latency(timing, entries).await?;
+        for (name, share) in [("p50", 0.5), ("p99", 0.99)] {
+            let [ours, alone] = [&latency, &alone].map(|each| Figure::milliseconds(quantile_ms(each, share)));
+            let what = format!("churn at {:.0}/s, latency: {name}", timing.per_second);
+            rows.push(Row::new(what, ours, Goal::None).against(WITHOUT_NODE, alone));
+        }
+    }
     if !world.quick {
         world.postgres()?.execute(&database, "CHECKPOINT").await?;
         let per_second = most / 2.0;
@@ -87,7 +92,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         // The node stays, idle: a disk may pause while the system takes its memory back.
         world.postgres()?.execute(&database, "CHECKPOINT").await?;
         let alone = quantile_ms(&writer.measure_latency(timing, entries).await?, 0.99);
-        rows.push(row.against("the same entries without a node", Figure::milliseconds(alone)));
+        rows.push(row.against(WITHOUT_NODE, Figure::milliseconds(alone)));
     }
     writer.close().await;
     Ok(rows)
@@ -114,7 +119,7 @@ async fn measure_with_snapshots(
     let snapshots = count().await?.unwrap_or_default() - before;
     ensure!(snapshots >= f64::from(PERFORMANCES), "only {snapshots} snapshots were made in {measured:.0?}");
     let what = format!("churn at {per_second:.0}/s for {measured:.0?}, with {snapshots} snapshots: p99");
-    Ok(Row::new(what, Figure::milliseconds(quantile_ms(&latency, 0.99)), Goal::AtMost(P99_AT_HALF_MS_MAX)))
+    Ok(Row::new(what, Figure::milliseconds(quantile_ms(&latency, 0.99)), Goal::None))
 }
 
 fn read_metric(metrics: &str, name: &str) -> Option<f64> {

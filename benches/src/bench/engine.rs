@@ -30,12 +30,12 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Told>> {
     let (alone, remembered, rejections) = tokio::task::spawn_blocking(measure).await??;
     Ok(vec![
         Told::new(
-            "engine, one core: hold and release, decided and evolved, pairs",
+            "engine, one core: pairs of hold and release",
             Figure::per_second(alone),
             Goal::AtLeast(2_000_000.0),
         ),
         Told::new(
-            "engine, one core: the same pairs, with 1,000,000 request ids remembered",
+            "engine, one core: the same pairs, with 1,000,000 idempotency records",
             Figure::per_second(remembered),
             Goal::None,
         ),

@@ -70,6 +70,6 @@ async fn beside_owner<S: Script>(
         }
     }
     let [straight, sent_on] = rates.map(|rates| Figure::per_second(median(rates)));
-    let what = format!("session at another node than the owner, {commands}, {IN_FLIGHT} in flight");
+    let what = format!("session through a forwarding node, {commands}, {IN_FLIGHT} in flight");
     Ok(Row::new(what, sent_on, Goal::TimesPeer(TIMES_MIN)).against("at the owner", straight))
 }

@@ -105,7 +105,7 @@ async fn measure_moves<S: Script>(
         row(0.99, "p99", Goal::AtMost(PAUSE_MS_MAX)),
         row(0.5, "p50", Goal::None),
         Row::new(
-            format!("{what}: pause as the nodes count it, p99, at most"),
+            format!("{what}: pause in the nodes' metric, upper bound of p99"),
             Figure::milliseconds(own_ms),
             Goal::AtMost(PAUSE_MS_MAX),
         ),

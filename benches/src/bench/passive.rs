@@ -54,12 +54,12 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let all = (BATCHES_BEFORE + batches) * BATCH;
     Ok(vec![
         Row::new(
-            format!("memory of a performance at rest, {count} on three nodes"),
+            format!("memory of a passivated performance, {count} on three nodes"),
             Figure::bytes(each),
             Goal::AtMost(MEMORY_BYTES_MAX),
         ),
         Row::new(
-            format!("processor time a second of an idle node, {all} performances on three, busiest"),
+            format!("CPU time per second of the busiest of three idle nodes, {all} performances"),
             Figure::milliseconds(busy_ms),
             Goal::AtMost(BUSY_MS_A_SECOND_MAX),
         ),

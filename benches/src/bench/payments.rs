@@ -64,7 +64,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
             Goal::AtLeast(PAYMENTS_PER_SECOND),
         ),
         Row::new(
-            format!("{what}, beside them: p99"),
+            format!("{what}, beside those payments: p99"),
             Figure::milliseconds(median(beside)),
             Goal::AtMostTimesPeer(P99_TIMES_MAX),
         )

@@ -54,7 +54,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
 
     let what = format!("session, 99.5% rejected, with {READERS} readers of changes");
     let heard =
-        format!("{PER_SECOND:.0} requests/s: from the reply to a hold until a reader hears of it, p99");
+        format!("{PER_SECOND:.0} requests/s: from the reply to a hold until a reader receives it, p99");
     Ok(vec![
         Row::new(what, followed, Goal::TimesPeer(LEFT)).against("without readers", alone),
         Row::new(heard, Figure::milliseconds(quantile_ms(&waited, 0.99)), Goal::AtMost(HEARD_MS_MAX)),

@@ -51,7 +51,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         for store in ["PostgreSQL", "SQLite"] {
             let ours = measure_growth(world, &world.program().await?, store).await?;
             let older = measure_growth(world, old, store).await.context("the older release")?;
-            let what = format!("what {} entries add on disk, {store}", SEATS + RELEASED);
+            let what = format!("disk space of {} entries, {store}", SEATS + RELEASED);
             let row = Row::new(what, Figure::bytes(ours), Goal::AtMostTimesPeer(TIMES_OLD));
             rows.push(row.against("the older release", Figure::bytes(older)));
         }

@@ -63,7 +63,7 @@ async fn measure(world: &World, per_connection: usize) -> anyhow::Result<Vec<Row
     Ok(vec![
         row("a seat is seen taken, p50", &seen, 0.5, Goal::None),
         row("a seat is seen taken, p95", &seen, 0.95, Goal::AtMost(SEEN_MS_MAX)),
-        row("refused holds meanwhile, p99", &refusals, 0.99, Goal::AtMost(HOLD_MS_MAX)),
-        row("holds and releases on disk meanwhile, p99", &changes, 0.99, Goal::AtMost(HOLD_MS_MAX)),
+        row("rejected holds meanwhile, p99", &refusals, 0.99, Goal::AtMost(HOLD_MS_MAX)),
+        row("durable holds and releases meanwhile, p99", &changes, 0.99, Goal::None),
     ])
 }

@@ -48,7 +48,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     }
     let figure = |rates| Figure::per_second(median(rates));
     let what = format!("holds and releases on one performance with {count} watchers");
-    let deltas = format!("deltas to the {count} watchers meanwhile, every stream fed");
+    let deltas = format!("deltas to the {count} watchers meanwhile");
     Ok(vec![
         Row::new(what, figure(watched), Goal::TimesPeer(LEFT)).against("without watchers", figure(alone)),
         Row::new(deltas, figure(fed), Goal::None),
