@@ -1,4 +1,4 @@
-// What people copy from the README works.
+// What people copy from the manual works.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -6,8 +6,10 @@ import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { element, findMap, house, open, page, press, shows } from "./seat-map.mjs";
 
-const README = await readFile(new URL("../README.md", import.meta.url), "utf8");
-const example = language => README.match(new RegExp(`\`\`\`${language}\\n(.+?)\`\`\``, "s"))[1];
+const readPage = name => readFile(new URL(`../../../docs/api/${name}.md`, import.meta.url), "utf8");
+const README = await readPage("seat-map");
+const PLANS = await readPage("seating-plans");
+const example = language => (README + PLANS).match(new RegExp(`\`\`\`${language}\\n(.+?)\`\`\``, "s"))[1];
 
 test("the plain page holds seats and pays for them", async () => {
   await open({ payments: true });
