@@ -16,7 +16,7 @@ pub enum AuditError {
     #[error(transparent)]
     Store(#[from] StoreError),
     /// What was read before knows a buyer by another name than the rest.
-    #[error("a name was erased in the journal meanwhile; audit it again")]
+    #[error("a buyer was erased from the journal during the audit; run the audit again")]
     Erased,
     /// The task of the audit panicked.
     #[error("the audit did not end: {0}")]

@@ -99,8 +99,9 @@ impl Seals {
     fn add(&mut self, seal: Seal, heads: Vec<JournalHead>) {
         if seal != Seal::new(self.last(), seal.sealed_at, &heads) {
             let number = seal.number;
-            self.faults
-                .push(format!("seal {number} is not over what it says: it, or the one before, was changed"));
+            self.faults.push(format!(
+                "seal {number} is not valid: this daily digest or the previous one was changed"
+            ));
         }
         for head in heads {
             let known = self.heads.entry(head.performance.clone()).or_default();

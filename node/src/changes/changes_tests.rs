@@ -322,7 +322,11 @@ async fn a_cursor_that_is_not_of_these_journals_is_refused() {
     journals.write("a", [released(1)]).await;
     let later = read(&changes, "", &all).await.remove(0).cursor;
     assert_eq!(refusal(&others.changes(), &later).await, Some(lost), "it is ahead");
-    assert!(refusal(&changes, "yesterday").await.is_some_and(|what| what.contains("not a cursor")));
+    assert!(
+        refusal(&changes, "yesterday")
+            .await
+            .is_some_and(|what| what.contains("not a valid change feed cursor"))
+    );
 }
 
 /// Nodes of form 4 make the mark of such a row of its body, which changes when a name is erased in it.

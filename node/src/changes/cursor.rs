@@ -46,7 +46,7 @@ impl Cursor {
     /// # Errors
     /// What is wrong with it.
     pub(super) fn parse(text: &str) -> Result<Self, &'static str> {
-        const UNKNOWN: &str = "is not a cursor of a message";
+        const UNKNOWN: &str = "is not a valid change feed cursor";
         let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| UNKNOWN)?;
         if bytes.first().is_some_and(|form| *form > FORM) {
             return Err("is of a later release, which this node cannot read");

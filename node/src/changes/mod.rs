@@ -55,13 +55,13 @@ pub enum ChangesError {
     #[error("{0}")]
     Cursor(&'static str),
     /// The cursor is of another cluster, or the database has gone back: to a backup, or by a failover.
-    #[error("is not of these journals, or they have lost what it stands behind")]
+    #[error("belongs to another database, or points to journal entries that the database has lost")]
     Lost,
     /// A row of a journal that cannot be what was written.
     #[error("{0}")]
     Damaged(Box<str>),
     /// Changes that were acknowledged before the reader came cannot be told yet.
-    #[error("a transaction that stays open on the database's server holds up further changes")]
+    #[error("an open transaction on the database server is blocking further changes")]
     HeldUp,
     #[error("the node has too many readers of changes")]
     TooManyReaders,

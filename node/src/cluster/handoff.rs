@@ -53,9 +53,9 @@ pub(crate) enum HandoffError {
     NotOwned(Bucket),
     #[error("bucket {0} is being handed over already")]
     UnderWay(Bucket),
-    #[error("what waits could not be made durable in time")]
+    #[error("pending entries could not be committed in time")]
     NotFlushed,
-    #[error("the bucket has another epoch, or the node is not there any more")]
+    #[error("the bucket's epoch has changed, or the node has left the cluster")]
     Refused,
     #[error(transparent)]
     Store(#[from] StoreError),

@@ -33,7 +33,7 @@ pub enum IssueError {
     NotClaimable(String),
     #[error("all coupons of the campaign were issued")]
     OutOfStock,
-    #[error("the member has had as many coupons as the campaign grants")]
+    #[error("the member has reached the campaign's limit of coupons per member")]
     LimitReached,
     #[error("the campaign has not begun")]
     NotOpen { opens_at: UnixMillis },

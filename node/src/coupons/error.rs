@@ -8,7 +8,7 @@ pub enum CouponError {
     NotFound,
     #[error("no such campaign")]
     CampaignNotFound,
-    #[error("the coupon is another member's")]
+    #[error("the coupon belongs to another member")]
     NotOwner,
     #[error("the coupon has expired")]
     Expired,
@@ -17,12 +17,12 @@ pub enum CouponError {
     #[error("the coupon was used")]
     Used,
     /// Another hold is being paid with it.
-    #[error("another payment has the coupon")]
+    #[error("the coupon is reserved by another payment")]
     Reserved,
     /// Its terms exclude the seats, with the reason.
     #[error("{0}")]
     NotApplicable(&'static str),
-    #[error("the coupon is good from {minimum_minor} {currency} on")]
+    #[error("the coupon requires a minimum spend of {minimum_minor} {currency}")]
     MinimumSpend {
         /// Lowest price that the coupon is valid for, in minor units.
         minimum_minor: i64,

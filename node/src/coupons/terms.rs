@@ -175,7 +175,7 @@ impl Terms {
         };
         let off_minor = off_minor.min(self.discount_max_minor.unwrap_or(i64::MAX)).min(spent_minor);
         if off_minor <= 0 {
-            return Err(CouponError::NotApplicable("the coupon takes nothing off so small a price"));
+            return Err(CouponError::NotApplicable("the price is too low for the coupon to give a discount"));
         }
         Ok(off_minor)
     }

@@ -57,12 +57,12 @@ pub(crate) enum DeliveryError {
     /// A field of a receiver, and what is wrong with it.
     #[error("{0}: {1}")]
     Field(&'static str, &'static str),
-    #[error("there are as many receivers as there can be")]
+    #[error("the maximum number of receivers is reached; delete one first")]
     TooMany,
     /// The change is not one that can be skipped or sent again, for this reason.
     #[error("{0}")]
     Change(&'static str),
-    #[error("others change the receiver all the time")]
+    #[error("the receiver is being changed concurrently; retry later")]
     Busy,
     #[error(transparent)]
     Changes(#[from] ChangesError),
@@ -252,7 +252,7 @@ impl Deliveries {
     ) -> Result<(), DeliveryError> {
         let skip = |progress: &mut Progress| {
             let tries = progress.skip(performance, place);
-            let tries = tries.ok_or(DeliveryError::Change("does not wait for another try"))?;
+            let tries = tries.ok_or(DeliveryError::Change("has no pending retry"))?;
             Ok(Some(DeliveryRow {
                 performance: performance.clone(),
                 sequence: Sequence(place.0),

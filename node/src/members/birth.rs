@@ -28,7 +28,8 @@ pub fn parse_birth_date(text: &str, today: Date) -> Result<BirthDate, String> {
         return Err(format!("the year must be {YEAR_MIN} to {}", today.year()));
     }
     let small = |number: i16| i8::try_from(number).unwrap_or(i8::MAX);
-    let date = Date::new(year, small(month), small(day)).map_err(|_| format!("there is no {text}"))?;
+    let date =
+        Date::new(year, small(month), small(day)).map_err(|_| format!("{text} is not a valid date"))?;
     if date > today {
         return Err("is in the future".to_owned());
     }
@@ -60,11 +61,11 @@ mod tests {
         let form = "must be a date such as 2004-02-29";
         let years = "the year must be 1900 to 2026";
         for (text, expected) in [
-            ("2004-02-30", "there is no 2004-02-30"),
-            ("2005-02-29", "there is no 2005-02-29"),
-            ("1900-02-29", "there is no 1900-02-29"),
-            ("2004-13-01", "there is no 2004-13-01"),
-            ("2004-00-10", "there is no 2004-00-10"),
+            ("2004-02-30", "2004-02-30 is not a valid date"),
+            ("2005-02-29", "2005-02-29 is not a valid date"),
+            ("1900-02-29", "1900-02-29 is not a valid date"),
+            ("2004-13-01", "2004-13-01 is not a valid date"),
+            ("2004-00-10", "2004-00-10 is not a valid date"),
             ("2026-11-23", "is in the future"),
             ("1899-12-31", years),
             ("9999-01-01", years),

@@ -29,7 +29,7 @@ pub(crate) async fn open_gateway(
             let house = TossGateway::new(config)?;
             let of_organisers = open_accounts(config, &house)?;
             let accounts = MerchantAccounts::open(Arc::new(house), of_organisers, Arc::clone(store)).await;
-            Arc::new(accounts.context("cannot tell the store of the merchant accounts")?)
+            Arc::new(accounts.context("cannot record the merchant accounts in the store")?)
         }
     })
 }

@@ -183,7 +183,7 @@ fn a_token_may_name_an_organiser() {
         assert_eq!(organiser_of(with(claim, json!("blue-square"))).as_deref(), Some("blue-square"));
     }
     // What is wrong must not open what is of all organisers.
-    let message = "the token's organiser has a name that no organiser can have";
+    let message = "the token's organiser is not a valid organiser name";
     for wrong in ["", "Blue", "blue--square"] {
         refused(&hs256(&with("organiser", json!(wrong))), Code::PermissionDenied, message);
     }

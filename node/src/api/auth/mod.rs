@@ -178,7 +178,9 @@ impl Caller {
         if identity.has_any(&[Role::Buyer]) && identity.subject == buyer_id {
             return Ok(());
         }
-        Err(permission_denied("a buyer acts only for themselves: buyer_id must be the token's sub"))
+        Err(permission_denied(
+            "buyer_id must equal the token's sub: a buyer token cannot act for another buyer",
+        ))
     }
 
     /// How the journal names the caller who acts for `buyer`; empty if that is the caller's own name, and while nobody is asked

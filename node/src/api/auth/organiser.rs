@@ -60,7 +60,7 @@ impl Caller {
         if access.is_for_organisers || self.organiser().is_none() {
             return Ok(());
         }
-        Err(permission_denied("this is not for a token that names an organiser"))
+        Err(permission_denied("a token that names an organiser cannot call this method"))
     }
 }
 

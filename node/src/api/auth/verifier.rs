@@ -184,7 +184,7 @@ impl Verifier {
             None if checks.are_too_many() => {
                 // A good token may be among them, where a proxy has one connection for many buyers.
                 let message =
-                    "too many tokens on this connection were wrong; it is closed, so begin a new one";
+                    "too many invalid tokens on this connection; it is closed, so open a new connection";
                 return Err(Problem::new(Reason::Overloaded, message).retry_after(RETRY_AFTER).into());
             }
             None => {
@@ -224,7 +224,7 @@ impl Verifier {
             return Err(permission_denied("the token's roles hold none of buyer, bff, cashier and admin"));
         }
         if claims.organiser.as_deref().is_some_and(|organiser| !is_organiser(organiser)) {
-            return Err(permission_denied("the token's organiser has a name that no organiser can have"));
+            return Err(permission_denied("the token's organiser is not a valid organiser name"));
         }
         let expires_at = timestamp(claims.exp);
         let grace_ms = self.leeway_ms + millis(self.config.stream_grace);

@@ -21,10 +21,11 @@ impl Problem {
     pub fn from_failure(failure: Failure, performance: &str) -> Self {
         match failure {
             Failure::Rejected(rejection) => Self::from_rejection(rejection, performance),
-            Failure::Overloaded { retry_after } => {
-                Self::new(Reason::Overloaded, "too much of this performance waits already")
-                    .retry_after(retry_after)
-            }
+            Failure::Overloaded { retry_after } => Self::new(
+                Reason::Overloaded,
+                "too many commands are queued for this performance; retry later",
+            )
+            .retry_after(retry_after),
             Failure::DeadlineExceeded => Self::deadline_exceeded(),
             Failure::Unavailable(unavailable) => unavailable.into(),
         }
@@ -33,13 +34,13 @@ impl Problem {
     /// The deadline passed, and nothing was done.
     #[must_use]
     pub fn deadline_exceeded() -> Self {
-        Self::new(Reason::DeadlineExceeded, "the deadline passed before the command was decided")
+        Self::new(Reason::DeadlineExceeded, "the deadline passed before the command was executed")
     }
 
     /// The deadline passed while another node had the command. It may have been executed.
     #[must_use]
     pub fn owner_silent() -> Self {
-        let message = "the owner of the performance did not answer in time; whether it was done is unknown, send it again";
+        let message = "the owner node of the performance did not answer in time; the outcome is unknown, so retry the same request";
         Self::new(Reason::OwnerSilent, message)
     }
 
@@ -63,14 +64,15 @@ impl Problem {
     /// The performance has no owner for the moment, and nothing was done.
     #[must_use]
     pub fn between_owners() -> Self {
-        let message = "the performance is between two owners, or its owner cannot be reached";
+        let message =
+            "the performance is moving to another node, or its owner node cannot be reached; retry later";
         Self::new(Reason::NotOwner, message).retry_after(OWNER_RETRY_DELAY)
     }
 
     /// The connection to the owner broke while it had the command. It may have been executed.
     #[must_use]
     pub fn owner_lost() -> Self {
-        let message = "the owner of the performance was lost; whether it was done is unknown, send it again";
+        let message = "the connection to the owner node of the performance was lost; the outcome is unknown, so retry the same request";
         Self::new(Reason::OwnerLost, message).retry_after(OWNER_RETRY_DELAY)
     }
 
@@ -96,8 +98,10 @@ impl From<Unavailable> for Problem {
         match unavailable {
             Unavailable::Store => Self::new(Reason::StoreUnavailable, "the store does not answer")
                 .retry_after(STORE_RETRY_DELAY),
-            Unavailable::OutboxFull => Self::new(Reason::StoreUnavailable, "the store does not keep up")
-                .retry_after(STORE_RETRY_DELAY),
+            Unavailable::OutboxFull => {
+                Self::new(Reason::StoreUnavailable, "the store has too many pending commits; retry later")
+                    .retry_after(STORE_RETRY_DELAY)
+            }
             Unavailable::ShardRestarted => Self::new(Reason::ShardRestarted, "the performance was restarted")
                 .retry_after(SHARD_RETRY_DELAY),
             Unavailable::Draining => Self::draining(),

@@ -27,7 +27,7 @@ impl Problem {
             Rejection::SeatNotBlocked(seats) => {
                 Self::new(Reason::SeatNotBlocked, "seats are not blocked").with_seats(seats)
             }
-            Rejection::NoSeats => invalid_seats("no seats named", SeatList::new()),
+            Rejection::NoSeats => invalid_seats("at least one seat is required", SeatList::new()),
             Rejection::DuplicateSeat(seat) => {
                 invalid_seats(format!("seat {seat} is named twice"), smallvec![seat])
             }
@@ -140,21 +140,22 @@ fn without_facts(rejection: &Rejection) -> Problem {
         Rejection::WaitlistNotOpen => (Reason::WaitlistNotOpen, "the waitlist is not open"),
         Rejection::HoldNotFound => (Reason::HoldNotFound, "no such hold"),
         Rejection::HoldExpired => (Reason::HoldExpired, "the hold has expired"),
-        Rejection::NotHolder => (Reason::NotHolder, "it belongs to another buyer"),
+        Rejection::NotHolder => (Reason::NotHolder, "the hold or order belongs to another buyer"),
         Rejection::AmountOverflow => {
             (Reason::AmountOverflow, "the seats cost more than can be charged at once")
         }
         Rejection::RefundNotAllowed => {
-            (Reason::RefundNotAllowed, "the performance does not give money back to its buyers")
+            (Reason::RefundNotAllowed, "the performance does not allow refunds by buyers")
         }
         Rejection::RefundAccountRequired => {
-            (Reason::RefundAccountRequired, "a deposit goes back to an account: name one in refund_account")
+            (Reason::RefundAccountRequired, "refund_account is required to refund a bank deposit")
         }
         Rejection::PerformanceCancelled => (Reason::PerformanceCancelled, "the performance is cancelled"),
         Rejection::PerformanceDeleted => (Reason::PerformanceNotFound, "the performance was deleted"),
-        Rejection::PerformanceInUse => {
-            (Reason::PerformanceInUse, "somebody has held seats of the performance: it can be cancelled")
-        }
+        Rejection::PerformanceInUse => (
+            Reason::PerformanceInUse,
+            "the performance cannot be deleted because seats have been held; cancel it instead",
+        ),
         Rejection::SaleNotPaused => (Reason::SaleNotPaused, "the sale is not paused"),
         Rejection::TermsChanged => (Reason::EtagMismatch, "the performance was changed since it was read"),
         Rejection::OlderNodes => (
@@ -162,12 +163,14 @@ fn without_facts(rejection: &Rejection) -> Problem {
             "this change needs a newer data format: upgrade all nodes, and remove store.form_max from their settings",
         ),
         Rejection::OrderNotFound => (Reason::OrderNotFound, "no such order"),
-        Rejection::AlreadyWaiting => (Reason::AlreadyWaiting, "the buyer waits for the seat already"),
-        Rejection::NotWaiting => (Reason::NotWaiting, "the buyer does not wait for the seat"),
+        Rejection::AlreadyWaiting => {
+            (Reason::AlreadyWaiting, "the buyer is already on the waitlist for the seat")
+        }
+        Rejection::NotWaiting => (Reason::NotWaiting, "the buyer is not on the waitlist for the seat"),
         Rejection::SeatFree => (Reason::SeatFree, "the seat is free: hold it"),
         Rejection::AlreadyHolder => (Reason::AlreadyHolder, "the buyer has the seat already"),
         // The rest are rejections of commands from the node's timers and payments. No request gets them.
-        _ => (Reason::Internal, "the server asked itself for something impossible"),
+        _ => (Reason::Internal, "internal error: the server issued an invalid command"),
     };
     Problem::new(reason, message)
 }
@@ -185,7 +188,11 @@ fn out_of_range(seat: SeatIndex, capacity: u32) -> Problem {
 }
 
 fn given_back(seats: SeatList) -> Problem {
-    Problem::new(Reason::SeatGivenBack, "the buyer gave the seats back a moment ago").with_seats(seats)
+    Problem::new(
+        Reason::SeatGivenBack,
+        "the buyer's hold on these seats ended too recently to hold them again; retry later",
+    )
+    .with_seats(seats)
 }
 
 fn with_open_time(problem: Problem, opens_at: Option<Timestamp>) -> Problem {
@@ -201,9 +208,9 @@ fn limit_reached(limit: LimitKind, max: u64) -> Problem {
         LimitKind::SeatsPerHold => ("seats_per_hold_max", "seats in one hold"),
         LimitKind::SeatsPerBuyer => ("seats_per_buyer_max", "seats of one buyer"),
         LimitKind::WaitlistEntriesPerBuyer => {
-            ("waitlist_entries_per_buyer_max", "waitlist places of one buyer")
+            ("waitlist_entries_per_buyer_max", "waitlist entries of one buyer")
         }
-        LimitKind::WaitersPerSeat => ("waiters_per_seat_max", "waiters of one seat"),
+        LimitKind::WaitersPerSeat => ("waiters_per_seat_max", "buyers on the waitlist of one seat"),
         LimitKind::HoldExtensions => ("hold_extensions_max", "extensions of one hold"),
         LimitKind::HoldTotal => ("hold_total_max", "milliseconds of a hold with its extensions"),
         LimitKind::PaymentAttempts => ("payment_attempts_max", "payments of one hold"),
@@ -220,7 +227,7 @@ fn limit_reached_for_now(limit: LimitOverTimeKind, max: u64) -> Problem {
             ("unpaid_holds_per_day_max", "holds of one buyer that end unpaid within 24 hours")
         }
         LimitOverTimeKind::UnpaidSeatTimePerDay => {
-            ("unpaid_seat_time_per_day_max", "milliseconds within 24 hours for seats that are not paid")
+            ("unpaid_seat_time_per_day_max", "milliseconds of unpaid holds within 24 hours")
         }
         LimitOverTimeKind::CommandsPerMinute => {
             ("commands_per_minute_max", "commands of one buyer within a minute")

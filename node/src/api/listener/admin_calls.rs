@@ -160,7 +160,7 @@ impl RecordedCall {
         if let Err(error) = self.recorder.store.add_admin_call(&row).await {
             tracing::error!(%error, ?row, "cannot record what an administrator has changed");
             if outcome.is_none() {
-                let message = "it was done, but cannot be recorded; repeat it with the same request_id";
+                let message = "the call succeeded, but its audit record could not be written; retry with the same request_id";
                 return Err(Problem::new(Reason::StoreUnavailable, message).retry_after(RECORD_AGAIN_AFTER));
             }
         }

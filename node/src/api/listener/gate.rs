@@ -299,7 +299,7 @@ impl Gate {
         let mut request =
             RequestInFlight { gate: Arc::clone(self), _on_connection: None, _of_organiser: None };
         if self.draining.load(Ordering::Acquire) {
-            let message = "the node is shutting down; send it to another";
+            let message = "the node is shutting down; retry on another node";
             return Err(refuse_call(Problem::new(Reason::Draining, message)));
         }
         if before >= self.in_flight_max {
@@ -339,7 +339,7 @@ fn require_own_machine<B>(request: &Request<B>) -> Result<(), Status> {
     if names_this_machine(request) {
         return Ok(());
     }
-    let message = "without [auth] this node serves its own machine: call it as localhost or 127.0.0.1";
+    let message = "without [auth] this node accepts only local calls: call it as localhost or 127.0.0.1";
     Err(refuse_call(Problem::new(Reason::PermissionDenied, message)))
 }
 
@@ -366,7 +366,7 @@ fn admit_health_check(connection: &Arc<Connection>) -> Result<AdmittedCall, Stat
 /// Admits a call to the service for nodes. It is not counted: a node that is overloaded must still be able to hand performances over.
 fn admit_peer_call(connection: &Arc<Connection>, is_node: bool) -> Result<AdmittedCall, Status> {
     if !is_node {
-        let message = "this is for nodes of the cluster, which prove its key";
+        let message = "only cluster nodes that authenticate with the cluster key can call this method";
         return Err(refuse_call(Problem::new(Reason::PermissionDenied, message)));
     }
     let open = OpenCall {

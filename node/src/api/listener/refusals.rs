@@ -30,7 +30,7 @@ pub(super) fn overloaded(message: &'static str) -> Status {
 }
 
 pub(super) fn out_of_memory() -> Status {
-    overloaded("clients have taken all memory that they may")
+    overloaded("the node's memory limit for client requests is reached; retry later")
 }
 
 pub(super) struct Refusals {

@@ -44,7 +44,7 @@ impl Import {
         };
         let Some(message) = message else { return Ok(None) };
         if message.members.len() > MEMBERS_MAX {
-            let what = format!("{} of them, at most {MEMBERS_MAX} in a message", message.members.len());
+            let what = format!("has {} entries, at most {MEMBERS_MAX} in a message", message.members.len());
             return Err(Problem::invalid_field("members", what).into());
         }
         let (rows, faults) = self.check_members(message.members);

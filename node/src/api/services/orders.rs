@@ -48,8 +48,10 @@ impl Api {
             // The node goes on to settle the payment. The same request sent again waits for the same settlement.
             Ok(PaymentOutcome::Unknown) | Err(_) => {
                 let name = names::of_order(&shard.performance().name, order);
-                let problem =
-                    Problem::new(Reason::PaymentUnknown, "the provider has not told the outcome yet");
+                let problem = Problem::new(
+                    Reason::PaymentUnknown,
+                    "the payment provider has not reported the outcome yet",
+                );
                 Err(problem.with_fact("order", name).retry_after(PAYMENT_RETRY_DELAY))
             }
         }

@@ -71,7 +71,7 @@ impl Api {
             (None, _) => Err(Problem::new(Reason::OrderNotFound, "no such order")),
             (Some(None), _) => Err(Problem::new(
                 Reason::OrderState,
-                "its money is the payment provider's, who is asked about it",
+                "the order was paid through the payment provider, so only the provider can settle it",
             )),
             (Some(Some(_)), None) => Err(Problem::invalid_field("refund", "the order has no such refund")),
             (Some(Some(_)), Some(found)) => Ok(found),

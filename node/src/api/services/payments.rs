@@ -109,7 +109,10 @@ impl Api {
         let is_closed = self.node.store.close_difference(&request.payment_key, &closure).await?;
         let row = if is_closed { self.node.store.difference(&request.payment_key).await? } else { None };
         let missing = || {
-            Problem::new(Reason::DifferenceNotFound, "no difference about a payment with this key is open")
+            Problem::new(
+                Reason::DifferenceNotFound,
+                "there is no open reconciliation difference for this payment key",
+            )
         };
         row.map(wire_listed_difference).ok_or_else(missing)
     }

@@ -124,7 +124,7 @@ impl Changes for Services {
                 return Some((message, Some((messages, task))));
             }
             // Who was not told all must not take this for the end.
-            let message = "the reader has stopped before all was told";
+            let message = "the change reader stopped before all changes were sent";
             task.await.err().map(|_| (Err(Problem::new(Reason::Internal, message).into()), None))
         });
         Ok(Response::new(stream.boxed()))
@@ -165,7 +165,7 @@ impl Api {
                     info.ok_or_else(|| Problem::new(Reason::PerformanceNotFound, "no such performance"))?;
                 let subject = match seat {
                     Some(_) if !buyer_id.is_empty() => {
-                        return Err(Problem::invalid_field("seat", "leave it out, or buyer_id"));
+                        return Err(Problem::invalid_field("seat", "must not be set together with buyer_id"));
                     }
                     Some(seat) if info.layout.contains(SeatIndex(seat)) => {
                         HistorySubject::Seat(SeatIndex(seat))
@@ -194,7 +194,7 @@ impl Api {
 fn read_filter(request: &v1::ReadChangesRequest) -> Result<ChangeFilter, Problem> {
     let read_type = |kind: &i32| match Type::try_from(*kind) {
         Ok(kind) if kind != Type::Unspecified => Ok(kind),
-        _ => Err(Problem::invalid_field("types", format!("{kind} is no type of changes"))),
+        _ => Err(Problem::invalid_field("types", format!("{kind} is not a change type"))),
     };
     if request.performances.len() > PERFORMANCES_MAX {
         return Err(Problem::invalid_field("performances", format!("must be at most {PERFORMANCES_MAX}")));

@@ -97,7 +97,7 @@ impl Seating for Services {
             let result = match view {
                 None => Err(Problem::new(Reason::HoldNotFound, "no such hold")),
                 Some(view) if *view.buyer != buyer => {
-                    Err(Problem::new(Reason::NotHolder, "it belongs to another buyer"))
+                    Err(Problem::new(Reason::NotHolder, "the hold belongs to another buyer"))
                 }
                 Some(view) => Ok(wire_hold(&shard, now, &view)),
             };

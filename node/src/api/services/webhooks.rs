@@ -28,7 +28,9 @@ impl From<DeliveryError> for Problem {
             }
             DeliveryError::TooMany => Self::limit_reached("receivers", error.to_string()),
             DeliveryError::Change(what) => Self::invalid_field("change", what),
-            DeliveryError::Busy => Self::overloaded("others change the receiver all the time"),
+            DeliveryError::Busy => {
+                Self::overloaded("the receiver is being changed concurrently; retry later")
+            }
             DeliveryError::Changes(error) => error.into(),
             DeliveryError::Store(error) => error.into(),
         }
@@ -88,7 +90,7 @@ impl Api {
         let id = read_id("receiver.name", &wanted.name)?;
         let is_type = |kind: &i32| Type::try_from(*kind).is_ok_and(|kind| kind != Type::Unspecified);
         if let Some(unknown) = wanted.types.iter().find(|&kind| !is_type(kind)) {
-            return Err(Problem::invalid_field("receiver.types", format!("{unknown} is no type of changes")));
+            return Err(Problem::invalid_field("receiver.types", format!("{unknown} is not a change type")));
         }
         let mut types = wanted.types;
         types.sort_unstable();

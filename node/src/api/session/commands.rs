@@ -224,13 +224,13 @@ impl Session {
             // commands behind it.
             return Err(Problem::invalid_field(
                 "coupon",
-                "is for a unary call of PayHold; a session takes payments without",
+                "is accepted only in a unary PayHold call; leave it out in a Session",
             ));
         }
         if checked.refund_account().is_some() {
             return Err(Problem::invalid_field(
                 "refund_account",
-                "is for a unary call of RefundOrder; a session gives no deposit back",
+                "is accepted only in a unary RefundOrder call; a Session cannot refund a deposit",
             ));
         }
         self.api.check_payments_on(&checked)?;
@@ -415,7 +415,7 @@ pub(super) fn read_request_id(message: &[u8]) -> Option<RequestId> {
 
 fn decode_request(message: &[u8]) -> Result<v1::SessionRequest, Problem> {
     v1::SessionRequest::decode(message)
-        .map_err(|error| Problem::invalid_field("command", format!("it cannot be read: {error}")))
+        .map_err(|error| Problem::invalid_field("command", format!("the command cannot be decoded: {error}")))
 }
 
 fn check_fields(command: Option<Command>, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -428,6 +428,9 @@ fn check_fields(command: Option<Command>, by: &mut Fingerprinter) -> Result<Chec
         Some(Command::LeaveWaitlist(request)) => request.check_fields(by),
         Some(Command::PayHold(request)) => request.check_fields(by),
         Some(Command::RefundOrder(request)) => request.check_fields(by),
-        None => Err(Problem::invalid_field("command", "required, and one that this server knows")),
+        None => Err(Problem::invalid_field(
+            "command",
+            "required, and must be a command that this server supports",
+        )),
     }
 }

@@ -222,7 +222,7 @@ pub fn payment_key(text: String) -> Result<Box<str>, Problem> {
     }
     // The key becomes a part of the provider's URLs.
     if PAYMENT_KEYS_RESERVED.contains(&text.as_str()) {
-        return Err(Problem::invalid_field(field, "is no key of a payment"));
+        return Err(Problem::invalid_field(field, "is not a valid payment key"));
     }
     Ok(text.into_boxed_str())
 }
@@ -276,7 +276,9 @@ pub fn refund_by(buyer_id: String, fee_minor: Option<i64>) -> Result<RefundBy, P
 pub fn refund_way(by: RefundBy, paid_outside: bool, paid_by_provider: bool) -> Result<RefundBy, Problem> {
     match (by, paid_outside, paid_by_provider) {
         (by, false, false) => Ok(by),
-        (_, true, true) => Err(Problem::invalid_field("paid_by_provider", "cannot go with paid_outside")),
+        (_, true, true) => {
+            Err(Problem::invalid_field("paid_by_provider", "must not be set together with paid_outside"))
+        }
         (RefundBy::Admin { fee_minor }, true, _) => Ok(RefundBy::Outside { fee_minor }),
         (RefundBy::Admin { fee_minor }, _, true) => Ok(RefundBy::AtProvider { fee_minor }),
         _ => {
@@ -349,7 +351,7 @@ pub fn refund_account(wire: v1::RefundAccount) -> Result<RefundAccount, Problem>
     }
     let is_number = account_number.bytes().all(|byte| byte.is_ascii_digit());
     if !is_number || !(1..=ACCOUNT_DIGITS_MAX).contains(&account_number.len()) {
-        let what = format!("must have 1 to {ACCOUNT_DIGITS_MAX} digits, and nothing between them");
+        let what = format!("must have 1 to {ACCOUNT_DIGITS_MAX} digits, without spaces or hyphens");
         return Err(Problem::invalid_field("refund_account.account_number", what));
     }
     let is_short =

@@ -56,7 +56,9 @@ impl Endpoint {
             }
         };
         // Counted once it has arrived: strangers who never end theirs would keep out the provider's.
-        let Ok(_slot) = self.slots.try_acquire() else { return refuse_for_now("too many at a time") };
+        let Ok(_slot) = self.slots.try_acquire() else {
+            return refuse_for_now("too many concurrent webhooks");
+        };
         let trace = TraceContext::named(transmission_id.unwrap_or_default());
         match traces::within(trace, webhooks.receive_webhook(transmission_id, &body)).await {
             WebhookOutcome::Taken | WebhookOutcome::Repeated | WebhookOutcome::Ignored => {

@@ -337,7 +337,9 @@ impl Directory {
             && !self.parts.journal_form.may_read(recovered.state.form())
         {
             let form = recovered.state.form().number();
-            return Err(ActivateError::Corrupt(format!("form {form} is newer than store.form_max")));
+            return Err(ActivateError::Corrupt(format!(
+                "format version {form} is newer than store.form_max"
+            )));
         }
         recovered.map_err(|error| match error {
             RecoveryError::Store(error) => interpret_store_error(error),

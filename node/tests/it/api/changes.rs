@@ -225,7 +225,7 @@ async fn a_wrong_question_about_changes_names_the_field() {
     }
     let (status, reason, _) = failure(others.read_changes(follow(&cursor)).await);
     assert_eq!((status.code(), reason), (Code::InvalidArgument, Reason::InvalidField));
-    assert!(status.message().contains("not of these journals"), "{status}");
+    assert!(status.message().contains("belongs to another database"), "{status}");
 }
 
 #[tokio::test]

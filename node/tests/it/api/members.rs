@@ -51,7 +51,7 @@ async fn an_import_tells_its_progress_and_what_is_wrong() {
     assert_eq!(
         faults[..3],
         [
-            (2, "birth_date", "there is no 2004-02-30"),
+            (2, "birth_date", "2004-02-30 is not a valid date"),
             (3, "member_id", "required"),
             (4, "grade", "must have at most 32 bytes"),
         ]

@@ -47,7 +47,7 @@ impl Entrance {
     fn admit_page(&self, request: &mut Request<Body>) -> Result<(), Status> {
         let method = request.uri().path().strip_prefix("/earlybird.v1.");
         if method.is_none_or(|method| !METHODS.contains(&method)) {
-            return Err(Problem::new(Reason::PermissionDenied, "this is not for browsers").into());
+            return Err(Problem::new(Reason::PermissionDenied, "browsers cannot call this method").into());
         }
         let caller = self.sessions.authenticate(request.headers())?;
         request.extensions_mut().insert(caller);

@@ -155,7 +155,7 @@ impl Resources {
     /// Only a name that the node does not know needs a place, so that made-up ones keep nobody from the others.
     fn begin_waiting(&self, is_known: bool) -> Result<Option<SemaphorePermit<'_>>, Problem> {
         let place = (!is_known).then(|| self.waiting.try_acquire()).transpose();
-        place.map_err(|_| Problem::new(Reason::Overloaded, "too many names are looked up"))
+        place.map_err(|_| Problem::new(Reason::Overloaded, "too many lookups are in progress; retry later"))
     }
 
     /// Writes the seat map, unless it is the `known` one.
@@ -214,7 +214,7 @@ impl Resources {
             return Ok(known.clone());
         }
         let found = self.catalog.venue(&VenueId::from(venue)).await.map_err(Problem::from)?;
-        let found = found.ok_or_else(|| Problem::new(Reason::VenueNotFound, "the venue is gone"))?;
+        let found = found.ok_or_else(|| Problem::new(Reason::VenueNotFound, "the venue no longer exists"))?;
         let body = match packing {
             Packing::Json => self.write_body(&describe_venue(&summary, &found.venue))?,
             Packing::Binary => self.count_body(pack_places(&list_rows(&found.venue)))?,
@@ -259,7 +259,7 @@ impl Resources {
         read: impl Future<Output = Result<Option<T>, StoreError>>,
     ) -> Result<bool, Problem> {
         let Ok(_permit) = timeout(LOOKUP_WAIT_MAX, self.lookups.acquire()).await else {
-            return Err(Problem::new(Reason::Overloaded, "too many names are looked up"));
+            return Err(Problem::new(Reason::Overloaded, "too many lookups are in progress; retry later"));
         };
         Ok(read.await?.is_some())
     }

@@ -166,7 +166,7 @@ fn ticket_types_are_checked_stored_and_shown() {
     );
     check(
         |p| p.ticket_types = vec![child.clone(); 51],
-        &["performance.ticket_types: 51 of them; at most 50 are possible"],
+        &["performance.ticket_types: has 51 entries; at most 50 are possible"],
     );
     check(|p| p.booking_fee_minor = -1, &["performance.booking_fee_minor: must be 0 to 1000000000000"]);
     let given = v1::Performance { ticket_types: vec![child], booking_fee_minor: 20, ..performance() };
@@ -180,10 +180,10 @@ fn ticket_types_are_checked_stored_and_shown() {
 
 #[test]
 fn phases_are_checked() {
-    check(|p| p.phases.clear(), &["performance.phases: 0 of them; 1 to 16 are needed"]);
+    check(|p| p.phases.clear(), &["performance.phases: has 0 entries; 1 to 16 are needed"]);
     check(
         |p| p.phases = vec![p.phases[0].clone(); 17],
-        &["performance.phases: 17 of them; 1 to 16 are needed"],
+        &["performance.phases: has 17 entries; 1 to 16 are needed"],
     );
     check(
         |p| p.phases[0].close_time = at(2000),
@@ -196,7 +196,7 @@ fn phases_are_checked() {
     );
     check(
         |p| p.phases[1].grades.clear(),
-        &["performance.phases[1].grades: 0 of them; a PRESALE needs 1 to 32"],
+        &["performance.phases[1].grades: has 0 entries; a PRESALE needs 1 to 32"],
     );
     check(
         |p| p.phases[1].grades[1] = "vip".into(),

@@ -58,7 +58,8 @@ impl Listings {
         }
         let listed = minute.listed.entry_ref(buyer).or_insert(0);
         if *listed >= SEATS_MAX {
-            let message = "the buyer has listed too much in this minute; it hardly changes, so keep it";
+            let message =
+                "the buyer has reached the rate limit for listings in this minute; cache the results";
             return Err(Problem::new(Reason::Overloaded, message).retry_after(MINUTE - age));
         }
         *listed += seats;

@@ -14,7 +14,7 @@ const GRADES_MAX: usize = 32;
 /// Checks the sale phases, and returns the valid ones in the order in which they open.
 pub(super) fn check_phases(wire: &[v1::SalePhase], wrong: &mut Violations) -> Vec<SalePhase> {
     if wire.is_empty() || wire.len() > PHASES_MAX {
-        wrong.add("performance.phases", format!("{} of them; 1 to {PHASES_MAX} are needed", wire.len()));
+        wrong.add("performance.phases", format!("has {} entries; 1 to {PHASES_MAX} are needed", wire.len()));
         return Vec::new();
     }
     let mut phases: Vec<(usize, SalePhase)> = Vec::with_capacity(wire.len());
@@ -79,7 +79,7 @@ fn check_audience(path: &str, wire: &v1::SalePhase, wrong: &mut Violations) -> O
 
 fn check_grades(path: &str, wire: &[String], wrong: &mut Violations) -> Option<Vec<Grade>> {
     if wire.is_empty() || wire.len() > GRADES_MAX {
-        wrong.add(path, format!("{} of them; a PRESALE needs 1 to {GRADES_MAX}", wire.len()));
+        wrong.add(path, format!("has {} entries; a PRESALE needs 1 to {GRADES_MAX}", wire.len()));
         return None;
     }
     let mut grades: Vec<Grade> = Vec::with_capacity(wire.len());

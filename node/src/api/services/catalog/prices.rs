@@ -27,7 +27,7 @@ pub(super) fn check_ticket_types(
     wrong: &mut Violations,
 ) -> Vec<TicketType> {
     if wire.len() > TICKET_TYPES_MAX {
-        let what = format!("{} of them; at most {TICKET_TYPES_MAX} are possible", wire.len());
+        let what = format!("has {} entries; at most {TICKET_TYPES_MAX} are possible", wire.len());
         wrong.add("performance.ticket_types", what);
         return Vec::new();
     }

@@ -75,7 +75,7 @@ pub(super) fn check_schedule(
         return (None, None);
     };
     if wire.steps.len() > STEPS_MAX {
-        let what = format!("{} of them; at most {STEPS_MAX} are possible", wire.steps.len());
+        let what = format!("has {} entries; at most {STEPS_MAX} are possible", wire.steps.len());
         wrong.add(format!("{POLICY}.steps"), what);
         return (None, None);
     }

@@ -26,7 +26,7 @@ pub(super) fn check_refund_policy(
             let given = wrong.check_value(CLOSE_TIME, parse_time(time));
             // What is shown can be sent back: there it is the same.
             if scheduled_end.is_some() && given.is_some() && given != scheduled_end {
-                wrong.add(CLOSE_TIME, "must not be set with close_before_start, which says another time");
+                wrong.add(CLOSE_TIME, "must be the time that close_before_start gives, or be left unset");
             }
             given
         }

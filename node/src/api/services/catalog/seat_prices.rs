@@ -20,7 +20,10 @@ pub(super) fn check_seat_prices(
 ) -> Vec<(SeatIndex, SeatPrice)> {
     let count: usize = wire.iter().map(|own| own.seats.len()).sum();
     if count.max(wire.len()) > SEATS_MAX {
-        wrong.add("performance.seat_prices", format!("at most {SEATS_MAX} seats can have one"));
+        wrong.add(
+            "performance.seat_prices",
+            format!("at most {SEATS_MAX} seats can have an individual price"),
+        );
         return Vec::new();
     }
     let mut found = BTreeMap::new();
@@ -144,7 +147,10 @@ mod tests {
                 vec![v1::SeatPrice { seats: vec![1], price: None }],
                 "performance.seat_prices[0].price: must be",
             ),
-            (vec![own(&[1; 1_001], free())], "performance.seat_prices: at most 1000 seats can have one"),
+            (
+                vec![own(&[1; 1_001], free())],
+                "performance.seat_prices: at most 1000 seats can have an individual price",
+            ),
         ] {
             let mut wrong = Violations::default();
             check_seat_prices(&given, &layout(), &mut wrong);

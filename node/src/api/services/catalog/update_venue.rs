@@ -136,7 +136,7 @@ impl CatalogService {
                 let changes = self.node.catalog.changes(performance, performance).await?;
                 if !changes.iter().any(|(_, changes)| changes.is_deleted) {
                     let name = names::of_performance(performance);
-                    let message = format!("{name} is at the venue, and perhaps others");
+                    let message = format!("the venue is used by {name}, and possibly by other performances");
                     return Err(Problem::new(Reason::VenueInUse, message).with_fact("performance", name));
                 }
             }

@@ -84,7 +84,9 @@ impl Api {
         cluster.refresh_view().await?;
         let view = cluster.view();
         let owner = view.owner(bucket).and_then(|owner| owner.node.as_ref());
-        let owner = owner.ok_or_else(|| Problem::new(Reason::MoveFailed, "nobody owns it for the moment"))?;
+        let owner = owner.ok_or_else(|| {
+            Problem::new(Reason::MoveFailed, "the performance has no owner node at the moment")
+        })?;
         if owner.id != *to {
             cluster.move_bucket(bucket, &owner.id, to).await?;
             cluster.refresh_view().await?;
@@ -98,7 +100,12 @@ impl Api {
         let node = if request.node.is_empty() {
             let view = self.node.cluster.view();
             let owner = view.owner(bucket).and_then(|owner| owner.node.as_ref());
-            owner.ok_or_else(|| Problem::new(Reason::MoveFailed, "nobody owns it for the moment"))?.id.clone()
+            owner
+                .ok_or_else(|| {
+                    Problem::new(Reason::MoveFailed, "the performance has no owner node at the moment")
+                })?
+                .id
+                .clone()
         } else {
             self.active_node("node", &request.node)?
         };

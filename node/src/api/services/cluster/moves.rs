@@ -116,7 +116,10 @@ impl Api {
             return Err(Problem::new(Reason::NodeNotActive, "the node is dead"));
         }
         if !cluster.view().candidates().any(|other| other.id != row.id) {
-            return Err(Problem::new(Reason::LastNode, "no other node could take what it has"));
+            return Err(Problem::new(
+                Reason::LastNode,
+                "no other node is available to take over its buckets",
+            ));
         }
         if !api.node.store.set_draining(&row.id, true).await? {
             return Err(Problem::new(Reason::NodeNotActive, "the node is dead"));

@@ -63,7 +63,7 @@ pub(super) fn new_campaign(
     let opens_at = check_time("campaign.open_time", wire.open_time.as_ref(), &mut wrong);
     let ends_at = check_time("campaign.end_time", wire.end_time.as_ref(), &mut wrong);
     if ends_at.is_some_and(|ends_at| ends_at <= opens_at.unwrap_or(now)) {
-        wrong.add("campaign.end_time", "must be after open_time, and to come");
+        wrong.add("campaign.end_time", "must be after open_time and in the future");
     }
     if wire.stock.is_some_and(|stock| stock > STOCK_MAX) {
         wrong.add("campaign.stock", format!("must be at most {STOCK_MAX}"));
@@ -162,7 +162,7 @@ fn check_currency(wire: &v1::Campaign, discount: Discount, wrong: &mut Violation
             || wire.discount_max_minor > 0
             || wire.spend_min_minor > 0;
         if has_amounts {
-            wrong.add(field, "must be set where there is an amount");
+            wrong.add(field, "required when an amount is set");
         }
         return None;
     }
@@ -254,7 +254,7 @@ fn check_claimable_by(wire: &v1::Campaign, wrong: &mut Violations) -> ClaimableB
 
 fn check_count(field: &str, names: &[String], wrong: &mut Violations) {
     if names.len() > NAMES_MAX {
-        wrong.add(field, format!("{} of them, at most {NAMES_MAX} are accepted", names.len()));
+        wrong.add(field, format!("has {} entries, at most {NAMES_MAX} are accepted", names.len()));
     }
 }
 

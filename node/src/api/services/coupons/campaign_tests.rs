@@ -146,10 +146,7 @@ fn amounts_have_a_currency() {
         |c| c.currency_code = "krw".into(),
         &["campaign.currency_code: must be an ISO 4217 code such as KRW"],
     );
-    check(
-        |c| c.currency_code = String::new(),
-        &["campaign.currency_code: must be set where there is an amount"],
-    );
+    check(|c| c.currency_code = String::new(), &["campaign.currency_code: required when an amount is set"]);
     let any = v1::Campaign {
         currency_code: String::new(),
         discount_max_minor: 0,
@@ -165,10 +162,10 @@ fn times_follow_one_another() {
     check(|c| c.valid_until = None, &["campaign.valid_days: valid_until, or 1 to 3650 days, must be set"]);
     check(|c| c.valid_days = 3, &["campaign.valid_days: must be 0 when valid_until is set"]);
     check(|c| c.valid_until = at(-1), &["campaign.valid_until: must be a time from 1970 to 9999"]);
-    check(|c| c.end_time = at(1_200), &["campaign.end_time: must be after open_time, and to come"]);
+    check(|c| c.end_time = at(1_200), &["campaign.end_time: must be after open_time and in the future"]);
     check(
         |c| (c.open_time, c.end_time) = (None, at(1_000)),
-        &["campaign.end_time: must be after open_time, and to come"],
+        &["campaign.end_time: must be after open_time and in the future"],
     );
 }
 
@@ -197,7 +194,7 @@ fn names_are_checked() {
     }
     check(
         |c| c.categories = vec!["A".into(); 101],
-        &["campaign.categories: 101 of them, at most 100 are accepted"],
+        &["campaign.categories: has 101 entries, at most 100 are accepted"],
     );
     check(
         |c| (c.birthday, c.claimable, c.claim_grades) = (true, false, Vec::new()),

@@ -103,7 +103,7 @@ fn check_receiver(campaign: &str, member: String) -> Result<(CampaignId, BuyerId
 /// The members as the job's argument: one on each line, since no id contains a line feed.
 fn member_lines(members: &[String]) -> Result<String, Problem> {
     if members.is_empty() || members.len() > MEMBERS_NAMED_MAX {
-        let what = format!("{} of them, 1 to {MEMBERS_NAMED_MAX} are accepted", members.len());
+        let what = format!("has {} entries, 1 to {MEMBERS_NAMED_MAX} are accepted", members.len());
         return Err(Problem::invalid_field("members.member_ids", what));
     }
     let mut seen = HashSet::with_capacity(members.len());

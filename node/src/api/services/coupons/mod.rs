@@ -128,7 +128,7 @@ fn keep_to_own(caller: &Caller, id: &str, campaign: &mut v1::Campaign) -> Result
         let performance = name.strip_prefix("performances/").unwrap_or_default();
         caller.may_see(performance)?;
         if organiser_of(performance) != Some(organiser) {
-            let what = format!("must be of {organiser}, whose campaign it is");
+            let what = format!("must belong to {organiser}, the campaign's organiser");
             return Err(Problem::new(Reason::InvalidCampaign, "").with_field("campaign.performances", what));
         }
     }

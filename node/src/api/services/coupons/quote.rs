@@ -31,7 +31,7 @@ impl Api {
             let view = state.hold(hold).and_then(|view| state.live_hold(now, view));
             let view = view.ok_or_else(|| Problem::new(Reason::HoldNotFound, "no such hold"))?;
             if *view.buyer != buyer {
-                return Err(Problem::new(Reason::NotHolder, "it belongs to another buyer"));
+                return Err(Problem::new(Reason::NotHolder, "the hold belongs to another buyer"));
             }
             let charges = state.price_tickets(hold, view.seats, &tickets).map_err(refused)?;
             // What may be had is written below: the sale waits here.

@@ -129,7 +129,10 @@ fn change_fields(
 fn check_promises(before: &v1::Campaign, after: &v1::Campaign) -> Result<(), Status> {
     let mut wrong = Violations::default();
     if after.stock.is_some_and(|stock| stock < before.issued) {
-        wrong.add("campaign.stock", format!("must be at least {}: so many were issued", before.issued));
+        wrong.add(
+            "campaign.stock",
+            format!("must be at least {}, the number of coupons already issued", before.issued),
+        );
     }
     // `performances/blue--` stands for all of an organiser.
     let has = |kept: &String, performance: &String| {
@@ -138,7 +141,10 @@ fn check_promises(before: &v1::Campaign, after: &v1::Campaign) -> Result<(), Sta
     let is_kept = |performance: &String| after.performances.iter().any(|kept| has(kept, performance));
     let is_for_all = after.performances.is_empty();
     if !is_for_all && (before.performances.is_empty() || !before.performances.iter().all(is_kept)) {
-        wrong.add("campaign.performances", "must have those that its coupons are good for already");
+        wrong.add(
+            "campaign.performances",
+            "must include all current values, because issued coupons are valid for them",
+        );
     }
     wrong.into_result(Reason::InvalidCampaign)
 }

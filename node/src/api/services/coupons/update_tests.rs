@@ -62,12 +62,17 @@ fn only_what_the_mask_names_changes() {
 #[test]
 fn coupons_stay_good_for_what_they_were() {
     let none = v1::Campaign { stock: Some(6), ..Default::default() };
-    check_refused(&none, &["stock"], "campaign.stock: must be at least 7: so many were issued");
+    check_refused(
+        &none,
+        &["stock"],
+        "campaign.stock: must be at least 7, the number of coupons already issued",
+    );
     let performances = |names: &[&str]| v1::Campaign {
         performances: names.iter().map(|name| format!("performances/{name}")).collect(),
         ..Default::default()
     };
-    let kept = "campaign.performances: must have those that its coupons are good for already";
+    let kept =
+        "campaign.performances: must include all current values, because issued coupons are valid for them";
     check_refused(&performances(&["tosca"]), &["performances"], kept);
     let more = change(&performances(&["tosca", "carmen"]), &["performances"]).expect("one more");
     assert_eq!(decode_terms(&more).expect("terms").performances.len(), 2);
@@ -82,7 +87,7 @@ fn coupons_stay_good_for_what_they_were() {
 #[test]
 fn what_is_changed_is_checked_as_in_a_new_campaign() {
     let early = v1::Campaign { end_time: at(1_900), ..Default::default() };
-    check_refused(&early, &["end_time"], "campaign.end_time: must be after open_time, and to come");
+    check_refused(&early, &["end_time"], "campaign.end_time: must be after open_time and in the future");
     let closed = v1::Campaign::default();
     check_refused(&closed, &["claimable"], "campaign.claim_grades: must be empty unless claimable is true");
     assert!(change(&closed, &["claimable", "claim_grades"]).is_ok());

@@ -185,7 +185,7 @@ impl CatalogService {
         wrong: &mut Violations,
     ) -> Result<Vec<ShowDate>, Problem> {
         if wire.len() > DATES_MAX {
-            wrong.add("show.dates", format!("{} of them; at most {DATES_MAX} are accepted", wire.len()));
+            wrong.add("show.dates", format!("has {} entries; at most {DATES_MAX} are accepted", wire.len()));
             return Ok(Vec::new());
         }
         let before: HashMap<&str, &ShowDate> = before.iter().map(|date| (&*date.performance, date)).collect();
