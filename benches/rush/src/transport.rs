@@ -22,9 +22,9 @@ use crate::unary::UnaryClient;
 pub enum Mode {
     /// Many commands over a few streams.
     Session,
-    /// One call a command.
+    /// One unary call per command.
     Unary,
-    /// The same, and payments go through a service of the business, which is killed now and then.
+    /// Unary calls, with payments through a simulated payment service of your own that is killed from time to time.
     OwnPayments,
 }
 

@@ -13,31 +13,31 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::fmt;
 use tracing_subscriber::prelude::*;
 
-/// A simulator of Toss Payments: it captures and refunds, goes wrong as a provider does, and keeps books to compare with.
+/// A simulator of Toss Payments: it captures and refunds payments, injects faults, and keeps a ledger for reconciliation.
 ///
-/// Point a shop's base URL at it. Everything below can be changed while it runs: `GET` and `PATCH /sim/behaviour`.
-/// `GET /sim/ledger` has its books (`?totals=true` the sums alone), `GET /sim/counts` what was called and what went wrong,
-/// `POST /sim/down?for_ms=…` takes it away for a while, `POST /sim/payments/{key}/deposit` and `/revert` play the bank.
+/// Point a shop's base URL at it. `GET` and `PATCH /sim/behaviour` read and change the behaviour below at run time.
+/// `GET /sim/ledger` returns the ledger (`?totals=true` for totals only), and `GET /sim/counts` counts calls and faults.
+/// `POST /sim/down?for_ms=…` simulates an outage. `POST /sim/payments/{key}/deposit` and `/revert` make and revert a bank deposit.
 ///
-/// A payment key chooses its own fate, too: `sim.REJECT_CARD_PAYMENT.x` is declined, `sim.silent-done.x` captured without an
-/// answer, `sim.cancel-PROVIDER_ERROR-2.x` has two refunds fail, `sim.virtual-account.x` waits for a deposit. Payments are in
+/// A payment key can also select an outcome: `sim.REJECT_CARD_PAYMENT.x` is declined, `sim.silent-done.x` is captured without a
+/// reply, `sim.cancel-PROVIDER_ERROR-2.x` fails two refunds, and `sim.virtual-account.x` waits for a deposit. Payments are in
 /// won, unless the key begins with `sim.USD.` or `sim.JPY.`.
 #[derive(Debug, Parser)]
 #[command(name = "toss-sim", version)]
 pub(crate) struct Arguments {
-    /// Where to listen; port 0 is any that is free
+    /// Listen address; port 0 picks a free port
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8090")]
     listen: SocketAddr,
-    /// Key that the shop must show; it begins with test_sk_ or live_sk_
+    /// Secret key that clients must send; it begins with test_sk_ or live_sk_
     #[arg(long, value_name = "KEY", default_value = SECRET_KEY, env = "TOSS_SIM_SECRET_KEY", hide_env_values = true)]
     secret_key: String,
-    /// File in which the books are kept, so that a restart finds them; without it, in memory alone
+    /// File that keeps the payments across restarts; by default they are kept only in memory
     #[arg(long, value_name = "FILE")]
     ledger_file: Option<PathBuf>,
-    /// Writes the address and the process id there, as JSON, once it listens
+    /// Writes the address and the process id to this file as JSON when the simulator is listening
     #[arg(long, value_name = "FILE")]
     ready_file: Option<PathBuf>,
-    /// Makes chance repeatable: the same payment keys meet the same luck
+    /// Random seed: the same payment keys get the same faults
     #[arg(long, default_value_t = 1)]
     seed: u64,
     #[command(flatten)]
@@ -51,41 +51,41 @@ pub(crate) struct Arguments {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = "Time")]
+#[command(next_help_heading = "Latency")]
 struct TimeArguments {
-    /// Half of all calls take no longer
+    /// Median latency of a call
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "50ms")]
     median: Duration,
-    /// How much they differ: the deviation of the time's logarithm; 0 for not at all
+    /// Spread of the latency: the standard deviation of its logarithm; 0 for constant latency
     #[arg(long, value_name = "NUMBER", default_value_t = Behaviour::default().latency_sigma)]
     sigma: f64,
 }
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = "Faults (shares from 0 to 1)")]
+#[command(next_help_heading = "Faults (fractions from 0 to 1)")]
 struct FaultArguments {
     /// Confirmations that are declined
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     decline: f64,
-    /// Calls without an answer, of which nothing was done
+    /// Calls that get no reply and have no effect
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     silent: f64,
-    /// Calls without an answer that were done
+    /// Calls that take effect but get no reply
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     silent_done: f64,
-    /// Connections that are reset, and nothing was done
+    /// Connections that are reset before the call takes effect
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     reset: f64,
-    /// Connections that are reset after it was done
+    /// Connections that are reset after the call takes effect
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     reset_done: f64,
-    /// Calls that are answered with an error, and nothing was done
+    /// Calls that return an error and have no effect
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     error: f64,
-    /// Calls that are answered with an error, and were done
+    /// Calls that take effect but return an error
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     error_done: f64,
-    /// Questions that are answered with an error
+    /// Queries that return an error
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     find_error: f64,
 }
@@ -93,19 +93,19 @@ struct FaultArguments {
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = "Rules")]
 struct RuleArguments {
-    /// Of two refunds of a payment within a second, only the first is done
+    /// Accepts only the first of two refunds of a payment within one second
     #[arg(long)]
     forbid_consecutive_cancels: bool,
     /// Only payments that were opened with POST /sim/sessions can be confirmed
     #[arg(long)]
     need_sessions: bool,
-    /// Deposits go back although the refund names no account
+    /// Allows refunds of deposits without a refund account
     #[arg(long)]
     need_no_refund_account: bool,
-    /// Life of a payment that the shop has not confirmed
+    /// Time until an unconfirmed payment expires
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "10m")]
     confirm_within: Duration,
-    /// Life of a virtual account that nothing was paid into
+    /// Time until an unpaid virtual account expires
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "7d")]
     deposit_within: Duration,
 }
@@ -113,16 +113,16 @@ struct RuleArguments {
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = "Webhooks")]
 struct WebhookArguments {
-    /// Where the shop hears of changes
+    /// URL that receives the webhooks
     #[arg(long, value_name = "URL")]
     webhook_url: Option<String>,
-    /// How often each is sent
+    /// Number of copies of each webhook
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
     webhook_copies: u32,
-    /// Each copy waits up to so long, so that they come out of order
+    /// Maximum random delay of each copy, so that webhooks arrive out of order
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "0s")]
     webhook_delay: Duration,
-    /// Share of the webhooks that are never sent
+    /// Fraction of webhooks that are never sent
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     webhook_lose: f64,
 }

@@ -14,7 +14,7 @@ use crate::names;
 use crate::output::{Output, escape_lines};
 use crate::period::Period;
 
-/// Asks and directs a cluster of earlybird nodes.
+/// Manages the sales and nodes of an earlybird cluster.
 #[derive(Debug, Parser)]
 #[command(name = "earlybirdctl", version, arg_required_else_help = true, after_help = EXIT_CODES)]
 pub(crate) struct Cli {
@@ -51,7 +51,7 @@ impl Cli {
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Connection")]
 pub(crate) struct Connection {
-    /// Any node of the cluster
+    /// Address of any node in the cluster
     #[arg(
         long,
         global = true,
@@ -60,19 +60,19 @@ pub(crate) struct Connection {
         default_value = "http://127.0.0.1:50051"
     )]
     pub(crate) endpoint: String,
-    /// File with the token of an administrator; commands that go on for long look for a new one there
+    /// File with an administrator's token; long-running commands reload it
     #[arg(long, global = true, value_name = "FILE", env = "EARLYBIRD_TOKEN_FILE")]
     pub(crate) token_file: Option<PathBuf>,
-    /// Certificates that the node's must be signed by, PEM [default: those that this system trusts]
+    /// CA certificates that verify the node, PEM [default: the system's trust store]
     #[arg(long, global = true, value_name = "FILE", env = "EARLYBIRD_CA_FILE")]
     pub(crate) ca_file: Option<PathBuf>,
-    /// Certificate of this client, PEM
+    /// Client certificate, PEM
     #[arg(long, global = true, value_name = "FILE", env = "EARLYBIRD_CERT_FILE")]
     pub(crate) cert_file: Option<PathBuf>,
-    /// Key of that certificate, PEM
+    /// Private key of the client certificate, PEM
     #[arg(long, global = true, value_name = "FILE", env = "EARLYBIRD_KEY_FILE")]
     pub(crate) key_file: Option<PathBuf>,
-    /// How long a node may take to be reached and to answer; moves and audits may take longer
+    /// Timeout for connecting and for each reply; moves and audits may take longer
     #[arg(long, global = true, value_name = "DURATION", default_value = "10s", value_parser = humantime::parse_duration)]
     pub(crate) timeout: Duration,
 }
@@ -80,197 +80,25 @@ pub(crate) struct Connection {
 /// How to speak with the person, or program.
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct Manner {
-    /// How the outcome is printed
+    /// Output format
     #[arg(long, global = true, value_enum, default_value_t = Output::Table)]
     pub(crate) output: Output,
-    /// Does not ask before it disrupts; needed when nobody can be asked
+    /// Skips confirmation prompts; required when standard input is not a terminal
     #[arg(long, short, global = true)]
     pub(crate) yes: bool,
 }
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Shows the nodes: their runs, leases and loads
-    Status,
-    /// Shows the performances: who owns them and what they are doing
-    Performances {
-        /// Only those of this node
-        #[arg(long, value_name = "NODE", value_parser = names::node)]
-        node: Option<String>,
-    },
-    /// Evens out the load among the nodes
-    #[command(subcommand)]
-    Rebalance(Rebalance),
-    /// Takes everything from a node, so that it can be stopped without anybody noticing
-    Drain {
-        /// Node, such as earlybird-2
-        #[arg(value_parser = names::node)]
-        node: String,
-        #[command(flatten)]
-        pace: Pace,
-    },
-    /// Lets a drained node own again; the next rebalance gives it its share
-    Undrain {
-        /// Node, such as earlybird-2
-        #[arg(value_parser = names::node)]
-        node: String,
-    },
-    /// Brings a performance to a node and keeps it there
-    Pin {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-        /// Node, such as earlybird-2 [default: the one that owns it]
-        #[arg(value_parser = names::node)]
-        node: Option<String>,
-    },
-    /// Lets a performance go where the placement would have it, with the next rebalance
-    Unpin {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-    },
-    /// Brings a performance to a node once
-    Move {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-        /// Node, such as earlybird-2
-        #[arg(value_parser = names::node)]
-        node: String,
-    },
-    /// Creates and changes a venue, its performances and their show as a file says, after it has shown the difference
+    /// Creates or updates a venue, its performances and their show from a sale file; shows the changes first
     Apply {
-        /// File, such as venues/carmen.toml
+        /// Sale file, such as venues/carmen.toml
         #[arg(value_hint = ValueHint::FilePath)]
         file: PathBuf,
-        /// Validates the file and shows the difference, and changes nothing
+        /// Validates the file and shows the changes without applying them
         #[arg(long)]
         dry_run: bool,
     },
-    /// Interrupts a sale: nobody can hold seats or join a waitlist, and what is held can be paid
-    Pause {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-        /// Why, in words for buyers
-        #[arg(long)]
-        reason: String,
-        /// Lets all holds live longer by the length of the pause
-        #[arg(long)]
-        holds_wait: bool,
-    },
-    /// Lets a paused sale go on
-    Resume {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-    },
-    /// Takes free seats out of a sale
-    Block {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-        #[command(flatten)]
-        seats: SeatChoice,
-    },
-    /// Puts blocked seats back into a sale
-    Unblock {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-        #[command(flatten)]
-        seats: SeatChoice,
-    },
-    /// Ends the sale of a performance that will not take place, and gives its buyers their money back
-    Cancel {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
-        /// Why; it is shown with the performance
-        #[arg(long)]
-        reason: String,
-    },
-    /// Finds an order, or the orders of a buyer
-    Find {
-        /// Order, such as swan-lake/7, or the id of a buyer
-        what: String,
-        /// Shows at most so many, the latest first
-        #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
-        limit: u32,
-    },
-    /// Shows what has happened to an order, a seat or a buyer: who, what and when, the oldest first
-    History {
-        /// Order, such as swan-lake/7, or a performance, such as swan-lake
-        what: String,
-        #[command(flatten)]
-        subject: HistorySubject,
-    },
-    /// Prints what has happened in all sales, a line of JSON for each change
-    Changes {
-        #[command(flatten)]
-        choice: ChangeChoice,
-        /// Begins behind this cursor, which some of the lines have; now is for what happens from now on [default: the first change]
-        #[arg(long, default_value = "", hide_default_value = true)]
-        cursor: String,
-        /// Goes on with what happens from now on, also when the node is away for a while
-        #[arg(long)]
-        follow: bool,
-    },
-    /// Writes what happens in all sales to a topic of Kafka, with the performance as key, and goes on where it has stopped
-    Kafka {
-        #[command(flatten)]
-        choice: ChangeChoice,
-        #[command(flatten)]
-        target: KafkaTarget,
-    },
-    /// Shows the nodes on the terminal, live
-    Watch {
-        /// Time between two looks
-        #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = humantime::parse_duration)]
-        interval: Duration,
-    },
-    /// Replays the journals of performances and checks what must always hold, without disturbing their sales
-    Audit {
-        /// Performances, such as swan-lake [default: all]
-        #[arg(value_parser = names::performance)]
-        performances: Vec<String>,
-    },
-    /// Shows what administrators have changed: who, when and from where, the latest first
-    Calls {
-        /// Shows at most so many
-        #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
-        limit: u32,
-    },
-    /// Adds up what was sold, given back and kept, and says whether journals, orders and the provider's books agree
-    Report {
-        /// Performance, such as swan-lake [default: all]
-        #[arg(value_parser = names::performance)]
-        performance: Option<String>,
-        #[command(flatten)]
-        period: Period,
-        /// Does not replay journals, nor ask the payment provider
-        #[arg(long)]
-        quick: bool,
-        /// Prints lines for a spreadsheet; whether the books agree is told on the error stream
-        #[arg(long, conflicts_with = "output")]
-        csv: bool,
-        /// Prints amounts in minor units, such as 2550 for USD 25.50, and CSV without a byte order mark
-        #[arg(long)]
-        minor_units: bool,
-    },
-    /// Shows payments about which the orders and the provider's books differ, the oldest first
-    #[command(args_conflicts_with_subcommands = true)]
-    Differences {
-        #[command(subcommand)]
-        action: Option<DifferencesCommand>,
-        /// Shows those that were closed as well
-        #[arg(long)]
-        all: bool,
-    },
-    /// Imports members
-    #[command(subcommand)]
-    Members(MembersCommand),
     /// Checks a seating plan or seat list without a node: prints its counts, its front and warnings
     CheckPlan {
         /// A JSON plan from pretix's editor, or a seat list as CSV or xlsx
@@ -279,26 +107,198 @@ pub(crate) enum Command {
         #[arg(long, value_name = "FILE")]
         svg: Option<PathBuf>,
     },
-    /// Prints a script by which a shell completes this command
+    /// Pauses a sale: buyers cannot hold seats or join a waitlist, but can pay for existing holds
+    Pause {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+        /// Reason shown to buyers
+        #[arg(long)]
+        reason: String,
+        /// Extends all holds by the length of the pause
+        #[arg(long)]
+        holds_wait: bool,
+    },
+    /// Resumes a paused sale
+    Resume {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+    },
+    /// Takes free seats off sale
+    Block {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+        #[command(flatten)]
+        seats: SeatChoice,
+    },
+    /// Puts blocked seats back on sale
+    Unblock {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+        #[command(flatten)]
+        seats: SeatChoice,
+    },
+    /// Cancels a performance: ends its sale and refunds its buyers
+    Cancel {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+        /// Reason shown with the performance
+        #[arg(long)]
+        reason: String,
+    },
+    /// Finds an order, or the orders of a buyer
+    Find {
+        /// Order, such as swan-lake/7, or the id of a buyer
+        what: String,
+        /// Maximum number of orders, newest first
+        #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
+        limit: u32,
+    },
+    /// Shows the history of an order, a seat or a buyer, oldest event first
+    History {
+        /// Order, such as swan-lake/7, or a performance, such as swan-lake
+        what: String,
+        #[command(flatten)]
+        subject: HistorySubject,
+    },
+    /// Reports sales, refunds and net revenue, and checks them against the journals and the payment provider
+    Report {
+        /// Performance, such as swan-lake [default: all]
+        #[arg(value_parser = names::performance)]
+        performance: Option<String>,
+        #[command(flatten)]
+        period: Period,
+        /// Skips the checks against the journals and the payment provider
+        #[arg(long)]
+        quick: bool,
+        /// Prints CSV; the results of the checks go to standard error
+        #[arg(long, conflicts_with = "output")]
+        csv: bool,
+        /// Prints amounts in minor units, such as 2550 for USD 25.50, and CSV without a byte order mark
+        #[arg(long)]
+        minor_units: bool,
+    },
+    /// Lists payments that differ between the orders and the provider's records, oldest first
+    #[command(args_conflicts_with_subcommands = true)]
+    Differences {
+        #[command(subcommand)]
+        action: Option<DifferencesCommand>,
+        /// Includes closed differences
+        #[arg(long)]
+        all: bool,
+    },
+    /// Imports members
+    #[command(subcommand)]
+    Members(MembersCommand),
+    /// Prints the change feed, one JSON line per change
+    Changes {
+        #[command(flatten)]
+        choice: ChangeChoice,
+        /// Starts after this cursor from an earlier output line; "now" prints only new changes [default: the first change]
+        #[arg(long, default_value = "", hide_default_value = true)]
+        cursor: String,
+        /// Keeps printing new changes, and reconnects if the node is unavailable
+        #[arg(long)]
+        follow: bool,
+    },
+    /// Publishes the change feed to a Kafka topic, keyed by performance; resumes from its saved cursor
+    Kafka {
+        #[command(flatten)]
+        choice: ChangeChoice,
+        #[command(flatten)]
+        target: KafkaTarget,
+    },
+    /// Lists the changes made by administrators, with caller, time and address, newest first
+    Calls {
+        /// Maximum number of calls
+        #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
+        limit: u32,
+    },
+    /// Replays the journals of performances and checks their invariants, without interrupting sales
+    Audit {
+        /// Performances, such as swan-lake [default: all]
+        #[arg(value_parser = names::performance)]
+        performances: Vec<String>,
+    },
+    /// Lists the nodes with their state, lease and load
+    Status,
+    /// Lists the performances with their owner node and state
+    Performances {
+        /// Lists only the performances that this node owns
+        #[arg(long, value_name = "NODE", value_parser = names::node)]
+        node: Option<String>,
+    },
+    /// Shows a live view of the nodes in the terminal
+    Watch {
+        /// Refresh interval
+        #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = humantime::parse_duration)]
+        interval: Duration,
+    },
+    /// Balances the load across the nodes
+    #[command(subcommand)]
+    Rebalance(Rebalance),
+    /// Moves all performances off a node, so that it can stop without interrupting sales
+    Drain {
+        /// Node, such as earlybird-2
+        #[arg(value_parser = names::node)]
+        node: String,
+        #[command(flatten)]
+        pace: Pace,
+    },
+    /// Returns a drained node to service; the next rebalance moves performances to it
+    Undrain {
+        /// Node, such as earlybird-2
+        #[arg(value_parser = names::node)]
+        node: String,
+    },
+    /// Moves a performance to a node and keeps it there
+    Pin {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+        /// Node, such as earlybird-2 [default: the current owner]
+        #[arg(value_parser = names::node)]
+        node: Option<String>,
+    },
+    /// Removes a pin, so that the next rebalance can move the performance
+    Unpin {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+    },
+    /// Moves a performance to a node without pinning it
+    Move {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = names::performance)]
+        performance: String,
+        /// Node, such as earlybird-2
+        #[arg(value_parser = names::node)]
+        node: String,
+    },
+    /// Prints a shell completion script
     Completions {
-        /// The one that you type in
+        /// Shell to print the script for
         shell: Shell,
     },
 }
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum MembersCommand {
-    /// Adds the members of a CSV or xlsx file, or replaces their grade and birth date; wrong rows are named and left out
+    /// Adds members from a CSV or xlsx file, or replaces their grade and birth date; reports and skips invalid rows
     Import(MemberList),
 }
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum DifferencesCommand {
-    /// Closes a difference that may stay as it is; if it changes, it is open again
+    /// Closes a difference that needs no further action; it reopens if it changes
     Close {
-        /// The provider's key of the payment
+        /// The provider's payment key
         payment_key: String,
-        /// Why it may stay, or what was done about it
+        /// Why the difference is acceptable, or how it was resolved
         #[arg(long)]
         reason: String,
     },
@@ -306,18 +306,18 @@ pub(crate) enum DifferencesCommand {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Rebalance {
-    /// Shows what would be moved
+    /// Shows the planned moves
     Plan {
         #[command(flatten)]
         limit: MoveLimit,
     },
-    /// Moves it
+    /// Plans the moves and makes them
     Apply {
         #[command(flatten)]
         limit: MoveLimit,
         #[command(flatten)]
         pace: Pace,
-        /// Shows what would be moved, and moves nothing
+        /// Shows the planned moves without making them
         #[arg(long)]
         dry_run: bool,
     },
@@ -330,10 +330,10 @@ pub(crate) struct SeatChoice {
     /// Zone, such as Stalls
     #[arg(long)]
     zone: Option<String>,
-    /// Row, such as B; once for each row
+    /// Row, such as B; may be repeated
     #[arg(long = "row", value_name = "ROW")]
     rows: Vec<String>,
-    /// Seat, such as 7, or several, such as 1-10; once for each
+    /// Seat number, such as 7, or a range, such as 1-10; may be repeated
     #[arg(long = "seat", value_name = "SEAT")]
     numbers: Vec<String>,
 }
@@ -349,10 +349,10 @@ impl SeatChoice {
 /// Whose history is told, if not that of an order.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct HistorySubject {
-    /// Buyer, by id
+    /// Buyer id
     #[arg(long, value_name = "ID", conflicts_with = "seat")]
     pub(crate) buyer: Option<String>,
-    /// Seat, such as 7; with its row, and its zone if several have that
+    /// Seat number, such as 7; needs --row, and --zone if several zones have that row and number
     #[arg(long, requires = "row")]
     pub(crate) seat: Option<String>,
     /// Row of the seat, such as B
@@ -386,7 +386,7 @@ pub(crate) struct ChangeChoice {
     /// Performances, such as swan-lake [default: all]
     #[arg(value_parser = names::performance)]
     pub(crate) performances: Vec<String>,
-    /// Only changes of this type, such as paid; once for each
+    /// Includes only changes of this type, such as paid; may be repeated
     #[arg(long = "type", value_name = "TYPE", value_parser = names::change_type)]
     pub(crate) types: Vec<i32>,
 }
@@ -394,13 +394,13 @@ pub(crate) struct ChangeChoice {
 /// Where in Kafka changes go.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct KafkaTarget {
-    /// Brokers to ask first, such as kafka-1:9092,kafka-2:9092. They speak plain text
+    /// Bootstrap brokers, such as kafka-1:9092,kafka-2:9092; TLS is not supported
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     pub(crate) brokers: Vec<String>,
-    /// The topic that the changes are written to
+    /// Topic to publish to
     #[arg(long)]
     pub(crate) topic: String,
-    /// File that has the place in the stream up to which all is written. While it is not there, it begins with the first change
+    /// File that stores the cursor of the published changes; if it does not exist, publishing starts at the first change
     #[arg(long, value_name = "FILE")]
     pub(crate) cursor_file: PathBuf,
 }
@@ -408,7 +408,7 @@ pub(crate) struct KafkaTarget {
 /// How much to move.
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct MoveLimit {
-    /// Moves at most so many buckets [default: as many as it takes]
+    /// Maximum number of buckets (groups of performances) to move [default: no limit]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) max_moves: Option<u32>,
 }
@@ -416,7 +416,7 @@ pub(crate) struct MoveLimit {
 /// How fast to move.
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct Pace {
-    /// Buckets moved at a time
+    /// Number of buckets (groups of performances) to move concurrently
     #[arg(long, value_name = "N", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=64))]
     pub(crate) concurrency: u32,
 }

@@ -11,7 +11,7 @@ pub(crate) fn can_ask(manner: Manner) -> Result<(), Failure> {
     if manner.yes || stdin().is_terminal() {
         return Ok(());
     }
-    Err(Failure::usage("the standard input is no terminal, so nobody can be asked: pass --yes"))
+    Err(Failure::usage("cannot ask for confirmation because standard input is not a terminal: pass --yes"))
 }
 
 /// Asks whether to do this, unless the person has said so already.

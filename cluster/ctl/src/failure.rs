@@ -13,9 +13,9 @@ use tonic_types::StatusExt as _;
 pub(crate) const EXIT_CODES: &str = "\
 Exit codes:
   0  done
-  1  failed: the cluster refused, a move failed, an audit found something, or the answer was no
+  1  failed: the cluster refused, a move failed, an audit found a violation, or you declined the prompt
   2  wrong usage: nothing was sent
-  3  unreachable: no node answered, or it went silent; what was sent may have been done";
+  3  unreachable: no node answered, or the connection was lost; the request may have taken effect";
 
 /// Why a command ends early.
 #[derive(Debug, PartialEq, Eq)]

@@ -20,7 +20,7 @@ pub(crate) fn performance(text: &str) -> Result<String, String> {
 pub(crate) fn change_type(text: &str) -> Result<i32, String> {
     let name = text.to_uppercase().replace('-', "_");
     let found = Type::from_str_name(&name).filter(|found| *found != Type::Unspecified);
-    found.map(Into::into).ok_or_else(|| "a type such as paid, held or lapsed is accepted".to_owned())
+    found.map(Into::into).ok_or_else(|| "expected a type such as paid, held or lapsed".to_owned())
 }
 
 /// The name of an order for the API, from that or from `carmen/7`; none for another text.

@@ -14,9 +14,9 @@ use crate::failure::Failure;
 /// The form of what is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Output {
-    /// For people
+    /// Human-readable text
     Table,
-    /// One value, for programs
+    /// One JSON value
     Json,
 }
 

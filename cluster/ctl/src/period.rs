@@ -17,7 +17,7 @@ pub(crate) struct Period {
     /// One month, such as 2026-12
     #[arg(long, value_name = "MONTH")]
     month: Option<String>,
-    /// Where the day begins [default: the venue's time zone, or Asia/Seoul if it has none]
+    /// Time zone of the day or month [default: the venue's time zone, or Asia/Seoul if it has none]
     #[arg(long, value_name = "ZONE", env = "EARLYBIRD_TIME_ZONE")]
     time_zone: Option<String>,
 }

@@ -60,9 +60,9 @@ impl AuthConfig {
         } else if !self.allow_insecure && !config.grpc.listen.ip().is_loopback() {
             // A certificate lets its owner in, and says nothing about what they may do.
             let danger = if config.tls.client_auth == ClientAuth::Required {
-                "everybody with a certificate may do everything, refunds included"
+                "any client with a certificate may call every method, including refunds"
             } else {
-                "nothing checks who calls"
+                "callers are not authenticated"
             };
             checks.add_fault(
                 "grpc.listen",

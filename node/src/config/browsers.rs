@@ -47,12 +47,14 @@ impl BrowsersConfig {
         if let Some(wrong) = self.origins.iter().find(|origin| !is_origin(origin)) {
             checks.add_fault(
                 "browsers.origins",
-                format!("{wrong:?} is no origin as browsers write it, such as \"https://tickets.example\""),
+                format!("{wrong:?} is not an origin such as \"https://tickets.example\""),
             );
         }
         if self.listen.is_some() && self.origins.is_empty() {
-            checks
-                .add_fault("browsers.origins", "is needed with browsers.listen: where your pages come from");
+            checks.add_fault(
+                "browsers.origins",
+                "is needed with browsers.listen: list the origins of your pages (CORS)",
+            );
         }
     }
 }

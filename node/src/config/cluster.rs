@@ -58,14 +58,16 @@ impl ClusterConfig {
         };
         match Url::parse(&self.address) {
             Ok(url) if is_origin(&url) => check_scheme(url.scheme(), &config.tls, checks),
-            _ => checks.add_fault("cluster.address", "is no address such as http://node-1.example:50051"),
+            _ => checks.add_fault("cluster.address", "is not an address such as http://node-1.example:50051"),
         }
         if self.key_file.is_none() {
-            checks
-                .add_fault("cluster.key_file", "is needed with cluster.address: nodes know each other by it");
+            checks.add_fault(
+                "cluster.key_file",
+                "is needed with cluster.address: nodes use it to authenticate each other",
+            );
         }
         if config.store.url.starts_with("sqlite:") {
-            checks.add_fault("cluster.address", "needs PostgreSQL: a SQLite file has one node");
+            checks.add_fault("cluster.address", "needs PostgreSQL: SQLite supports only one node");
         }
     }
 
@@ -88,7 +90,7 @@ fn check_scheme(scheme: &str, tls: &TlsConfig, checks: &mut Checks) {
         ("https", _) if tls.ca_file.is_none() => {
             checks.add_fault(
                 "tls.ca_file",
-                "is needed with https:// in cluster.address: nodes trust each other by it",
+                "is needed with https:// in cluster.address: nodes use it to verify each other's certificates",
             );
         }
         _ => {}

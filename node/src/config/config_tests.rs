@@ -101,7 +101,9 @@ fn organisers_have_keys_by_their_names() {
         &[],
         &[
             "payments.toss.organiser_key_files.red: 3 is not the path of a file (set in FILE)",
-            &format!("payments.toss.organiser_key_files.Blue: is no organiser: {accepted} (set in FILE)"),
+            &format!(
+                "payments.toss.organiser_key_files.Blue: is not an organiser id: {accepted} (set in FILE)"
+            ),
         ],
     );
 }
@@ -166,7 +168,7 @@ fn settings_of_earlier_versions_are_named_and_change_nothing() {
     let config = load(&sources(&file, &[("EARLYBIRD_CLUSTER__GOSSIP_LISTEN", "0.0.0.0:7946")])).unwrap();
     assert_eq!(config.cluster, ClusterConfig { weight: 7, ..ClusterConfig::default() });
     let shown: Vec<String> = config.removed.iter().map(ToString::to_string).collect();
-    let why = "has no effect any more, remove it: nodes hear of each other from the database";
+    let why = "has no effect any more, remove it: nodes discover each other through the database";
     let expected = [
         format!("cluster.gossip_listen: {why} (set in EARLYBIRD_CLUSTER__GOSSIP_LISTEN)"),
         format!("cluster.seeds: {why} (set in {})", file.path().display()),
@@ -187,7 +189,7 @@ fn a_wrong_value_is_named_with_what_is_accepted() {
         "",
         &[("EARLYBIRD_GRPC__LISTEN", "localhost")],
         &[
-            "grpc.listen: \"localhost\" is not an IP address and a port, such as \"127.0.0.1:50051\" or \"[::]:50051\"; port 0 is any (set in EARLYBIRD_GRPC__LISTEN)",
+            "grpc.listen: \"localhost\" is not an IP address and a port, such as \"127.0.0.1:50051\" or \"[::]:50051\"; port 0 picks a free port (set in EARLYBIRD_GRPC__LISTEN)",
         ],
     );
     check(
@@ -247,7 +249,7 @@ fn all_faults_are_reported_at_once() {
         "[lane]\nflush_entries_max = 0\nflush = 1\n[grpc]\nlisten = 1\n",
         &[("EARLYBIRD_NODE__ID", "a b")],
         &[
-            "grpc.listen: 1 is not an IP address and a port, such as \"127.0.0.1:50051\" or \"[::]:50051\"; port 0 is any (set in FILE)",
+            "grpc.listen: 1 is not an IP address and a port, such as \"127.0.0.1:50051\" or \"[::]:50051\"; port 0 picks a free port (set in FILE)",
             "lane.flush: no such key; did you mean \"flush_entries_max\"? (set in FILE)",
             "node.id: 1 to 63 letters, digits, '-', '_' and '.' are accepted (set in EARLYBIRD_NODE__ID)",
             "lane.flush_entries_max: 0 is out of range: 1 to 10000 is accepted (set in FILE)",
@@ -276,14 +278,14 @@ fn serving_others_unchecked_has_to_be_wanted() {
         "",
         &[public],
         &[
-            "grpc.listen: 0.0.0.0:50051 can be reached from other machines, and nothing checks who calls: set auth.enabled, \
+            "grpc.listen: 0.0.0.0:50051 can be reached from other machines, and callers are not authenticated: set auth.enabled, \
          or accept that with auth.allow_insecure = true (--insecure) (set in EARLYBIRD_GRPC__LISTEN)",
         ],
     );
     let file = file("");
     load(&sources(&file, &[public, ("EARLYBIRD_AUTH__ALLOW_INSECURE", "true")])).unwrap();
     // A page that leads browsers of this machine here would be trusted where everybody is.
-    let console = "console.listen: needs auth.enabled, unless this and grpc.listen are for this machine alone (set in FILE)";
+    let console = "console.listen: needs auth.enabled, unless this and grpc.listen are loopback addresses (set in FILE)";
     check("[console]\nlisten = \"0.0.0.0:8081\"\n", &[], &[console]);
     check(
         "[console]\nlisten = \"127.0.0.1:8081\"\n",
@@ -308,7 +310,7 @@ fn certificates_and_addresses_must_fit() {
         "[tls]\ncert_file = \"a\"\nclient_auth = \"required\"\n",
         &[],
         &[
-            "tls.key_file: is needed: tls.cert_file and tls.key_file belong together",
+            "tls.key_file: is needed: tls.cert_file and tls.key_file must be set together",
             "tls.ca_file: is needed unless tls.client_auth is \"off\"",
         ],
     );
@@ -316,8 +318,8 @@ fn certificates_and_addresses_must_fit() {
         "[tls]\nkey_file = \"a\"\nca_file = \"b\"\nclient_auth = \"optional\"\n",
         &[],
         &[
-            "tls.cert_file: is needed: tls.cert_file and tls.key_file belong together",
-            "tls.client_auth: needs tls.cert_file: certificates are shown where TLS is spoken (set in FILE)",
+            "tls.cert_file: is needed: tls.cert_file and tls.key_file must be set together",
+            "tls.client_auth: needs tls.cert_file: client certificates require TLS (set in FILE)",
         ],
     );
     let node = "[store]\nurl = \"postgres://db/seats\"\n[cluster]\nkey_file = \"k\"\n";
@@ -336,7 +338,9 @@ fn certificates_and_addresses_must_fit() {
     check(
         &format!("{}{pair}", address("https")),
         &[],
-        &["tls.ca_file: is needed with https:// in cluster.address: nodes trust each other by it"],
+        &[
+            "tls.ca_file: is needed with https:// in cluster.address: nodes use it to verify each other's certificates",
+        ],
     );
     let encrypted = file(&format!("{}{pair}ca_file = \"c\"\n", address("https")));
     load(&sources(&encrypted, &[])).unwrap();
@@ -351,8 +355,8 @@ fn certificates_alone_make_no_administrators() {
         certificates,
         &[public],
         &[
-            "grpc.listen: 0.0.0.0:50051 can be reached from other machines, and everybody with a certificate may do everything, \
-         refunds included: set auth.enabled, or accept that with auth.allow_insecure = true (--insecure) (set in EARLYBIRD_GRPC__LISTEN)",
+            "grpc.listen: 0.0.0.0:50051 can be reached from other machines, and any client with a certificate may call every method, \
+         including refunds: set auth.enabled, or accept that with auth.allow_insecure = true (--insecure) (set in EARLYBIRD_GRPC__LISTEN)",
         ],
     );
     let tokens = "[auth]\nenabled = true\nissuer = \"i\"\naudience = \"a\"\njwks_file = \"j\"\n";

@@ -21,7 +21,7 @@ impl ConsoleConfig {
         if !listen.ip().is_loopback() || !config.grpc.listen.ip().is_loopback() {
             checks.add_fault(
                 "console.listen",
-                "needs auth.enabled, unless this and grpc.listen are for this machine alone",
+                "needs auth.enabled, unless this and grpc.listen are loopback addresses",
             );
         }
     }

@@ -27,9 +27,9 @@ const SEPARATOR: &str = "__";
 const REMOVED_KEYS: [(&str, &str); 2] = [
     (
         "cluster.gossip_listen",
-        "has no effect any more, remove it: nodes hear of each other from the database",
+        "has no effect any more, remove it: nodes discover each other through the database",
     ),
-    ("cluster.seeds", "has no effect any more, remove it: nodes hear of each other from the database"),
+    ("cluster.seeds", "has no effect any more, remove it: nodes discover each other through the database"),
 ];
 
 /// Where a configuration comes from, besides the defaults.

@@ -109,12 +109,12 @@ impl TossConfig {
         checks.require_duration_ms("payments.toss.connect_timeout", self.connect_timeout, 100, 60_000);
         checks.require_duration_ms("payments.toss.read_timeout", self.read_timeout, 100, 120_000);
         if Url::parse(&self.base_url).is_err() {
-            checks.add_fault("payments.toss.base_url", "is no URL, such as https://api.tosspayments.com");
+            checks.add_fault("payments.toss.base_url", "is not a URL such as https://api.tosspayments.com");
         }
         for organiser in self.organiser_key_files.keys().filter(|name| !is_organiser(name)) {
             checks.add_fault(
                 format!("payments.toss.organiser_key_files.{organiser}"),
-                "is no organiser: 1 to 18 of a-z, 0-9 and - are accepted, with a letter first and no two hyphens in a row",
+                "is not an organiser id: 1 to 18 of a-z, 0-9 and - are accepted, with a letter first and no two hyphens in a row",
             );
         }
         if is_used {
@@ -122,7 +122,7 @@ impl TossConfig {
         }
         match (&self.secret_key_file, &self.secret_key) {
             (Some(_), Some(_)) => {
-                checks.add_fault("payments.toss.secret_key", "is given twice: in secret_key_file as well");
+                checks.add_fault("payments.toss.secret_key", "is given twice: secret_key_file is also set");
             }
             (None, None) if is_used => checks.add_fault(
                 "payments.toss.secret_key_file",

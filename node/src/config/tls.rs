@@ -36,16 +36,13 @@ impl TlsConfig {
     pub(super) fn check(&self, checks: &mut Checks) {
         if self.cert_file.is_some() != self.key_file.is_some() {
             let missing = if self.key_file.is_none() { "tls.key_file" } else { "tls.cert_file" };
-            checks.add_fault(missing, "is needed: tls.cert_file and tls.key_file belong together");
+            checks.add_fault(missing, "is needed: tls.cert_file and tls.key_file must be set together");
         }
         if self.client_auth == ClientAuth::Off {
             return;
         }
         if self.cert_file.is_none() {
-            checks.add_fault(
-                "tls.client_auth",
-                "needs tls.cert_file: certificates are shown where TLS is spoken",
-            );
+            checks.add_fault("tls.client_auth", "needs tls.cert_file: client certificates require TLS");
         }
         if self.ca_file.is_none() {
             checks.add_fault("tls.ca_file", "is needed unless tls.client_auth is \"off\"");

@@ -51,7 +51,7 @@ pub(super) mod address {
 
         fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
             formatter.write_str(
-                "an IP address and a port, such as \"127.0.0.1:50051\" or \"[::]:50051\"; port 0 is any",
+                "an IP address and a port, such as \"127.0.0.1:50051\" or \"[::]:50051\"; port 0 picks a free port",
             )
         }
 

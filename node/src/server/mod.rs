@@ -59,7 +59,7 @@ pub async fn serve(config: Config, ready_file: Option<PathBuf>) -> anyhow::Resul
             let running = started?;
             tokio::select! {
                 () = signals.next_signal() => {}
-                () = running.api.ended.cancelled() => bail!("the gRPC server ended by itself"),
+                () = running.api.ended.cancelled() => bail!("the gRPC server stopped unexpectedly"),
                 () = running.over.cancelled() => bail!(
                     "this run of the node is over: it was declared dead, or another process runs as node {}",
                     running.node.cluster.node()
@@ -99,7 +99,9 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
     let recorder = metrics::install_recorder()?;
     let tls = Tls::load(&config.tls).await?;
     if config.auth.enabled && config.tls.cert_file.is_none() && !config.grpc.listen.ip().is_loopback() {
-        tracing::warn!("tokens come in plain text, unless something before this node encrypts: see [tls]");
+        tracing::warn!(
+            "tokens travel in plain text unless a proxy in front of this node terminates TLS: see [tls]"
+        );
     }
     let ports = Ports::bind(&config).await?;
     let addresses = ports.addresses()?;

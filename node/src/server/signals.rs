@@ -29,7 +29,7 @@ impl Signals {
     pub(super) fn exit_on_second(mut self) {
         tokio::spawn(async move {
             self.next_signal().await;
-            tracing::warn!("told twice to stop: not draining any further");
+            tracing::warn!("received a second stop signal: exiting without finishing the drain");
             std::process::exit(EXIT_CODE_CUT_OFF);
         });
     }

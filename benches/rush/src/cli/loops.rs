@@ -25,7 +25,7 @@ pub(super) struct Reject {
 
 #[derive(Args, Debug)]
 pub(super) struct Mix {
-    /// Share of the holds that are for seats held by others.
+    /// Fraction of hold requests that ask for seats already taken.
     #[arg(long, default_value_t = 0.995)]
     reject_share: f64,
     #[command(flatten)]
@@ -59,31 +59,31 @@ struct LoopFlags {
     /// File with a JWT, sent with every call.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// A performance that exists, by id or name; its holds must outlive the run.
+    /// Existing performance, by id or name; its hold TTL must be longer than the run.
     #[arg(long, group = "house", value_name = "NAME")]
     performance: Option<String>,
-    /// A venue that exists, by id or name; a performance is made at it.
+    /// Existing venue, by id or name; rush creates a performance there.
     #[arg(long, group = "house", value_name = "NAME")]
     venue: Option<String>,
-    /// A seating plan; its venue is imported, and a performance made at it.
+    /// Seating plan to import as a venue; rush creates a performance there.
     #[arg(long, group = "house", value_name = "FILE")]
     plan: Option<PathBuf>,
-    /// Acknowledge holds before they are on disk, where the performance is made.
+    /// Acknowledge holds before they are on disk (only if rush creates the performance).
     #[arg(long)]
     memory_ack: bool,
-    /// Holds a second, each at its intended moment; as fast as answers come when not given.
+    /// Hold requests per second, on a fixed schedule; by default, as fast as replies arrive.
     #[arg(long)]
     rate: Option<f64>,
     /// Commands in flight, over all sessions.
     #[arg(long, default_value_t = 1_024)]
     in_flight: usize,
-    /// How long to count.
+    /// Duration of the measurement.
     #[arg(long, value_parser = super::duration, default_value = "10s")]
     duration: Duration,
-    /// How long to run before counting.
+    /// Warm-up time before the measurement.
     #[arg(long, value_parser = super::duration, default_value = "1s")]
     warmup: Duration,
-    /// Session streams, or one call a command.
+    /// Session streams, or one unary call per command.
     #[arg(long, value_enum, default_value = "session")]
     mode: Mode,
     /// How many sessions share the load.

@@ -14,9 +14,9 @@ use crate::demo;
 
 const EXAMPLES: &str = "\
 Exit codes:
-  0  the run went through and nothing that must hold was violated
+  0  the run finished and all checks passed
   1  a violation was found, or more errors than --max-error-share
-  2  the run could not be made, or the check could not
+  2  the run or the check could not be completed
 
 Examples:
   rush demo
@@ -27,7 +27,7 @@ Examples:
   rush churn --plan venues/arena.json --in-flight 1024
   rush mix --venue hall --reject-share 0.995 --rate 50000 --json mix.json";
 
-/// Open-loop load generator for earlybird, with a check from outside.
+/// Open-loop load generator for earlybird that also verifies the results through the API.
 #[derive(Debug, Parser)]
 #[command(name = "rush", version, after_help = EXAMPLES)]
 pub(crate) struct Arguments {
@@ -37,17 +37,17 @@ pub(crate) struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Scenario {
-    /// Sells a house to ten times more buyers than seats, then compares what was acknowledged with what is there.
+    /// Simulates an on-sale with ten buyers per seat, then compares the replies with the server's final state.
     Onsale(Box<onsale::OnsaleFlags>),
-    /// Puts an opening off at the last moment, while everybody waits for it: nobody may buy early, and all must hear the new time.
+    /// Postpones a sale just before it opens; checks that no buyer holds seats early and all receive the new time.
     Postpone(postpone::Postpone),
-    /// Holds seats and gives them back, in a loop.
+    /// Holds and releases seats in a loop.
     Churn(loops::Churn),
-    /// Asks for seats that are held by others, in a loop.
+    /// Requests seats that are already taken, in a loop.
     Reject(loops::Reject),
-    /// Does both, in a loop.
+    /// Mixes churn and reject in one loop.
     Mix(loops::Mix),
-    /// Sells an arena of 10,000 seats to 100,000 buyers, and proves that nothing went wrong.
+    /// Sells an arena of 10,000 seats to 100,000 buyers, and verifies seats, orders and payments.
     Demo(demo::DemoArgs),
 }
 

@@ -35,48 +35,48 @@ struct ServerFlags {
     /// File with a JWT, sent with every call.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// Session streams; one call a command; or the same with a payment service of your own, which is killed now and then.
+    /// How requests are sent, and which service takes the payments.
     #[arg(long, value_enum, default_value = "session")]
     mode: Mode,
-    /// Sessions, each with its share of the buyers.
+    /// Number of sessions; the buyers are divided among them.
     #[arg(long, default_value_t = 16)]
     sessions: usize,
-    /// Tries leave at whole multiples of it, many to a packet; the wait counts as latency; 0s sends each at its moment.
+    /// Interval for sending requests in batches; the wait counts as latency; 0s disables batching.
     #[arg(long, value_parser = super::duration, default_value = "2ms")]
     send_tick: Duration,
-    /// How long the server may take for one attempt.
+    /// Timeout for one attempt.
     #[arg(long, value_parser = super::duration, default_value = "10s")]
     timeout: Duration,
-    /// How long to go on while the server is away.
+    /// How long to keep retrying while the server is unavailable.
     #[arg(long, value_parser = super::duration, default_value = "60s")]
     patience: Duration,
 }
 
 #[derive(Args, Debug)]
-#[command(next_help_heading = "What is sold")]
+#[command(next_help_heading = "Performance")]
 struct Sold {
-    /// A performance that exists, by id or name.
+    /// Existing performance, by id or name.
     #[arg(long, group = "house", value_name = "NAME")]
     performance: Option<String>,
-    /// A venue that exists, by id or name; a performance is made at it.
+    /// Existing venue, by id or name; rush creates a performance there.
     #[arg(long, group = "house", value_name = "NAME")]
     venue: Option<String>,
-    /// A seating plan; its venue is imported, and a performance made at it.
+    /// Seating plan to import as a venue; rush creates a performance there.
     #[arg(long, group = "house", value_name = "FILE")]
     plan: Option<PathBuf>,
-    /// Life of a hold, where the performance is made.
+    /// Time until a hold expires (only if rush creates the performance).
     #[arg(long, value_parser = super::duration, default_value = "5s")]
     hold_ttl: Duration,
-    /// Price of the cheapest category in minor units, where the performance is made.
+    /// Price of the cheapest category in minor units (only if rush creates the performance).
     #[arg(long, default_value_t = 50_000)]
     price: i64,
-    /// Let seats that come back rest for a moment, and then draw one of those who wait, where the performance is made.
+    /// Use a resale delay for released seats, and a waitlist lottery (only if rush creates the performance).
     #[arg(long)]
     draw: bool,
-    /// Raise all prices by 1,000 minor units so long after the opening, and check that each hold keeps its price. Needs the role `admin`.
+    /// Raise all prices by 1,000 minor units this long after the opening, and check that each hold keeps its price. Needs the role `admin`.
     #[arg(long, value_parser = super::duration, value_name = "DURATION")]
     dearer_after: Option<Duration>,
-    /// Acknowledge holds before they are on disk, where the performance is made.
+    /// Acknowledge holds before they are on disk (only if rush creates the performance).
     #[arg(long)]
     memory_ack: bool,
 }
@@ -84,105 +84,105 @@ struct Sold {
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Traffic")]
 struct TrafficFlags {
-    /// Seats that the number of buyers is reckoned from [default: the capacity].
+    /// Seat count used to calculate the number of buyers [default: the capacity].
     #[arg(long)]
     seats: Option<u32>,
-    /// Buyers [default: ten for each seat].
+    /// Number of buyers [default: ten per seat].
     #[arg(long)]
     buyers: Option<u32>,
-    /// Tries of each buyer, on average; payments and the like come on top.
+    /// Average attempts per buyer, not counting follow-up requests such as payments.
     #[arg(long, default_value_t = 20.0)]
     tries: f64,
-    /// Share of the tries that come in the burst.
+    /// Fraction of attempts that arrive in the opening burst.
     #[arg(long, default_value_t = 0.2)]
     burst_share: f64,
-    /// Length of the burst.
+    /// Duration of the opening burst.
     #[arg(long, value_parser = super::duration, default_value = "10s")]
     burst: Duration,
-    /// Length of the whole curve.
+    /// Duration of the whole traffic curve.
     #[arg(long, value_parser = super::duration, default_value = "5m")]
     duration: Duration,
-    /// The first part of the burst, for members alone, where the performance is made.
+    /// Duration of a members-only presale at the start of the burst (only if rush creates the performance).
     #[arg(long, value_parser = super::duration, default_value = "2s")]
     presale: Duration,
-    /// Divides the times of the curve, and of thinking.
+    /// Speed-up factor for the traffic curve and think times.
     #[arg(long, default_value_t = 5.0)]
     compress: f64,
-    /// Makes the choices of the buyers repeatable.
+    /// Random seed for the buyers' choices.
     #[arg(long, default_value_t = 1)]
     seed: u64,
 }
 
 #[derive(Args, Debug)]
-#[command(next_help_heading = "What people do (shares from 0 to 1)")]
+#[command(next_help_heading = "Buyer behaviour (fractions from 0 to 1)")]
 struct People {
-    /// Members among the buyers: they go first, and queue for seats they missed.
+    /// Buyers who are members: they start first, and join the waitlist for seats they missed.
     #[arg(long, default_value_t = 0.02)]
     vip_share: f64,
     /// Holds that are paid.
     #[arg(long, default_value_t = 0.8)]
     pay: f64,
-    /// Holds that are left to lapse.
+    /// Holds that are left to expire.
     #[arg(long, default_value_t = 0.1)]
     abandon: f64,
-    /// Holds that are given back; what remains of the three shares is extended, then paid.
+    /// Holds that are released; holds that are not paid, abandoned or released are extended and then paid.
     #[arg(long, default_value_t = 0.05)]
     release: f64,
     /// Payments that the provider's simulator is asked to decline.
     #[arg(long, default_value_t = 0.03)]
     decline: f64,
-    /// Payments with a ticket at half price; 0 makes a performance without such tickets, and without fees.
+    /// Payments with a half-price ticket; 0 creates a performance without such tickets and without fees.
     #[arg(long, default_value_t = 0.1)]
     reduced: f64,
-    /// Orders that are given back.
+    /// Orders that are refunded.
     #[arg(long, default_value_t = 0.01)]
     refund: f64,
-    /// Tries for the best seats available rather than for named ones.
+    /// Attempts that ask for the best available seats instead of specific seats.
     #[arg(long, default_value_t = 0.1)]
     best_available: f64,
-    /// Tries that look at the whole seat map instead.
+    /// Attempts that read the whole seat map instead of holding seats.
     #[arg(long, default_value_t = 0.0005)]
     looks: f64,
     /// Weights of holds of 1, 2, 3 and 4 seats.
     #[arg(long, value_delimiter = ',', default_value = "0.5,0.35,0.1,0.05")]
     multi: Vec<f64>,
-    /// How long buyers hope for the dearest seats before they take any; 0s: they take any from the opening on.
+    /// How long buyers ask only for the most expensive seats; with 0s they accept any seat from the start.
     #[arg(long, value_parser = super::duration, default_value = "0s")]
     dearest_first: Duration,
-    /// Mean time between a hold and what its buyer does with it.
+    /// Mean think time between a hold and the buyer's next action.
     #[arg(long, value_parser = super::duration, default_value = "2s")]
     think_time: Duration,
 }
 
 #[derive(Args, Debug)]
-#[command(next_help_heading = "Afterwards")]
+#[command(next_help_heading = "Checks and reports")]
 struct Output {
-    /// Leave unsold what is unsold at the end of the curve.
+    /// Do not sell the seats that remain when the traffic curve ends.
     #[arg(long)]
     no_settle: bool,
-    /// Longest time to sell what is left [default: as long as holds and offers need to lapse twice].
+    /// Time limit for selling the remaining seats [default: long enough for holds and offers to expire twice].
     #[arg(long, value_parser = super::duration)]
     settle: Option<Duration>,
-    /// Compare with the final state; this is the default.
+    /// Compare the replies with the server's final state; this is the default.
     #[arg(long, overrides_with = "no_check")]
     check: bool,
-    /// Do not compare with the final state.
+    /// Skip the comparison with the final state.
     #[arg(long)]
     no_check: bool,
-    /// Errors among the requests, as a share, beyond which the exit code is 1.
+    /// Highest accepted fraction of requests that end in an error; above it the exit code is 1.
     #[arg(long, default_value_t = 0.01)]
     max_error_share: f64,
     /// Write the report as JSON.
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
-    /// Write the report as a page with charts.
+    /// Write the report as an HTML page with charts.
     #[arg(long, value_name = "FILE")]
     html: Option<PathBuf>,
-    /// Where the simulator of the payment provider is, such as http://127.0.0.1:8090: its books, the orders and the journal
-    /// must agree. Needs a token of an administrator where the server wants one.
+    /// URL of the payment simulator, such as http://127.0.0.1:8090. Checks that its records, the orders and the journal
+    /// agree. Needs an administrator's token if the server requires authentication.
     #[arg(long, value_name = "URL")]
     toss_sim: Option<String>,
-    /// No progress bar.
+    /// Hide the progress bar.
     #[arg(long, short)]
     quiet: bool,
 }

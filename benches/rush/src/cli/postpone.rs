@@ -15,28 +15,28 @@ pub(super) struct Postpone {
     /// URI of a node; may be repeated.
     #[arg(long = "endpoint", value_name = "URI", default_value = "http://127.0.0.1:50051")]
     endpoints: Vec<String>,
-    /// File with an administrator's JWT, sent with every call; it must be good for longer than the run.
+    /// File with an administrator's JWT, sent with every call; it must stay valid for the whole run.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// A venue that exists, by id or name; a performance is made at it.
+    /// Existing venue, by id or name; rush creates a performance there.
     #[arg(long, group = "house", value_name = "NAME")]
     venue: Option<String>,
-    /// A seating plan; its venue is imported, and a performance made at it.
+    /// Seating plan to import as a venue; rush creates a performance there.
     #[arg(long, group = "house", value_name = "FILE")]
     plan: Option<PathBuf>,
-    /// Buyers who wait.
+    /// Number of buyers waiting for the opening.
     #[arg(long, default_value_t = 100_000)]
     buyers: u32,
-    /// Connections that they wait on; each watches the seat map.
+    /// Number of connections; each watches the seat map.
     #[arg(long, default_value_t = 300)]
     connections: usize,
-    /// Time until the first opening, in which everybody connects.
+    /// Time until the original opening; all buyers connect during it.
     #[arg(long, value_parser = super::duration, default_value = "30s")]
     lead: Duration,
-    /// By how much it is put off.
+    /// How long to postpone the opening.
     #[arg(long, value_parser = super::duration, default_value = "10m")]
     by: Duration,
-    /// How long a watch may take to tell the new time.
+    /// Time limit for a watch stream to report the new time.
     #[arg(long, value_parser = super::duration, default_value = "1s")]
     told_within: Duration,
 }
@@ -59,7 +59,7 @@ impl Postpone {
         };
         println!("{} buyers wait; this takes {:?}", options.buyers, options.lead + options.put_off_by);
         let found = tokio::select! {
-            found = run(options) => found.context("the opening could not be put off")?,
+            found = run(options) => found.context("the opening could not be postponed")?,
             () = super::wait_for_interrupt() => anyhow::bail!("interrupted"),
         };
         println!(

@@ -43,30 +43,30 @@ const BUYERS: u32 = 100_000;
 const DEAREST_FIRST: Duration = Duration::from_secs(150);
 const THINK_TIME: Duration = Duration::from_secs(15);
 
-/// Sell an arena of 10,000 seats to 100,000 buyers, and prove that nothing went wrong.
+/// Sells an arena of 10,000 seats to 100,000 buyers, and verifies seats, orders and payments.
 ///
-/// Starts a node on free ports with an SQLite file, and a payment provider that declines, falls silent and errs; imports the
-/// bundled arena, and plays a concert on-sale of five minutes in one: members first, a burst, waitlists, payments, holds that
-/// lapse. It prints an address at which you can watch the seats go. Then it compares what the buyers were told with what the node has, and the provider's books with the orders and the
-/// journal, stops the node, and has its journal replayed. Exits 0 only if all of it holds.
+/// Starts a node with SQLite on free ports, and a payment simulator that injects declines, timeouts and errors. Imports the
+/// bundled arena and runs a five-minute on-sale in one minute, with a presale, a burst, waitlists, payments and expiring holds.
+/// Prints a URL where you can watch the sale. Then it compares the replies with the node's state, reconciles the provider's
+/// records with the orders and the journal, stops the node, and audits the journal. Exits with 0 only if all checks pass.
 #[derive(Args, Debug)]
 pub(crate) struct DemoArgs {
-    /// The server's program [default: the `earlybird` beside this program]
+    /// Path of the server binary [default: the `earlybird` beside this program]
     #[arg(long, value_name = "PATH")]
     server: Option<PathBuf>,
-    /// Where the node's files and the reports go; its database is made anew.
+    /// Directory for the node's files and the reports; the database in it is recreated.
     #[arg(long, default_value = "target/demo", value_name = "FOLDER")]
     dir: PathBuf,
     /// Number of buyers.
     #[arg(long, default_value_t = BUYERS)]
     buyers: u32,
-    /// Requests of each buyer, on average.
+    /// Average requests per buyer.
     #[arg(long, default_value_t = 20.0)]
     tries: f64,
-    /// How many times faster than life the five minutes pass.
+    /// Speed-up factor for the five-minute sale.
     #[arg(long, default_value_t = 6.0)]
     compress: f64,
-    /// Makes the run repeatable, as far as the machine's timing lets it.
+    /// Random seed; timing can still differ between runs.
     #[arg(long, default_value_t = 1)]
     seed: u64,
 }
@@ -115,7 +115,7 @@ async fn play_onsale(args: &DemoArgs) -> anyhow::Result<ExitCode> {
     drop(recorder);
     let outcome = outcome?;
     let woken_late_ms = server.woken_late_ms().await.context("cannot read the node's metrics")?;
-    server.stop().await.context("the node did not stop as it should")?;
+    server.stop().await.context("the node did not stop cleanly")?;
 
     rush::report::print_table(&outcome.report);
     rush::report::write_json(&outcome.report, &folder.join("report.json"))?;

@@ -88,14 +88,14 @@ impl Server {
         let client = reqwest::Client::builder().no_proxy().timeout(METRICS_MAX).build()?;
         let shown = client.get(&self.metrics_url).send().await?.text().await?;
         let late = shown.lines().find_map(|line| line.strip_prefix("earlybird_ticker_late_seconds "));
-        let late_s: f64 = late.context("they do not say how late its timer was")?.parse()?;
+        let late_s: f64 = late.context("the metrics do not include the timer delay")?.parse()?;
         Ok((late_s * 1e3) as u64)
     }
 
     /// Asks the node to drain, and waits until it has.
     pub(super) async fn stop(mut self) -> anyhow::Result<()> {
         let id = self.child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw);
-        kill_process(id.context("the node is gone already")?, Signal::TERM)
+        kill_process(id.context("the node has already exited")?, Signal::TERM)
             .context("cannot signal the node")?;
         let status =
             tokio::time::timeout(STOP_MAX, self.child.wait()).await.context("the node does not drain")??;

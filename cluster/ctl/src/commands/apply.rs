@@ -134,7 +134,7 @@ async fn put_sale(on: &Node, sale: WantedSale<'_>) -> Result<(), Failure> {
     };
     let made = made.await;
     if made.is_err() && !done.is_empty() {
-        eprintln!("As the file says by now: {}. Apply it again for the rest.", done.join(", "));
+        eprintln!("Applied so far: {}. Apply the file again for the rest.", done.join(", "));
     }
     made
 }

@@ -25,7 +25,7 @@ pub(crate) fn read_parent(what: &str, subject: &HistorySubject) -> Result<String
         }
         Some(order) => Ok(order),
         None if is_more => names::performance(what).map_err(Failure::usage),
-        None => Err(Failure::usage("an order is needed, or --seat or --buyer")),
+        None => Err(Failure::usage("name an order, or a performance with --seat or --buyer")),
     }
 }
 
@@ -65,7 +65,7 @@ fn find_seat(performance: &str, seats: &[Seat], subject: &HistorySubject) -> Res
         [] => Err(Failure::failed(format!("{} has no such seat", names::short(performance)))),
         several => {
             let labels = label_seats(several).join("; ");
-            Err(Failure::failed(format!("--zone is needed, since there are several: {labels}")))
+            Err(Failure::failed(format!("--zone is needed, since several seats match: {labels}")))
         }
     }
 }

@@ -78,7 +78,7 @@ fn send_list(
     let send = |(members, batch): (Vec<Member>, SentBatch)| {
         let is_sent = batches.blocking_send(batch).is_ok()
             && requests.blocking_send(ImportMembersRequest { members }).is_ok();
-        if is_sent { Ok(()) } else { Err(Failure::failed("the node has ended the import")) }
+        if is_sent { Ok(()) } else { Err(Failure::failed("the node closed the import stream early")) }
     };
     let mut pending = (Vec::new(), SentBatch::default());
     list.read(|row| {
@@ -109,8 +109,10 @@ async fn collect_answers(
         on.members().import_members(on.patient(ReceiverStream::new(requests))).await?.into_inner();
     let mut import = MemberImport::default();
     while let Some(SentBatch { lines, faults }) = sent.recv().await {
-        let answer =
-            answers.message().await?.ok_or_else(|| Failure::failed("the node has ended the import"))?;
+        let answer = answers
+            .message()
+            .await?
+            .ok_or_else(|| Failure::failed("the node closed the import stream early"))?;
         bar.inc((lines.len() + faults.len()) as u64);
         import.add_batch(&lines, faults, answer);
     }

@@ -49,7 +49,7 @@ pub(crate) async fn relocate(
 
 fn confirm_move(manner: Manner, performance: &str, node: &str) -> Result<(), Failure> {
     let (performance, node) = (short(performance), short(node));
-    confirm(manner, &format!("Move {performance}, and what shares its bucket, to {node}?"))
+    confirm(manner, &format!("Move {performance} and the other performances in its bucket to {node}?"))
 }
 
 fn print_route(output: Output, routing: Result<Response<Routing>, Status>) -> Result<(), Failure> {

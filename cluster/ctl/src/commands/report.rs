@@ -56,7 +56,7 @@ pub(crate) async fn report(
     } else {
         output.print(&report)?
     }
-    if report.agrees() { Ok(()) } else { Err(Failure::failed("the books do not agree")) }
+    if report.agrees() { Ok(()) } else { Err(Failure::failed("reconciliation failed")) }
 }
 
 /// The time zone of a performance's venue, or without a performance the one that all venues share.

@@ -29,8 +29,7 @@ pub(crate) async fn cancel(
     performance: &str,
     reason: String,
 ) -> Result<(), Failure> {
-    let question =
-        format!("End the sale of {} for good, and give its buyers their money back?", short(performance));
+    let question = format!("End the sale of {} permanently and refund its buyers?", short(performance));
     confirm(manner, &question)?;
     let request = CancelPerformanceRequest { name: performance.to_owned(), reason };
     let cancelled = on.admin().cancel_performance(on.quick(request)).await?.into_inner();

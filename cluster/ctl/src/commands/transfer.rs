@@ -68,9 +68,7 @@ fn print_transfer(output: Output, transfer: &Transfer) -> Result<(), Failure> {
     output.print(transfer)?;
     match transfer.failed {
         0 => Ok(()),
-        count => {
-            Err(Failure::failed(format!("{count} moves failed; made again, the command tries them again")))
-        }
+        count => Err(Failure::failed(format!("{count} moves failed; run the command again to retry them"))),
     }
 }
 
@@ -102,7 +100,11 @@ async fn follow_moves<T>(
                 // A later release may say more than this one understands.
                 None => {}
             },
-            Ok(None) => break Err(Failure::Unreachable("the node ended before it was done".to_owned())),
+            Ok(None) => {
+                break Err(Failure::Unreachable(
+                    "the node closed the stream before the operation finished".to_owned(),
+                ));
+            }
             Err(status) => break Err(status.into()),
         }
     };

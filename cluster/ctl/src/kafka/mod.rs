@@ -107,7 +107,7 @@ impl Producer {
             stream.write_all(request).await?;
             let length = usize::try_from(stream.read_i32().await?).unwrap_or(usize::MAX);
             if !(4..=ANSWER_BYTES_MAX).contains(&length) {
-                return Err(io::Error::other("this is no broker of Kafka, or it wants TLS"));
+                return Err(io::Error::other("this is not a Kafka broker, or it requires TLS"));
             }
             // The number of the request.
             stream.read_i32().await?;

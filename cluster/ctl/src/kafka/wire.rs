@@ -122,7 +122,7 @@ pub(super) fn read_produced(answer: &[u8]) -> Result<bool, String> {
     }
 }
 
-const UNREADABLE: &str = "an answer that is not of Kafka's protocol";
+const UNREADABLE: &str = "the reply does not follow the Kafka protocol";
 
 fn check(error: i16) -> Result<(), String> {
     let what = match error {
@@ -130,8 +130,8 @@ fn check(error: i16) -> Result<(), String> {
         3 => "there is no such topic",
         5 | 6 => "another broker is becoming the leader",
         17 => "a topic cannot have that name",
-        19 | 20 => "too few replicas are in time",
-        29 => "the topic is not for everybody",
+        19 | 20 => "too few replicas are in sync",
+        29 => "access to the topic is not authorised",
         _ => return Err(format!("Kafka's error {error}")),
     };
     Err(what.to_owned())

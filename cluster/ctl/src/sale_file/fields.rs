@@ -230,7 +230,7 @@ fn describe_accepted(kind: &Kind, path: &str) -> String {
         _ if path.ends_with("_minor") => {
             "a whole number of minor units, such as 90000 won or 2550 for 25.50 dollars,"
         }
-        Kind::Uint32 | Kind::Uint64 => "a whole number from 0 on",
+        Kind::Uint32 | Kind::Uint64 => "a whole number of 0 or more",
         _ => "a whole number",
     };
     format!("{accepted} is needed")

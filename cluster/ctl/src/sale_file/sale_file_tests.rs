@@ -102,7 +102,7 @@ fn what_is_wrong_is_told_with_its_line() {
         ("display_name = 7", "a text such as \"Carmen\" is needed"),
         ("start_time = 2027-05-01", "a day with its time, such as 2027-05-01 19:30, is needed"),
         ("deposit_ttl = \"soon\"", "a time such as \"10m\" or \"3days\" is needed"),
-        ("limits = { seats_per_buyer_max = -1 }", "a whole number from 0 on is needed"),
+        ("limits = { seats_per_buyer_max = -1 }", "a whole number of 0 or more is needed"),
         ("phases = { kind = \"GENERAL\" }", "a list is needed"),
         ("phases = [{ kind = \"FRIENDS\" }]", "one of \"PRESALE\", \"GENERAL\" is needed"),
         ("refund_policy = 10", "a table such as { … } is needed"),

@@ -30,7 +30,7 @@ const CANNOT_PRINT: &str = "cannot print the report";
 /// Performances that are read from the store at a time.
 const PAGE_ROWS: usize = 1_000;
 
-/// Options of `earlybird audit`. It ends with exit code 0 when all holds, 1 on any violation, 2 when it cannot tell.
+/// Options of `earlybird audit`. Exit codes: 0 if all checks pass, 1 on any violation, 2 if the audit could not run.
 #[derive(Debug, Args)]
 pub(super) struct AuditArgs {
     /// Database: sqlite://FILE or postgres://…
@@ -39,22 +39,22 @@ pub(super) struct AuditArgs {
     /// Performance to audit, such as performances/swan-lake; may be repeated [default: all]
     #[arg(long = "performance", value_name = "NAME")]
     performances: Vec<String>,
-    /// How long after its deadline a hold may expire
+    /// Longest accepted delay between a hold's deadline and its expiry
     #[arg(long, value_name = "DURATION", default_value = "200ms", value_parser = humantime::parse_duration)]
     expiry_bound: Duration,
-    /// Hash with which the journals were sealed on some day, as it was kept elsewhere; may be repeated
+    /// Daily digest of the journals to verify, from a copy kept outside the database; may be repeated
     #[arg(long = "seal", value_name = "HASH")]
     seals: Vec<String>,
-    /// How the reports are printed
+    /// Output format
     #[arg(long, value_enum, default_value_t = AuditOutput::Table)]
     output: AuditOutput,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum AuditOutput {
-    /// For people
+    /// Human-readable text
     Table,
-    /// One array of all reports
+    /// One JSON array of all reports
     Json,
 }
 
@@ -176,7 +176,7 @@ async fn open_store(url: &str) -> anyhow::Result<Arc<dyn Store>> {
     }
     match open(url).await {
         Err(error @ OpenError::InUse { .. }) => Err(error).context(
-            "a store that a node uses is audited by that node: call AuditPerformance of its Admin service, or stop it",
+            "a node is using this store: run `earlybirdctl audit`, call AuditPerformance of its Admin service, or stop it",
         ),
         other => Ok(other?),
     }

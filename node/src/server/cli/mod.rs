@@ -22,7 +22,7 @@ static VERSION: LazyLock<String> = LazyLock::new(|| {
     )
 });
 
-/// A seat reservation engine for on-sales where far more people than seats press "buy" at once.
+/// A seat reservation engine for ticket sales with far more buyers than seats.
 #[derive(Debug, Parser)]
 #[command(name = "earlybird", version = VERSION.as_str(), arg_required_else_help = true)]
 pub struct Cli {
@@ -32,14 +32,14 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Replays the journals of a store that no node uses, and checks what must always hold
+    /// Replays the journals of a database that no node is using, and checks their invariants
     Audit(audit::AuditArgs),
     /// Sells out an arena on this machine: runs `rush demo` with the same flags
     #[command(disable_help_flag = true)]
     Demo(demo::DemoArgs),
-    /// Serves: gRPC for frontends, HTTP for metrics and probes
+    /// Runs a node: the gRPC API, and HTTP for metrics and health probes
     Serve(serve::ServeArgs),
-    /// Compares orders with the payment provider's books, through a node that serves
+    /// Reconciles orders with the payment provider's records, through a running node
     Reconcile(reconcile::ReconcileArgs),
 }
 

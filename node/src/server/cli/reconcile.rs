@@ -42,40 +42,40 @@ const WINDOW: Duration = Duration::from_secs(24 * 3_600);
 /// could not be compared, 2 when it cannot tell.
 #[derive(Debug, Args)]
 pub(super) struct ReconcileArgs {
-    /// Node to ask
+    /// Address of a running node
     #[arg(long, value_name = "URL", env = "EARLYBIRD_NODE", default_value = "http://127.0.0.1:50051")]
     node: String,
-    /// First moment of the window, such as 2026-01-31T00:00:00Z [default: a day before its end]
+    /// Start of the period, inclusive, such as 2026-01-31T00:00:00Z [default: a day before its end]
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_rfc3339_weak)]
     from: Option<SystemTime>,
-    /// First moment after the window [default: a minute ago]
+    /// End of the period, exclusive [default: a minute ago]
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_rfc3339_weak)]
     to: Option<SystemTime>,
-    /// Sets right what can be; the rest is only reported
+    /// Repairs differences where possible, and reports the rest
     #[arg(long)]
     repair: bool,
-    /// File with the token of an administrator, when the node asks for one
+    /// File with an administrator's token, if the node requires authentication
     #[arg(long, value_name = "FILE", env = "EARLYBIRD_TOKEN_FILE")]
     token_file: Option<PathBuf>,
-    /// Certificates that the node's must be signed by, PEM [default: those that this system trusts]
+    /// CA certificates that verify the node, PEM [default: the system's trust store]
     #[arg(long, value_name = "FILE", env = "EARLYBIRD_CA_FILE")]
     ca_file: Option<PathBuf>,
-    /// Certificate of this client, PEM
+    /// Client certificate, PEM
     #[arg(long, value_name = "FILE", env = "EARLYBIRD_CERT_FILE", requires = "key_file")]
     cert_file: Option<PathBuf>,
-    /// Key of that certificate, PEM
+    /// Private key of the client certificate, PEM
     #[arg(long, value_name = "FILE", env = "EARLYBIRD_KEY_FILE", requires = "cert_file")]
     key_file: Option<PathBuf>,
-    /// How the outcome is printed
+    /// Output format
     #[arg(long, value_enum, default_value_t = ReconcileOutput::Table)]
     output: ReconcileOutput,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum ReconcileOutput {
-    /// For people
+    /// Human-readable text
     Table,
-    /// One object
+    /// One JSON object
     Json,
 }
 
@@ -207,7 +207,7 @@ async fn read_report(
                 progress.finish_and_clear();
                 return Ok(add_summary(report, &summary));
             }
-            None => anyhow::bail!("the node ended before it was done"),
+            None => anyhow::bail!("the node closed the stream before the reconciliation finished"),
         }
     }
 }

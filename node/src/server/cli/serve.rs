@@ -13,28 +13,28 @@ use crate::server::logs;
 /// The exit code for an invalid configuration.
 const EXIT_CODE_CONFIG: u8 = 2;
 
-/// Options of `earlybird serve`. Each wins over the variable EARLYBIRD_SECTION__KEY, and that over the file.
+/// Options of `earlybird serve`. Flags override EARLYBIRD_SECTION__KEY variables, which override the file.
 #[derive(Debug, Args)]
 pub(super) struct ServeArgs {
-    /// Configuration file (TOML); node/earlybird.example.toml names every key
+    /// Configuration file (TOML); node/earlybird.example.toml explains every key
     #[arg(long, value_name = "FILE", env = "EARLYBIRD_CONFIG")]
     config: Option<PathBuf>,
-    /// Prints the configuration that results, or all that is wrong with it and with the files that it names (exit code 2), and ends
+    /// Prints the effective configuration and exits; if it or a file it names is invalid, prints the errors (exit code 2)
     #[arg(long)]
     check_config: bool,
-    /// Where frontends connect [grpc.listen]
+    /// Listen address of the gRPC API [grpc.listen]
     #[arg(long, value_name = "ADDRESS:PORT")]
     grpc_listen: Option<String>,
-    /// Where metrics and probes are served [http.listen]
+    /// Listen address for metrics and health probes [http.listen]
     #[arg(long, value_name = "ADDRESS:PORT")]
     http_listen: Option<String>,
     /// Database: sqlite://FILE or postgres://… [store.url]
     #[arg(long, value_name = "URL", hide_env_values = true)]
     store: Option<String>,
-    /// Serves other machines without checking who calls [auth.allow_insecure]
+    /// Accepts calls from other machines without authentication [auth.allow_insecure]
     #[arg(long)]
     insecure: bool,
-    /// Writes the bound addresses and the process id there, as JSON, once the node is ready
+    /// Writes the bound addresses and the process id to this file as JSON when the node is ready
     #[arg(long, value_name = "FILE")]
     ready_file: Option<PathBuf>,
 }
