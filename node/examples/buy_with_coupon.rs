@@ -1,7 +1,7 @@
 //! Buys a seat with a coupon, and gives it back: the whole way of a frontend, from the member to the refund.
 //!
 //! ```text
-//! # A node that pays through the simulator of the provider, as proto/README.md starts it; then:
+//! # A node that pays through the simulator of the provider, as docs/start.md starts it; then:
 //! cargo run -p earlybird --example buy_with_coupon -- http://127.0.0.1:50051
 //! ```
 //!

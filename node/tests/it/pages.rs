@@ -31,24 +31,38 @@ cargo() { :; }
 const REFUSED: [(&str, Code); 1] = [(r#""seats": [10], "request_id""#, Code::Aborted)];
 /// Calls that end when the caller goes.
 const ENDLESS: [&str; 1] = ["earlybird.v1.Waitlist/WatchOffers"];
+/// The pages whose examples share one node, in the order that `docs/start.md` gives.
+const API_PAGES: [&str; 11] = [
+    "docs/start.md",
+    "docs/api/shows.md",
+    "docs/api/waitlists.md",
+    "docs/api/purchases.md",
+    "docs/api/members.md",
+    "docs/api/coupons.md",
+    "docs/api/jobs.md",
+    "docs/api/own-payments.md",
+    "docs/api/refunds.md",
+    "docs/api/catalog.md",
+    "docs/api/change-feed.md",
+];
 
 #[tokio::test]
-async fn the_calls_of_the_api_page_work() {
-    run_on_a_new_node(&read("proto/README.md")).await;
+async fn the_calls_of_the_api_pages_work() {
+    run_on_a_new_node(&API_PAGES.map(read).join("\n")).await;
 }
 
-/// The first page begins where the page of the API has something to sell.
+/// The README continues after the setup in `docs/start.md`.
 #[tokio::test]
 async fn the_calls_of_the_first_page_work() {
-    let page = read("proto/README.md");
-    let start = page.split("\n## ").find(|section| section.starts_with("Try it")).expect("the section");
+    let page = read("docs/start.md");
+    let start = page.split("\n## ").find(|section| section.starts_with("Setup")).expect("the section");
     run_on_a_new_node(&format!("{start}\n{}", read("README.md"))).await;
 }
 
 /// These never end, and so stand in no block of `sh`.
 #[tokio::test]
 async fn the_commands_that_follow_changes_are_known() {
-    let page = read("k8s/README.md");
+    let page = read("docs/operations/integrations.md");
     for start in ["earlybirdctl changes --follow", "earlybirdctl kafka"] {
         let line = page.lines().find(|line| line.starts_with(start)).expect("the command");
         let block = format!("\n```sh\necho now > cursor\ntickets() {{ :; }}\n{line}\n```");
@@ -75,10 +89,11 @@ fn each_method_says_what_its_answer_promises() {
 
 #[test]
 fn the_api_page_knows_the_reasons_of_errors() {
-    let page = read("proto/README.md");
-    let section = page.split("\n## ").find(|section| section.starts_with("When a call fails"));
-    let reasons =
-        section.expect("the section").lines().filter_map(|line| line.strip_prefix("| `")?.split(" |").next());
+    let page = read("docs/api/errors-and-retries.md");
+    let section =
+        |title: &str| page.split("\n## ").find(|section| section.starts_with(title)).expect("the section");
+    let tables = [section("Safe retries"), section("Error reasons")].join("\n");
+    let reasons = tables.lines().filter_map(|line| line.strip_prefix("| `")?.split(" |").next());
     let names: Vec<&str> =
         reasons.flat_map(|names| names.split(['`', ',', ' '])).filter(|name| !name.is_empty()).collect();
     assert!(names.len() > 20, "{names:?}");

@@ -1,4 +1,4 @@
-//! The seats of a venue in the form that a browser reads quickest. `proto/README.md` describes it.
+//! The seats of a venue in the form that a browser reads quickest. `docs/api/browsers.md` describes it.
 
 use std::collections::HashMap;
 
