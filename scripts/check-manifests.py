@@ -14,6 +14,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 MANIFESTS = ROOT / "k8s"
+PAGES = ROOT / "docs" / "operations"
 REQUIREMENTS = ROOT / "scripts" / "requirements.txt"
 VENV = ROOT / "target" / "venv"
 IN_VENV = "--in-venv"
@@ -86,7 +87,7 @@ def renderer():
     return None
 
 
-def rendered_faults(render, folder, readme):
+def rendered_faults(render, folder, page):
     """Faults of what a kustomization renders to."""
     where = f"{folder.relative_to(ROOT)} rendered"
     result = subprocess.run([*render, str(folder)], capture_output=True, text=True, check=False)
@@ -97,8 +98,8 @@ def rendered_faults(render, folder, readme):
     yield from document_faults(where, documents)
     made = {document["metadata"]["name"] for document in documents if document["kind"] == "Secret"}
     for secret in sorted(secrets(documents) - made):
-        if f"`{secret}`" not in readme:
-            yield f"{where}: Secret {secret} is neither made here nor told of in k8s/README.md"
+        if f"`{secret}`" not in page:
+            yield f"{where}: Secret {secret} is neither made here nor told of in docs/operations/kubernetes.md"
 
 
 def secrets(documents):
@@ -134,14 +135,15 @@ def main():
     from manifests import monitoring, schemas
 
     kustomizations = sorted(MANIFESTS.rglob("kustomization.yaml"))
-    readme = (MANIFESTS / "README.md").read_text(encoding="utf-8")
+    page = (PAGES / "kubernetes.md").read_text(encoding="utf-8")
+    runbook = "\n".join(path.read_text(encoding="utf-8") for path in sorted(PAGES.glob("runbook*.md")))
     render = renderer()
     faults = [*orphans(kustomizations), *setting_faults(), *image_faults()]
-    faults += monitoring.faults(MANIFESTS / "base" / "monitoring", readme)
+    faults += monitoring.faults(MANIFESTS / "base" / "monitoring", runbook)
     for path in kustomizations:
         faults += kustomization_faults(path)
         if render:
-            faults += rendered_faults(render, path.parent, readme)
+            faults += rendered_faults(render, path.parent, page)
     for fault in faults:
         print(fault, file=sys.stderr)
     if not faults:

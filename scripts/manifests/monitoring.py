@@ -16,16 +16,16 @@ import yaml
 ALERT_TESTS = Path(__file__).parent / "alert-tests.yaml"
 
 
-def faults(folder, readme):
+def faults(folder, runbook):
     """Faults of the alert rules and of the dashboard in a folder, and alerts of which the runbook does not tell."""
     rules = yaml.safe_load((folder / "alerts.yaml").read_text(encoding="utf-8"))["spec"]
     alerts = [rule for group in rules["groups"] for rule in group["rules"]]
     for rule in alerts:
         yield from _query(f"alerts.yaml: {rule['alert']}", rule["expr"])
     names = [rule["alert"] for rule in alerts]
-    told = re.findall(r"^\| `(Earlybird\w+)` \|", readme, re.MULTILINE)
+    told = re.findall(r"^\| `(Earlybird\w+)` \|", runbook, re.MULTILINE)
     for name in sorted(set(names) ^ set(told)):
-        yield f"k8s/README.md: {name} is {'not in the runbook' if name in names else 'no alert'}"
+        yield f"docs/operations/runbook*.md: {name} is {'not in the runbook' if name in names else 'no alert'}"
     for name in {name for name in names if names.count(name) > 1}:
         yield f"alerts.yaml: {name} is there twice"
     yield from _promtool(rules)

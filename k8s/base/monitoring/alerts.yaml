@@ -1,4 +1,4 @@
-# What to do about each is in k8s/README.md. `critical` is for whoever is on call, `warning` for the next morning.
+# What to do about each is in docs/operations/runbook.md. `critical` is for whoever is on call, `warning` for the next morning.
 # Counters are there from the start of a node, so that their first rise is seen.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -1,4 +1,4 @@
-# Nodes on machines of their own, TLS on their gRPC port, and tokens checked. The Secrets and what to set first are in ../../README.md.
+# Nodes on machines of their own, TLS on their gRPC port, and tokens checked. The Secrets and what to set first are in docs/operations/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: earlybird

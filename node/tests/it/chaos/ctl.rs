@@ -94,7 +94,10 @@ async fn the_commands_of_the_operators_page_work() {
     }
     let cluster = Cluster::of(NODES).await.with("CLUSTER__REBALANCE", "manual");
     let servers = cluster.start_uneven().await;
-    let commands = pages::commands(&pages::read("k8s/README.md")).await;
+    // The order matters: `administration` creates the performances that later pages use.
+    let names = ["deploy", "payment-provider", "administration", "cluster", "audit", "load-tests", "backup"];
+    let text = names.map(|name| pages::read(&format!("docs/operations/{name}.md"))).join("\n");
+    let commands = pages::commands(&text).await;
     assert!(commands.len() > 10, "{commands:?}");
     for command in commands {
         match command.split_first() {

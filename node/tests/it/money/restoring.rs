@@ -139,7 +139,7 @@ fn server_address() -> String {
 
 /// Runs the block of the operators' page that begins so, with the store of this site.
 async fn follow_page(site: &Site, begin: &str) {
-    let page = pages::read("k8s/README.md");
+    let page = pages::read("docs/operations/backup.md");
     let mut blocks = page.split("\n```");
     let block = blocks.find(|block| block.trim_start().starts_with(begin)).expect("the page has it");
     let mut shell = Command::new("bash");
