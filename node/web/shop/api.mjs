@@ -50,5 +50,5 @@ export async function readPages(read, pick) {
   }
 }
 
-/** Why a call failed, such as `HOLD_EXPIRED`: see proto/README.md. Empty when the node was not reached. */
+/** Why a call failed, such as `HOLD_EXPIRED`: see docs/api/errors-and-retries.md. Empty when the node was not reached. */
 export const reasonOf = error => ConnectError.from(error).findDetails(ErrorInfoSchema)[0]?.reason ?? "";

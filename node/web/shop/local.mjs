@@ -132,10 +132,10 @@ async function main(plans) {
   await giveCoupons(house.api);
   console.log(`The shop is open: ${house.url}`);
   console.log(`Watch its sales:  ${house.console}`);
-  console.log(`For a page of your own, the node has ${house.browsers} for browsers and ${house.node} for your backend.`);
-  console.log('The prices are made up, the first category the dearest: see "Change the terms" in the console.');
-  console.log("A seat that is given back rests for up to two minutes, and is shown as held meanwhile.");
-  console.log("Press Ctrl-C to close both.");
+  console.log(`To build your own page, use ${house.browsers} from the browser and ${house.node} from your backend.`);
+  console.log("The prices are examples, with the first category as the most expensive. You can change them in the console.");
+  console.log("A released seat goes back on sale after a resale delay of up to two minutes. Until then it is shown as on hold.");
+  console.log("Press Ctrl-C to stop.");
   await new Promise(resolve => process.once("SIGINT", resolve).once("SIGTERM", resolve));
   await house.close();
 }

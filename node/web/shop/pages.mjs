@@ -9,6 +9,8 @@ import { formatTime } from "./words.mjs";
 const STATES = ["", "PAYING", "PAID", "DECLINED", "REFUNDING", "PARTIALLY_REFUNDED", "REFUNDED", "AWAITING_DEPOSIT"];
 /** These go on by themselves, so their page looks again. */
 const PASSING = ["PAYING", "REFUNDING", "AWAITING_DEPOSIT"];
+/** A show with more dates lists them as a compact grid. */
+const DATE_ROWS_MAX = 5;
 
 const head = words => html`
   <header class="head" slot="head">
@@ -39,18 +41,20 @@ export const message = (visit, text, back = "/") =>
   layout(visit, { title: text, body: html`<h1>${text}</h1><p><a class="button" href="${back}">${back === "/" ? visit.words.shows : visit.words.back}</a></p>` });
 
 /** Each row is a show with its `dates`, or a performance that belongs to none. */
-export function performances(visit, rows) {
+export function performances(visit, rows, search) {
   const { words } = visit;
   const number = count => count.toLocaleString(words.language);
-  const link = ({ performance, phase, venue, counts, lowestMinor }, title) => {
+  const link = ({ performance, phase, venue, counts, lowestMinor, isPaused, isPresale }, title, isCompact = false) => {
+    const when = time => formatTime(time, words, venue, isCompact ? "medium" : "full");
     const cheapest = lowestMinor !== null && words.from(formatMoney(lowestMinor + performance.bookingFeeMinor, performance.currencyCode, words.language));
     const isOpen = Number(phase.openTime.seconds) * 1000 <= Date.now();
     return html`
       <li><a href="/${performance.name}">
         ${title}
-        <p>${joinFacts(html`<br>`, formatTime(performance.startTime, words, venue), venue?.displayName)}</p>
+        <p>${joinFacts(html`<br>`, when(performance.startTime), venue?.displayName)}</p>
         <p class="sale">
-          <b>${isOpen ? cheapest : words.opens(formatTime(phase.openTime, words, venue))}</b>
+          <b>${isOpen ? cheapest : words.opens(when(phase.openTime))}</b>
+          ${(isPaused || isPresale) && html`<strong class="status">${joinFacts(" · ", isPaused && words.paused, isPresale && words.presale)}</strong>`}
           ${counts && html`<progress max="${performance.capacity}" value="${counts.free}" aria-hidden="true"></progress>
           ${counts.free ? words.left(number(counts.free), number(performance.capacity)) : words.soldOut}`}
         </p>
@@ -60,15 +64,24 @@ export function performances(visit, rows) {
     if (!show) return dates.map(date => link(date, html`<h2>${date.performance.displayName}</h2>`));
     const { title, artist, genre, runningTime, ageMin } = show;
     const facts = joinFacts(" · ", artist, genre, runningTime && words.lasts(number(Number(runningTime.seconds) / 60)), ageMin && words.fromAge(ageMin));
+    const isCompact = dates.length > DATE_ROWS_MAX;
     return html`
       <li class="show">
         ${poster && html`<img src="${poster}" alt="">`}
         <h2>${title}</h2>
         <p>${facts}</p>
-        <ul>${dates.map(date => link(date, !date.performance.startTime && html`<h3>${date.performance.displayName}</h3>`))}</ul>
+        <ul class="${isCompact && "compact"}">${dates.map(date => link(date, !date.performance.startTime && html`<h3>${date.performance.displayName}</h3>`, isCompact))}</ul>
       </li>`;
   };
-  return layout(visit, { title: words.shows, body: html`<h1>${words.shows}</h1>${rows.length ? html`<ul class="shows">${rows.map(describe)}</ul>` : html`<p>${words.none}</p>`}` });
+  return layout(visit, {
+    title: words.shows,
+    body: html`
+      <h1>${words.shows}</h1>
+      <form class="search" role="search" action="/">
+        <input type="search" name="q" value="${search}" aria-label="${words.searchBy}" placeholder="${words.searchBy}"><button>${words.search}</button>
+      </form>
+      ${rows.length ? html`<ul class="shows">${rows.map(describe)}</ul>` : html`<p>${search ? words.noMatch : words.none}</p>`}`,
+  });
 }
 
 export const seats = (visit, { performance, buyer, server, token, lastsS }) =>
@@ -88,23 +101,23 @@ const title = (words, { performance, venue }) =>
 
 const nameType = (words, type) => words.types[type] ?? type;
 
-/** Seats as people look for them at the door, by what is charged for them. `mark` adds to a ticket. */
+/** Seats as people look for them at the door, priced with their booking fee as on the seat map. `mark` adds to a ticket. */
 function tickets(words, show, charges, mark = () => "") {
   const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
   const rows = charges.map(charge => {
     const { block, row, number } = show.venue.seats[charge.seat];
     return html`<li class="ticket price-${show.ranks.get(charge.category)}"><dl>${fact(words.block, block)}${fact(words.row, row)}${fact(words.seat, number)}</dl>
-      <p><span>${charge.category}${charge.ticketType && `, ${nameType(words, charge.ticketType)}`}</span><b>${money(words, show, charge.priceMinor)}</b></p>${mark(charge)}</li>`;
+      <p><span>${charge.category}${charge.ticketType && `, ${nameType(words, charge.ticketType)}`}</span><b>${money(words, show, charge.priceMinor + charge.feeMinor)}</b></p>${mark(charge)}</li>`;
   });
   return html`<ul class="tickets">${rows}</ul>`;
 }
 
 const sum = (name, amount, kind) => html`<p class="sum ${kind}"><span>${name}</span><b>${amount}</b></p>`;
 
-/** What comes on top of the tickets, and what a coupon takes off. */
+/** The booking fees that the prices include, and the discount of a coupon. */
 function extras(words, show, charges, discount) {
   const fees = charges.reduce((all, { feeMinor }) => all + feeMinor, 0n);
-  return html`${fees > 0n && sum(words.bookingFee, money(words, show, fees), "small")}${discount > 0n && sum(words.discount, `−${money(words, show, discount)}`, "small")}`;
+  return html`${fees > 0n && html`<p class="fees">${words.bookingFee(money(words, show, fees))}</p>`}${discount > 0n && sum(words.discount, `−${money(words, show, discount)}`, "small")}`;
 }
 
 /** What is kept of tickets that are given back, step by step. */
@@ -138,7 +151,7 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated
   // These cost something else than their category says. What, the list of charges tells.
   const ownPrices = new Set((show.performance.seatPrices ?? []).flatMap(({ seats }) => seats));
   const choice = ({ seat, category, ticketType }) => {
-    const title = (name, amount) => (ownPrices.has(seat) ? nameType(words, name) : `${nameType(words, name)}: ${money(words, show, amount)}`);
+    const title = (name, amount) => (ownPrices.has(seat) ? nameType(words, name) : `${nameType(words, name)}: ${money(words, show, amount + show.performance.bookingFeeMinor)}`);
     const types = quote.ticketTypes.flatMap(({ name, prices }) => prices.filter(price => price.category === category).map(({ amountMinor }) => ({ value: `${seat}:${name}`, title: title(name, amountMinor) })));
     return types.length > 1 && html`<label>${words.ticket} <select name="ticket">${types.map(option(`${seat}:${ticketType}`))}</select></label>`;
   };
@@ -176,14 +189,19 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated
   });
 }
 
-export function orders(visit, found) {
+export function orders(visit, found, held) {
   const { words } = visit;
+  const holdRow = ({ hold, ...show }) => {
+    const until = formatTime(hold.expireTime, words, show.venue, "medium");
+    return html`
+    <li><a href="/${show.performance.name}">${title(words, show)}<p class="sale"><b>${words.seats(hold.seats.length)}</b> <strong class="status">${(hold.offer ? words.offered : words.held)(until)}</strong></p></a></li>`;
+  };
   const row = ({ order, ...show }) => html`
     <li><a href="/${order.name}">${title(words, show)}<p class="sale"><b>${words.seats(order.seatsLeft.length || order.seats.length)}</b> ${words.states[STATES[order.state]]}</p></a></li>`;
   return layout(visit, {
     title: words.mine,
     isPassing: found.some(({ order }) => PASSING.includes(STATES[order.state])),
-    body: html`<h1>${words.mine}</h1>${found.length ? html`<ul class="shows">${found.map(row)}</ul>` : html`<p>${words.noOrders}</p>`}`,
+    body: html`<h1>${words.mine}</h1>${found.length || held.length ? html`<ul class="shows">${held.map(holdRow)}${found.map(row)}</ul>` : html`<p>${words.noOrders}</p>`}`,
   });
 }
 

@@ -10,8 +10,10 @@ import { createServer } from "node:http";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { Code, ConnectError } from "@connectrpc/connect";
+import { SalePhase_Kind } from "../api/earlybird/v1/catalog_pb.js";
 import { Coupon_State } from "../api/earlybird/v1/coupons_pb.js";
 import { Order_State } from "../api/earlybird/v1/orders_pb.js";
+import { Hold_State } from "../api/earlybird/v1/seating_pb.js";
 import { parseAmount } from "../src/money.mjs";
 import { connect, readPages, reasonOf, send } from "./api.mjs";
 import * as pages from "./pages.mjs";
@@ -31,6 +33,8 @@ const FORM_BYTES_MAX = 10_000;
 const PACKED_FROM = 1_000;
 /** To count its seats, a node loads a performance, so only those that come next are counted. */
 const COUNTED_MAX = 50;
+/** `ListHolds` takes one performance, so a cookie remembers this many seat maps that the buyer opened last. */
+const VISITED_MAX = 20;
 /** Buyers wait no longer for their bank. The payment goes on, and its order tells the end. */
 const PAYMENT_MS_MAX = 3_000;
 /** The currencies that Toss Payments takes. Others are paid by `BeginPayment` and `SettlePayment`. */
@@ -108,8 +112,8 @@ async function answer(shop, request, url) {
     if (method === "POST" && request.headers.origin !== url.origin) return refuseForeign(words);
     const { cookie, buyer, seal } = readBuyer(request);
     const form = method === "POST" ? new URLSearchParams(await readBody(request)) : url.searchParams;
-    const page = await handle({ shop, buyer, seal, words, form }, found[1]);
-    const cookies = [cookie, `language=${words.language}; Path=/; SameSite=Lax; Max-Age=31536000`];
+    const page = await handle({ shop, buyer, seal, words, form, visited: readVisited(request) }, found[1]);
+    const cookies = [cookie, `language=${words.language}; Path=/; SameSite=Lax; Max-Age=31536000`, ...(page.cookies ?? [])];
     return { ...page, headers: { "set-cookie": cookies, ...page.headers } };
   }
   throw new ConnectError("no such page", Code.NotFound);
@@ -140,6 +144,12 @@ function readBuyer(request) {
 const hash = text => createHash("sha256").update(text).digest("hex");
 
 const readCookie = (request, name) => new RegExp(`(?:^|; )${name}=([\\w-]+)`).exec(request.headers.cookie ?? "")?.[1];
+
+/** @type {(request: import("node:http").IncomingMessage) => string[]} */
+const readVisited = request => Buffer.from(readCookie(request, "visited") ?? "", "base64url").toString().split(" ").filter(Boolean).slice(0, VISITED_MAX);
+
+/** @type {(names: string[]) => string} */
+const writeVisited = names => `visited=${Buffer.from([...new Set(names)].slice(0, VISITED_MAX).join(" ")).toString("base64url")}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000`;
 
 function readWords({ timeZone }, request, url) {
   const language = url.searchParams.get("language") ?? readCookie(request, "language") ?? request.headers["accept-language"];
@@ -203,8 +213,19 @@ async function readShows({ api }) {
   return new Map(shows.flatMap(show => show.dates.map(({ performance }) => [performance, show])));
 }
 
+/**
+ * Whether the texts contain every word of the search. `SearchShows` would miss performances that belong to no show.
+ * @param {string} search
+ * @param {(string | undefined)[]} texts
+ * @returns {boolean}
+ */
+function matchesSearch(search, texts) {
+  const text = texts.join(" ").toLowerCase();
+  return search.toLowerCase().split(/\s+/).every(word => text.includes(word));
+}
+
 /** What is sold now or later, the next one first. Those without a date come last. The dates of a show stand together, where the first one is. */
-async function listPerformances({ shop, words }) {
+async function listPerformances({ shop, words, form }) {
   const { catalog, seating } = shop.api;
   const performances = await readPages(pageToken => catalog.listPerformances({ pageSize: 1000, pageToken }), page => page.performances);
   const now = BigInt(Math.floor(Date.now() / 1000));
@@ -219,10 +240,16 @@ async function listPerformances({ shop, words }) {
     readPages(pageToken => catalog.listVenues({ pageSize: 1000, pageToken }), page => page.venues).catch(() => []),
   ]);
   const venueOf = new Map(venues.map(venue => [venue.name, venue]));
-  const dates = await Promise.all(onSale.map(async (date, place) => {
+  const search = form.get("q")?.trim() ?? "";
+  const matching = onSale.filter(({ performance: { name, displayName, venue } }) => {
+    const show = shows.get(name);
+    return matchesSearch(search, [displayName, venueOf.get(venue)?.displayName, show?.title, show?.artist, show?.genre]);
+  });
+  const dates = await Promise.all(matching.map(async (date, place) => {
     const seatMap = place < COUNTED_MAX ? await seating.getSeatMap({ performance: date.performance.name }).catch(() => null) : null;
     const seats = await readCachedSeats(shop, date.performance.venue).catch(() => null);
-    return { ...date, venue: venueOf.get(date.performance.venue), counts: seatMap?.counts, lowestMinor: seats && findLowestPrice(date.performance, seats) };
+    const status = { isPaused: Boolean((seatMap ?? date.performance).pause), isPresale: date.phase.kind === SalePhase_Kind.PRESALE };
+    return { ...date, ...status, venue: venueOf.get(date.performance.venue), counts: seatMap?.counts, lowestMinor: seats && findLowestPrice(date.performance, seats) };
   }));
   const rows = new Map();
   for (const date of dates) {
@@ -231,13 +258,14 @@ async function listPerformances({ shop, words }) {
     if (!rows.has(name)) rows.set(name, { show, poster: shop.pictures && show?.posterUrl, dates: [] });
     rows.get(name).dates.push(date);
   }
-  return { body: pages.performances({ words }, [...rows.values()]) };
+  return { body: pages.performances({ words }, [...rows.values()], search) };
 }
 
 /** The first token comes with the page, so that the seat map need not ask for it. */
-async function showSeats({ shop, words, buyer }, name) {
+async function showSeats({ shop, words, buyer, visited }, name) {
   const performance = await shop.api.catalog.getPerformance({ name });
-  return { body: pages.seats({ words }, { performance, buyer, server: shop.browsers, ...(await createToken({ shop, buyer }, name)) }) };
+  const body = pages.seats({ words }, { performance, buyer, server: shop.browsers, ...(await createToken({ shop, buyer }, name)) });
+  return { body, cookies: [writeVisited([performance.name, ...visited])] };
 }
 
 async function openSession(visit, performance) {
@@ -347,11 +375,17 @@ async function pay({ shop, buyer, seal, words, form }, hold) {
 
 const createUuid = text => hash(text).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
 
-async function listOrders({ shop, words, buyer }) {
+async function listOrders({ shop, words, buyer, visited }) {
+  const held = await Promise.all(visited.map(async parent => {
+    // One performance that cannot be read must not hide the orders.
+    const { holds } = await shop.api.seating.listHolds({ parent, buyerId: buyer }).catch(() => ({ holds: [] }));
+    // A hold that is being paid is listed as its order.
+    return Promise.all(holds.filter(hold => hold.state === Hold_State.ACTIVE).map(async hold => ({ hold, ...(await readPerformance(shop, parent)) })));
+  }));
   const page = await shop.api.orders.listOrders({ parent: "performances/-", buyerId: buyer, pageSize: 100 });
   const orders = page.orders.filter(order => order.state !== Order_State.DECLINED);
   const shows = await Promise.all(orders.map(order => readPerformance(shop, order.name.replace(/\/orders.*/, ""))));
-  return { body: pages.orders({ words }, orders.map((order, index) => ({ order, ...shows[index] }))) };
+  return { body: pages.orders({ words }, orders.map((order, index) => ({ order, ...shows[index] })), held.flat()) };
 }
 
 async function readOrder({ shop, buyer }, name) {

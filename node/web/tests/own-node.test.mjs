@@ -90,11 +90,11 @@ test("the shop sells what a node of one's own has", async () => {
   assert.ok(Math.abs((await page.locator("earlybird-seat-map").getAttribute("token-lasts")) - 120) < 2);
   // The first token came with the page. The next one has to be asked for.
   await page.locator("earlybird-seat-map").evaluate(map => map.setAttribute("token", "over"));
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   assert.deepEqual(page.faults, []);
 });
 
@@ -104,8 +104,8 @@ test("the console asks who is there, and tells who did what", async () => {
   const browser = await openBrowser();
   opened.push(() => browser.close());
   const page = await openPage(browser, `http://${node.console}`);
-  await page.getByLabel("Your token").fill(sign("lee", "admin"));
-  await page.getByRole("button", { name: "Open the console" }).click();
+  await page.getByLabel("Access token").fill(sign("lee", "admin"));
+  await page.getByRole("button", { name: "Sign in" }).click();
   await page.getByText("Late set at the club").first().waitFor();
   await page.getByRole("row", { name: /kim.*CreatePerformance/ }).waitFor();
 });

@@ -55,7 +55,7 @@ async function holdTwoSeats(currencyCode) {
   const settings = prices => ({ currencyCode, prices: prices.map(price => ({ ...price, amountMinor: 2_555n })) });
   const performance = await sell(house.api, join(PLANS, "club.json"), currencyCode.toLowerCase(), currencyCode, settings);
   const page = await openWithWindow(`${house.url}/${performance}`);
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay .51\.10/ }).click();
   await page.waitForURL(/\/pay\//);
   return page;
@@ -65,7 +65,7 @@ test("the provider's window charges dollars, not cents", async () => {
   const page = await holdTwoSeats("USD");
   await page.getByText("By card").waitFor();
   await page.getByRole("button", { name: "Pay $51.10" }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   assert.equal((await (await fetch(`${house.provider}/sim/ledger`)).json()).totals.captured_amount, 5_110);
   await page.context().close();
 });
@@ -75,14 +75,14 @@ test("in a shop that takes real money, an order in euros waits for a cashier", a
   await page.getByRole("button", { name: "Reserve for €51.10" }).click();
   await page.getByRole("heading", { name: /^Pay the organiser by / }).waitFor();
   await house.api.orders.settlePayment({ name: new URL(page.url()).pathname.slice(1), outcome: MoneyOutcome.MOVED });
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await page.context().close();
 });
 
 test("whoever does not pay in the provider's window hears why, and can try again", async () => {
   const page = await openWithWindow(house.url);
   await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
   const allowsProvider = async url => (await page.request.get(url)).headers()["content-security-policy"].includes("tosspayments.com");
@@ -97,13 +97,13 @@ test("whoever does not pay in the provider's window hears why, and can try again
   await hears("The amount is too small.");
   await checkPage(page);
   await pay("PAY_PROCESS_CANCELED");
-  await hears("You have not paid yet.");
+  await hears("The payment was cancelled.");
   await pay("REJECT_CARD_COMPANY");
-  await hears("The bank has declined the payment.");
+  await hears("Your payment was declined.");
   // The window has to hear of the new price.
-  await page.getByLabel("Ticket").first().selectOption("Child: ₩99,000");
+  await page.getByLabel("Ticket").first().selectOption("Child: ₩101,000");
   await page.getByRole("button", { name: "Pay ₩301,000" }).waitFor();
   await pay("");
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   assert.deepEqual(page.faults, []);
 });

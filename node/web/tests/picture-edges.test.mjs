@@ -43,7 +43,7 @@ test("a plan whose seats are all on one spot can be sold", async () => {
     for (const zone of zones) zone.areas = [];
   };
   await open({ change });
-  await shows("places left");
+  await shows("seats left");
   await rest();
   assert.equal(await element().evaluate(({ map }) => map.layers.enlargement), 1);
   assert.deepEqual(page.faults, []);
@@ -81,9 +81,9 @@ test("there is a way back to the whole hall while its blocks are still shown", a
   await element().evaluate(({ map }) => map.zoomBy(1.3));
   await rest();
   assert.ok(await element().evaluate(({ map }) => map.showsBlocks));
-  await shows("Whole hall");
+  await shows("All blocks");
   assert.ok(await element().locator(".bar").evaluate(bar => bar.scrollWidth <= bar.clientWidth));
-  await element().getByRole("button", { name: "Whole hall" }).click();
+  await element().getByRole("button", { name: "All blocks" }).click();
   await eventually("whole hall", () => element().evaluate(({ map }) => map.showsHall));
 });
 

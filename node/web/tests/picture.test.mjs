@@ -180,7 +180,7 @@ test("the name of an area is not written over seats", async () => {
       areas.push({ shape: "rectangle", position, rectangle: { width: 160, height: 40 }, ...(text && { text: { text, size: 24, position: { x: 80, y: 20 } } }) });
     };
     await open({ change });
-    await element().getByText("places left").first().waitFor();
+    await element().getByText("seats left").first().waitFor();
     await rest();
     return page.screenshot({ clip: { x: 170, y: 120, width: 600, height: 600 } });
   };
@@ -197,7 +197,7 @@ test("a text without a shape is drawn, also as the last of 10,000 areas", async 
       zone.areas = [...Array.from({ length: 9_999 }, (_, index) => (index % 2 ? pillar(index) : sign(index, `${index}`))), sign(13_050, text)];
     };
     await open({ change });
-    await element().getByText("places left").first().waitFor();
+    await element().getByText("seats left").first().waitFor();
     await rest();
     assert.equal(await page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.hall.areas.length), 10_000);
     assert.deepEqual(page.faults, []);

@@ -1,4 +1,4 @@
-// Two seats that somebody has chosen, from the hall to "These seats are yours": by mouse, by touch, and by keyboard alone.
+// Two seats that somebody has chosen, from the hall to "Booking confirmed": by mouse, by touch, and by keyboard alone.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -20,7 +20,7 @@ const nameSeats = seats => page.evaluate(each => each.map(seat => {
 }), seats);
 /** Waits until the seats are bought, and compares them with those that were chosen. */
 async function checkOrder(seats) {
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   const facts = await page.locator(".ticket dl").evaluateAll(tickets => tickets.map(ticket => [...ticket.querySelectorAll("dd")].slice(1).map(each => each.textContent)));
   assert.deepEqual(facts, seats);
   await checkPage(page);
@@ -32,7 +32,7 @@ test("two seats are bought by mouse", async () => {
   await openBlockOf(0);
   for (const seat of [0, 1]) await page.mouse.click(...(await locate(seat)));
   const seats = await nameSeats([0, 1]);
-  await page.getByRole("button", { name: "Hold these 2 seats" }).click();
+  await page.getByRole("button", { name: "Reserve 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
@@ -47,7 +47,7 @@ test("two seats are bought by touch", async () => {
     await eventually(`chosen seat ${seat}`, async () => (await chosen()).includes(seat) || (await page.touchscreen.tap(...(await locate(seat))), false));
   }
   const seats = await nameSeats([2, 3]);
-  await page.getByRole("button", { name: "Hold these 2 seats" }).tap();
+  await page.getByRole("button", { name: "Reserve 2 seats" }).tap();
   await page.getByRole("button", { name: /^Pay ₩/ }).tap();
   await page.waitForURL(/\/pay\//);
   await page.getByRole("button", { name: /^Pay ₩/ }).tap();
@@ -57,19 +57,19 @@ test("two seats are bought by touch", async () => {
 test("two seats are bought by keyboard alone", async () => {
   await goToHall();
   await tabTo();
-  const isFree = async () => /, free/.test(await page.locator("earlybird-seat-map .spoken").textContent());
+  const isFree = async () => /, available/.test(await page.locator("earlybird-seat-map .spoken").textContent());
   const choose = async () => {
     await eventually("free seat by keyboard", async () => (await isFree()) || (await page.keyboard.press("ArrowRight"), false));
     await page.keyboard.press("Space");
-    await hears(/, chosen/);
+    await hears(/, selected/);
   };
   await choose();
   await page.keyboard.press("ArrowRight");
   await choose();
   const seats = await nameSeats(await chosen());
-  await tabTo("^Hold these 2 seats$");
+  await tabTo("^Reserve 2 seats$");
   await page.keyboard.press("Enter");
-  await hears(/held for you/);
+  await hears(/reserved for you/);
   await isAt("pay");
   await page.keyboard.press("Enter");
   await page.waitForURL(/\/pay\//);

@@ -4,21 +4,21 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, holdFor, house, open, openBlockOf, page, panel, press, setHidden, shows } from "./seat-map.mjs";
+import { element, holdFor, house, open, openBlockOf, page, panel, press, setHidden, shows, visit } from "./seat-map.mjs";
 
 const ask = () => page.evaluate(() => document.querySelector("earlybird-seat-map").refresh());
 
 test("a hold that lapses is told of, and the seat is free again", async () => {
   await open({ limits: { holdTtl: { seconds: 2n, nanos: 0 } } });
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
-  await shows("Your time was up, and the seats went back.");
-  await shows("Find the best 2 together");
+  await shows("Your reservation has expired and the seats were released.");
+  await shows("Find the best 2 seats");
 });
 
 test("who has paid is told that the seats are theirs, and nothing else", async () => {
   await open({ payments: true });
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
   const { holds: [hold] } = await house.seating.listHolds({ parent: house.performance, buyerId: "ann" });
   await page.evaluate(() => {
@@ -28,17 +28,17 @@ test("who has paid is told that the seats are theirs, and nothing else", async (
   });
   await house.orders.payHold({ hold: hold.name, buyerId: "ann", amountMinor: hold.amountMinor, paymentKey: randomUUID(), requestId: randomUUID() });
   await ask();
-  await shows("These seats are yours");
+  await shows("Your tickets");
   const read = await page.evaluate(() => window.read);
-  assert.deepEqual(read.filter(text => /Your time was up|The time for your seats/.test(text)), []);
+  assert.deepEqual(read.filter(text => /Your reservation has/.test(text)), []);
 });
 
 test("pauses and new prices reach a page that is open", async () => {
   await open();
   const request = () => ({ performance: house.performance, requestId: randomUUID() });
   await house.admin.pauseSale({ ...request(), reason: "A fire drill" });
-  await shows("The sale is interrupted for a while. A fire drill");
-  assert.ok(await element().getByRole("button", { name: "Find the best 2 together" }).isDisabled());
+  await shows("Ticket sales are paused. A fire drill");
+  assert.ok(await element().getByRole("button", { name: "Find the best 2 seats" }).isDisabled());
   await house.admin.resumeSale(request());
   await panel().getByText("A fire drill").waitFor({ state: "detached" });
   const performance = await house.catalog.getPerformance({ name: house.performance });
@@ -52,8 +52,8 @@ test("a page that is open hears that the performance is cancelled, without askin
   let reads = 0;
   page.on("request", request => (reads += request.url().endsWith("/GetPerformance")));
   await house.admin.cancelPerformance({ name: house.performance, reason: "The singer is ill" });
-  await shows("This performance does not take place.");
-  assert.ok(await element().getByRole("button", { name: "Find the best 2 together" }).isDisabled());
+  await shows("This performance has been cancelled.");
+  assert.ok(await element().getByRole("button", { name: "Find the best 2 seats" }).isDisabled());
   assert.equal(reads, 0);
 });
 
@@ -72,13 +72,13 @@ test("a hall of one's own has a colour for each price, and its round stage", asy
 
 test("the map goes on after the node was restarted", async () => {
   await open();
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
   await house.restart();
   await eventually("hold", () => holdFor("bob", [40]).catch(() => null));
   await eventually("news of seat 40", () => page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.states[40] === 1));
-  await press("Give the seats back");
-  await shows("Find the best 2 together");
+  await press("Release seats");
+  await shows("Find the best 2 seats");
 });
 
 test("tabs that nobody sees take no connection from the one that is seen", async () => {
@@ -89,7 +89,7 @@ test("tabs that nobody sees take no connection from the one that is seen", async
     await tab.waitForSelector("earlybird-seat-map .surface");
     await setHidden(tab, true);
   }
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
 });
 
@@ -103,7 +103,7 @@ test("a tab that is seen again shows the seats as they are", async () => {
 
 test("the clock is right after the machine has slept", async () => {
   await open({ limits: { holdTtl: { seconds: 100n, nanos: 0 } } });
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
   await page.evaluate(() => {
     const now = performance.now.bind(performance);
@@ -120,7 +120,7 @@ test("the next token is there before the present one is over", async () => {
   let renewals = 0;
   page.on("request", request => (renewals += request.url().includes("/session")));
   await eventually("third token", () => renewals === 2);
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
   assert.deepEqual(await countRefusals(), before);
 });
@@ -133,7 +133,7 @@ test("a page may change its performance and its buyer", async () => {
     const before = await element().getAttribute("token");
     await element().evaluate((map, change) => map.setAttribute(...change), [name, value]);
     await eventually("token", async () => (await element().getAttribute("token")) !== before);
-    await press("Find the best 2 together");
+    await press("Find the best 2 seats");
     await shows("to pay");
     assert.equal((await house.seating.listHolds({ parent, buyerId })).holds.length, 1);
   }
@@ -163,7 +163,7 @@ test("a page that has failed to give the token of the next buyer is asked again"
 /** Holds seats once the element has started with the token that has just come. */
 async function holdBestAs(buyerId) {
   await eventually("start", () => element().evaluate(map => !map.hasFailed));
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
   assert.equal((await house.seating.listHolds({ parent: house.performance, buyerId })).holds.length, 1);
   assert.deepEqual(await page.evaluate(() => window.told.filter(([name]) => name === "error")), []);
@@ -185,7 +185,7 @@ test("a page whose tokens are all refused is told so, and is not asked without a
   assert.ok(asked <= 2, `${asked} times`);
   await page.unroute(/\/session/);
   await page.waitForResponse(/\/session/);
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
 });
 
@@ -217,7 +217,15 @@ test("a page whose tokens are all for somebody else is told so", async () => {
 test("a hall that does not come is told of", async () => {
   await open();
   await page.clock.install();
-  await element().evaluate(map => map.setAttribute("server", "http://127.0.0.1:9"));
+  await page.route("**/GetPerformance", () => {});
+  await element().evaluate(map => map.setAttribute("buyer", "ben"));
   await page.clock.runFor(6_000);
-  await element().getByText("Still trying").waitFor();
+  await element().getByText("taking longer than usual").waitFor();
+});
+
+test("a page on an origin that is not allowed names CORS as a cause", async () => {
+  await open();
+  // The node allows this server only as 127.0.0.1.
+  await visit(house.page().replace("127.0.0.1", "localhost"));
+  await element().getByText("cannot be reached, or it does not allow this origin (CORS)").waitFor();
 });

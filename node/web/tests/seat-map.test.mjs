@@ -10,9 +10,9 @@ test("two seats are chosen, held and given back by mouse", async () => {
   await open({ plan: "arena" });
   const [x, y] = await locate(0);
   await page.mouse.click(x, y);
-  await shows("Whole hall");
+  await shows("All blocks");
   for (const seat of [0, 1]) await page.mouse.click(...(await locate(seat)));
-  await press("Hold these 2 seats");
+  await press("Reserve 2 seats");
   await shows("to pay");
   const { holds } = await house.seating.listHolds({ parent: house.performance, buyerId: "ann" });
   assert.deepEqual(holds.map(hold => hold.seats), [[0, 1]]);
@@ -22,7 +22,7 @@ test("two seats are chosen, held and given back by mouse", async () => {
   const changes = await page.evaluate(() => window.told.filter(([name]) => name === "change").map(([, detail]) => detail));
   assert.ok(changes.some(({ seats, hold }) => seats.join() === "0,1" && hold === null));
   assert.equal(changes.at(-1).hold, holds[0].name);
-  await press("Give the seats back");
+  await press("Release seats");
   await press(/^Find the best 2/);
   await shows("to pay");
   assert.deepEqual(page.faults, []);
@@ -33,7 +33,7 @@ test("the first picture has the seats that are taken, before any is followed", a
   await holdFor("ben", [0, 1]);
   await page.route("**/WatchSeatMap", route => route.abort());
   await page.reload();
-  await element().locator(".bar").getByText("58 of 60 places left").waitFor();
+  await element().locator(".bar").getByText("58 of 60 seats left").waitFor();
 });
 
 test("a small hall shows where one is, and leads elsewhere", async () => {
@@ -53,10 +53,10 @@ test("a small hall shows where one is, and leads elsewhere", async () => {
 
 test("a hall that is seen as a whole needs no way back to it", async () => {
   await open();
-  await element().locator(".bar").getByText("60 of 60 places left").waitFor();
-  const back = element().getByRole("button", { name: "Whole hall" });
+  await element().locator(".bar").getByText("60 of 60 seats left").waitFor();
+  const back = element().getByRole("button", { name: "All blocks" });
   assert.equal(await back.count(), 0);
-  await press("Closer");
+  await press("Zoom in");
   await back.click();
   await back.waitFor({ state: "detached" });
 });
@@ -66,7 +66,7 @@ test("places for wheelchairs are told apart, on the map and in the list", async 
   await open({ change });
   await openBlockOf(0);
   await page.mouse.move(...(await locate(0)));
-  await element().locator(".tip").getByText("(wheelchair place)").waitFor();
+  await element().locator(".tip").getByText("(wheelchair space)").waitFor();
   await press("List");
   await element().getByRole("button", { name: /1 \u267f/ }).first().waitFor();
   await checkPage(page);
@@ -75,16 +75,16 @@ test("places for wheelchairs are told apart, on the map and in the list", async 
 test("a seat is held by touch", async () => {
   await open({ plan: "arena", browser: PHONE });
   await page.touchscreen.tap(...(await locate(0)));
-  await shows("Whole hall");
+  await shows("All blocks");
   await locate(0);
   await page.touchscreen.tap(...(await locate(await seatInSight())));
-  await press("Hold this seat");
+  await press("Reserve 1 seat");
   await shows("to pay");
 });
 
 test("the best seats are shown, also where the panel takes room from the map", async () => {
   await open({ plan: "arena", browser: { viewport: { width: 390, height: 844 } } });
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
   const { holds } = await house.seating.listHolds({ parent: house.performance, buyerId: "ann" });
   const [x, y] = await locate(holds[0].seats[0]);
@@ -98,15 +98,15 @@ test("a seat is held by keyboard alone, and each step is spoken", async () => {
   await page.keyboard.press("ArrowRight");
   await hears(/, \d+ left/);
   await page.keyboard.press("Enter");
-  await hears(/row .+, seat .+, free/);
+  await hears(/row .+, seat .+, available/);
   await page.keyboard.press("ArrowRight");
   await page.keyboard.press("Space");
-  await hears(/chosen/);
-  await tabTo("^Hold this seat$");
+  await hears(/selected/);
+  await tabTo("^Reserve 1 seat$");
   await page.keyboard.press("Enter");
-  await hears(/held for you, 10 minutes left/);
+  await hears(/reserved for you, 10 minutes left/);
   await isAt("pay");
-  await tabTo("^Give the seats back$");
+  await tabTo("^Release seats$");
   await page.keyboard.press("Enter");
   await isAt("best");
 });
@@ -140,24 +140,24 @@ test("who loses a seat hears of it, takes another of the row, or is offered it w
   await open();
   await openBlockOf(3);
   await page.mouse.click(...(await locate(3)));
-  await shows("Hold this seat");
+  await shows("Reserve 1 seat");
   const hold = await holdFor("bob", [3]);
-  await shows("Somebody else was faster");
-  await hears(/Somebody else was faster: .+ seat/);
+  await shows("Just taken by another customer");
+  await hears(/Just taken by another customer: .+ seat/);
   assert.equal(await element().locator(".ticket.gone").count(), 1);
-  await press(/^Take .+ instead$/);
-  await shows("Hold this seat");
+  await press(/^Select .+ instead$/);
+  await shows("Reserve 1 seat");
   const [other] = await chosen();
   const [first, second] = await page.evaluate(seats => seats.map(seat => document.querySelector("earlybird-seat-map").state.sale.hall.row[seat]), [3, other]);
   assert.equal(first, second);
   await element().locator(`.tickets [data-seat="${other}"]`).click();
   await page.mouse.click(...(await locate(3)));
-  await press("Wait for it");
-  await shows("you are next");
+  await press("Join the waitlist");
+  await shows("Waitlist position #1");
   await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
-  await shows("The seat you waited for is free");
-  await press("Let it go");
-  await panel().getByText("The seat you waited for is free").waitFor({ state: "detached" });
+  await shows("A waitlist seat is available");
+  await press("Decline offer");
+  await panel().getByText("A waitlist seat is available").waitFor({ state: "detached" });
 });
 
 test("an offer is taken and paid for", async () => {
@@ -166,40 +166,40 @@ test("an offer is taken and paid for", async () => {
   await openBlockOf(3);
   await eventually("taken seat", () => element().evaluate(map => map.state.sale.states[3]));
   await page.mouse.click(...(await locate(3)));
-  await press("Wait for it");
-  await shows("you are next");
+  await press("Join the waitlist");
+  await shows("Waitlist position #1");
   await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
-  await press(/^Take it for ₩/);
+  await press(/^Buy for ₩/);
   const [, offer] = await page.evaluate(() => window.told.find(([name]) => name === "pay"));
   assert.deepEqual(offer.seats, [3]);
   await house.orders.payHold({ hold: offer.hold, buyerId: "ann", amountMinor: BigInt(offer.amountMinor), paymentKey: randomUUID(), requestId: randomUUID() });
   await element().evaluate(map => map.refresh());
-  await shows(/yours/);
-  assert.equal(await panel().getByText("The seat you waited for is free").count(), 0);
+  await shows("Your tickets");
+  assert.equal(await panel().getByText("A waitlist seat is available").count(), 0);
 });
 
 test("in a draw nobody is told of a place in line", async () => {
   await open({ returnPolicy: { draw: true } });
   await openBlockOf(3);
   await page.mouse.click(...(await locate(3)));
-  await shows("Hold this seat");
+  await shows("Reserve 1 seat");
   const hold = await holdFor("bob", [3]);
-  await press("Wait for it");
-  await shows("Stop waiting");
-  assert.equal(await panel().getByText("you are next").count(), 0);
+  await press("Join the waitlist");
+  await shows("Leave the waitlist");
+  assert.equal(await panel().getByText("Waitlist position #1").count(), 0);
   await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
-  await shows("The seat you waited for is free");
+  await shows("A waitlist seat is available");
 });
 
 test("a taken seat is waited for from the list as well, and given up", async () => {
   await open();
   await holdFor("bob", [0]);
   await press("List");
-  await press("1 taken");
-  await element().getByRole("button", { name: /, held, may come back$/ }).click();
-  await press("Wait for it");
-  await shows("you are next");
-  await press("Stop waiting");
+  await press("1 unavailable");
+  await element().getByRole("button", { name: /, on hold for another customer$/ }).click();
+  await press("Join the waitlist");
+  await shows("Waitlist position #1");
+  await press("Leave the waitlist");
   await eventually("empty waitlist", async () => !(await house.waitlist.listWaitlistEntries({ parent: house.performance, buyerId: "ann" })).entries.length);
 });
 
@@ -221,37 +221,37 @@ test("a seat that was given back a moment ago is left to others, and the page sa
   const hold = async () => {
     await seesFree(0);
     await page.mouse.click(...(await locate(0)));
-    await press("Hold this seat");
+    await press("Reserve 1 seat");
   };
   await hold();
-  await press("Give the seats back");
+  await press("Release seats");
   await hold();
-  await shows(/You gave these seats back a moment ago.+Try again in (1 minute|\d+ seconds)/);
+  await shows(/You have just released these seats.+Try again in (1 minute|\d+ seconds)/);
 });
 
 test("more time is given as often as the performance allows", async () => {
   await open({ limits: { holdTtl: { seconds: 100n, nanos: 0 } } });
-  await press("Find the best 2 together");
-  await press("More time");
+  await press("Find the best 2 seats");
+  await press("Extend time");
   await shows("1:40");
-  await panel().getByRole("button", { name: "More time" }).waitFor({ state: "detached" });
+  await panel().getByRole("button", { name: "Extend time" }).waitFor({ state: "detached" });
   // A page that was loaded anew does not know how often there was more.
   await page.reload();
-  await press("More time");
-  await shows("There is no more time to give.");
+  await press("Extend time");
+  await shows("This reservation cannot be extended again.");
 });
 
 test("no more seats are searched for than one may hold", async () => {
   await open({ limits: { seatsPerHoldMax: 3 } });
-  await press("One seat more");
-  await press("Find the best 3 together");
+  await press("More seats");
+  await press("Find the best 3 seats");
   await shows("to pay");
 });
 
 test("a performance that does not exist is told of", async () => {
   await open();
   await visit(house.page({ performance: "performances/none" }));
-  await element().getByText("There is no such performance.").waitFor();
+  await element().getByText("Performance not found.").waitFor();
   const told = await page.evaluate(() => window.told.map(([name, detail]) => [name, detail.reason]));
   assert.deepEqual(told, [["error", "PERFORMANCE_NOT_FOUND"]]);
 });
@@ -289,5 +289,44 @@ test("axe finds nothing where somebody has lost a seat, waits for one or is offe
     await element().locator(".offer").waitFor();
     await check("offered");
     await close();
+  }
+});
+
+/** Records the texts that canvases draw from now on. Returns a function that waits for a matching text. */
+async function recordCanvasTexts() {
+  await page.evaluate(() => {
+    window.drawn = [];
+    for (const { prototype } of [CanvasRenderingContext2D, OffscreenCanvasRenderingContext2D]) {
+      const { fillText } = prototype;
+      prototype.fillText = function (text, ...place) {
+        window.drawn.push(text);
+        fillText.call(this, text, ...place);
+      };
+    }
+  });
+  return pattern => eventually(`${pattern} on the map`, async () => (await page.evaluate(() => window.drawn)).some(text => pattern.test(text)));
+}
+
+test("a block labels its number of seats left, in the language of the page", async () => {
+  await open({ plan: "arena" });
+  const draws = await recordCanvasTexts();
+  for (const [lang, label] of [["ko", /^잔여 \d+석$/], ["en", /^\d+ left$/]]) {
+    await element().evaluate((map, value) => map.setAttribute("lang", value), lang);
+    await draws(label);
+  }
+});
+
+test("a phone shows the legend, which explains the waitlist position on a seat", async () => {
+  await open({ browser: { ...PHONE, viewport: { width: 360, height: 740 } } });
+  await holdFor("bob", [3]);
+  await eventually("taken seat", () => element().evaluate(map => map.state.sale.states[3]));
+  const draws = await recordCanvasTexts();
+  await element().evaluate(map => (map.map.showSeat(3), map.press(3)));
+  await press("Join the waitlist");
+  await shows("Waitlist position #1");
+  await draws(/^#1$/);
+  for (const text of ["Yours", "On hold", "Sold", "Waitlist position"]) {
+    const { x, width } = await element().locator(".keys").getByText(text).boundingBox();
+    assert.ok(x >= 0 && x + width <= 360, text);
   }
 });

@@ -32,7 +32,7 @@ const readOrders = async parent => (await house.api.orders.listOrders({ parent }
 
 async function holdTwoSeats(performance, sum) {
   const page = await openPage(browser, `${house.url}/${performance}`);
-  await press(page, "Find the best 2 together");
+  await press(page, "Find the best 2 seats");
   await press(page, `Pay ${sum}`);
   await page.waitForURL(/\/pay\//);
   return page;
@@ -47,16 +47,16 @@ for (const [currency, amountMinor, one, two, isProviders] of [
     const earlier = await readLedger();
     const page = await holdTwoSeats(await open(currency.toLowerCase(), currency, amountMinor), two);
     assert.equal(await page.getByLabel("Coupon").count(), 0, "the only campaign is in won");
-    await page.getByLabel(/card is declined/).check();
+    await page.getByLabel(/Card is declined/).check();
     await press(page, `Pay ${two}`);
-    await page.getByText("The bank has declined the payment.").waitFor();
+    await page.getByText("Your payment was declined.").waitFor();
     await press(page, `Pay ${two}`);
-    await reads(page, "These seats are yours.");
-    await page.getByLabel("Give this seat back").first().check();
-    await press(page, "What do I get back?");
-    await reads(page, `You get ${one} back.`);
-    await press(page, "Give it back");
-    await reads(page, "Some of these seats are still yours.");
+    await reads(page, "Booking confirmed");
+    await page.getByLabel("Refund this ticket").first().check();
+    await press(page, "Request a refund");
+    await reads(page, `Your refund: ${one}`);
+    await press(page, "Confirm refund");
+    await reads(page, "Partially refunded");
     const ledger = await readLedger();
     const moved = isProviders ? Number(amountMinor) : 0;
     assert.deepEqual([ledger.captured_amount - earlier.captured_amount, ledger.refunded_amount - earlier.refunded_amount], [2 * moved, moved]);
@@ -68,9 +68,9 @@ for (const [currency, amountMinor, one, two, isProviders] of [
 test("a payment in euros whose answer is lost is settled later, and so is a refund by support", async () => {
   const performance = await open("eur", "EUR", 2_555n);
   const page = await holdTwoSeats(performance, "€51.10");
-  await page.getByLabel(/answer is lost/).check();
+  await page.getByLabel(/response is lost/).check();
   await press(page, "Pay €51.10");
-  await reads(page, "These seats are yours.");
+  await reads(page, "Booking confirmed");
   await page.context().close();
   const { name } = await eventually("order", async () => (await readOrders(performance))[0]);
   await house.api.orders.refundOrder({ name, requestId: randomUUID() });
@@ -87,15 +87,15 @@ test("a performance is listed from the lowest price that a seat has", async () =
 });
 
 for (const [language, cancel, question, cancelled] of [
-  ["en", "Cancel the order", "Cancel this order?", "This order was cancelled."],
-  ["ko", "주문 취소", "주문을 취소할까요?", "주문이 취소되었습니다."],
+  ["en", "Cancel order", "Cancel this order?", "Order cancelled"],
+  ["ko", "예매 취소", "예매를 취소하시겠습니까?", "예매 취소 완료"],
 ]) {
   test(`a buyer cancels an order that awaits a deposit (${language})`, async () => {
     const performance = await open(`deposit-${language}`, "KRW", 1_000n, { depositTtl: { seconds: 3_600n, nanos: 0 } });
     const page = await holdTwoSeats(performance, "₩2,000");
     await page.getByLabel(/bank transfer/).check();
     await press(page, "Pay ₩2,000");
-    await reads(page, "We wait for your transfer.");
+    await reads(page, "Awaiting your bank transfer");
     const name = new URL(page.url()).pathname.slice(1);
     await page.goto(`${page.url()}?language=${language}`);
     await page.getByRole("link", { name: cancel }).click();

@@ -23,8 +23,8 @@ after(async () => {
 /** Goes from the list of performances to the page on which two seats are paid for. */
 async function holdTwoSeats(page) {
   await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByText("With the booking fee of ₩2,000").waitFor();
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByText("Prices include a booking fee of ₩2,000").waitFor();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
 }
@@ -35,25 +35,25 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await holdTwoSeats(page);
   await checkPage(page);
   await page.getByLabel("Coupon").selectOption("Welcome: 10% off");
-  await page.getByText("Press “Apply” to see the new price.").waitFor();
+  await page.getByText("Select “Apply” to update the total.").waitFor();
   await page.getByRole("button", { name: "Apply" }).click();
   await page.getByText("−₩39,600").waitFor();
-  await page.getByLabel(/card is declined/).check();
+  await page.getByLabel(/Card is declined/).check();
   await page.getByRole("button", { name: "Pay ₩360,400" }).click();
-  await page.getByText("The bank has declined the payment.").waitFor();
+  await page.getByText("Your payment was declined.").waitFor();
   await page.getByRole("button", { name: "Pay ₩360,400" }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await checkPage(page);
-  await page.getByRole("button", { name: "What do I get back?" }).click();
-  await page.getByRole("alert").getByText("Tick the seats").waitFor();
-  await page.getByLabel("Give this seat back").first().check();
-  await page.getByRole("button", { name: "What do I get back?" }).click();
-  await page.getByRole("heading", { name: "You get ₩180,200 back." }).waitFor();
+  await page.getByRole("button", { name: "Request a refund" }).click();
+  await page.getByRole("alert").getByText("Select the tickets").waitFor();
+  await page.getByLabel("Refund this ticket").first().check();
+  await page.getByRole("button", { name: "Request a refund" }).click();
+  await page.getByRole("heading", { name: "Your refund: ₩180,200" }).waitFor();
   await page.getByText("−₩19,800").waitFor();
   await checkPage(page);
-  await page.getByRole("button", { name: "Give it back" }).click();
-  await page.getByRole("heading", { name: "Some of these seats are still yours." }).waitFor();
-  await page.getByRole("link", { name: "My seats" }).click();
+  await page.getByRole("button", { name: "Confirm refund" }).click();
+  await page.getByRole("heading", { name: "Partially refunded" }).waitFor();
+  await page.getByRole("link", { name: "My tickets" }).click();
   await page.getByRole("link", { name: /Late set.*1 seat / }).waitFor();
   await checkPage(page);
   assert.deepEqual(page.faults, []);
@@ -64,14 +64,14 @@ test("two seats are bought with a coupon, after a declined card, and one is give
 test("a child's ticket is chosen after the seats, and costs half", async () => {
   const page = await openPage(browser, house.url);
   await holdTwoSeats(page);
-  await page.getByLabel("Ticket").first().selectOption("Child: ₩99,000");
+  await page.getByLabel("Ticket").first().selectOption("Child: ₩101,000");
   await page.getByRole("button", { name: "Pay ₩301,000" }).waitFor();
-  await page.getByText("₩99,000", { exact: true }).waitFor();
-  await page.getByText("What is kept if you give tickets back").click();
+  await page.getByText("₩101,000", { exact: true }).waitFor();
+  await page.getByText("Cancellation fees").click();
   await page.getByText("Until 7 days before").waitFor();
   await checkPage(page);
   await page.getByRole("button", { name: "Pay ₩301,000" }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await page.getByText(/, Child$/).waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
@@ -143,12 +143,12 @@ test("each page tells the date by the clocks of the venue", async () => {
   await page.getByRole("link", { name: /Late set/ }).click();
   await tellsTime();
   assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight), "the page of the map does not scroll");
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
   await tellsTime();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await tellsTime();
   await page.context().close();
 });
@@ -156,10 +156,10 @@ test("each page tells the date by the clocks of the venue", async () => {
 test("a payment whose answer is lost is found again", async () => {
   const page = await openPage(browser, house.url);
   await holdTwoSeats(page);
-  await page.getByLabel(/answer is lost/).check();
+  await page.getByLabel(/response is lost/).check();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: /These seats are yours.|My seats/ }).waitFor();
-  await page.getByText("These seats are yours.").first().waitFor();
+  await page.getByRole("heading", { name: /Booking confirmed|My tickets/ }).waitFor();
+  await page.getByText("Booking confirmed").first().waitFor();
   await page.context().close();
 });
 
@@ -179,12 +179,12 @@ test("a performance without a date is listed last, and can be bought", async () 
   assert.deepEqual(await page.locator(".shows h2").allTextContents(), ["Late set at the club", "Carmen"]);
   await checkPage(page);
   await page.getByRole("link", { name: /Carmen/ }).click();
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.waitForURL(/\/pay\//);
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
-  await page.getByRole("link", { name: "My seats" }).click();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
+  await page.getByRole("link", { name: "My tickets" }).click();
   await page.getByRole("link", { name: /Carmen.*2 seats/ }).waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
@@ -202,7 +202,7 @@ test("the dates of a show stand together", async () => {
   await shows.createShow({ showId: "tosca", show, requestId: randomUUID() });
   const page = await openPage(browser, house.url);
   // Other nodes, and the search, are some seconds behind.
-  const listed = page.locator(".show", { hasText: "Ensemble · Opera · 150 minutes · from 12 years on" });
+  const listed = page.locator(".show", { hasText: "Ensemble · Opera · 150 minutes · Ages 12+" });
   await eventually("show", async () => (await listed.count()) || page.reload().then(() => false));
   assert.equal(await listed.getByRole("link").count(), 2);
   await checkPage(page);
@@ -222,7 +222,7 @@ test("what is no page is not found", async () => {
   for (const path of ["//", "/%", "/%ff", "/performances/none", "/performances/none/orders/1"]) {
     const answer = await fetch(house.url + path);
     assert.equal(answer.status, 404, path);
-    assert.match(await answer.text(), /<a class="button" href="\/">On sale now</, path);
+    assert.match(await answer.text(), /<a class="button" href="\/">Events</, path);
   }
 });
 
@@ -236,9 +236,9 @@ test("an order is shown to nobody else", async () => {
 test("the shop speaks Korean", async () => {
   const page = await openPage(browser, house.url);
   await page.getByRole("link", { name: "한국어" }).click();
-  await page.getByRole("heading", { name: "예매 중인 공연" }).waitFor();
+  await page.getByRole("heading", { name: "공연 목록" }).waitFor();
   await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByRole("button", { name: "나란히 2석 찾기" }).waitFor();
+  await page.getByRole("button", { name: "2석 자동 배정" }).waitFor();
   await page.context().close();
 });
 
@@ -249,11 +249,11 @@ test("seats that a coupon pays for are taken for nothing", async () => {
   });
   await sell(house.api, join(PLANS, "club.json"), "free", "For friends");
   const page = await openPage(browser, `${house.url}/performances/free`);
-  await page.getByRole("button", { name: "Find the best 2 together" }).click();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.getByLabel("Coupon").selectOption("Guest list");
   await page.getByRole("button", { name: "Apply" }).click();
-  await page.getByRole("button", { name: "Take them for nothing" }).click();
-  await page.getByRole("heading", { name: "These seats are yours." }).waitFor();
+  await page.getByRole("button", { name: "Confirm free booking" }).click();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await page.context().close();
 });

@@ -1,4 +1,4 @@
-// `<earlybird-seat-map>`: see ../../README.md for its attributes, events and parts.
+// `<earlybird-seat-map>`: see docs/api/seat-map.md for its attributes, events and parts.
 //
 //   api.ts ──► sale.ts, buyer.ts ──► panel.ts, notices.ts, list.ts ──► dom.ts    what there is, in words
 //                                └─► looks.ts, marks.ts ──► ../map/              and on the canvas
@@ -167,14 +167,19 @@ export class EarlybirdSeatMap extends HTMLElement {
       refused: (token, failure) => signal.aborted || token !== this.getAttribute("token") || this.tokenRequests.replace(failure),
       denied: (token, failure) => signal.aborted || this.replaceForeignToken(token, failure),
     }, CALL_MS_MAX));
+    let delayText = words.stillLoading;
     const slow = setTimeout(() => {
       if (this.message.textContent !== words.loading || this.map) return;
-      this.message.textContent = words.stillLoading;
-      console.warn(`earlybird-seat-map: no hall yet. Does ${server} answer, is ${location.origin} in its browsers.origins, and does the page set "token" to a session's token on "earlybird-token"?`);
+      this.message.textContent = delayText;
+      console.warn(`earlybird-seat-map: the seat map has not loaded. Check that ${server} is reachable, that its browsers.origins lists ${location.origin} (CORS), and that the page sets "token" on the "earlybird-token" event.`);
     }, LOADING_MS);
     signal.addEventListener("abort", () => clearTimeout(slow));
     try {
-      const sale = await Sale.load(api, performance, server, signal);
+      const sale = await Sale.load(api, performance, server, signal, ({ reason }) => {
+        const isShown = this.message.textContent === delayText;
+        delayText = reason ? words.stillLoading : words.unreachable;
+        if (isShown) this.message.textContent = delayText;
+      });
       if (signal.aborted) return;
       const id = this.getAttribute("buyer");
       const buyer = id ? new Buyer(api, sale, id, () => this.changed()) : null;
@@ -263,7 +268,7 @@ export class EarlybirdSeatMap extends HTMLElement {
   private createSkin(state: PanelState) {
     const prices = spreadPrices(this.palette, state.sale.colors);
     state.colors = prices.prices;
-    return createSkin({ ...this.palette, ...prices });
+    return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: state.words.left };
   }
 
   /** Seats have changed: all of them if none are named. */

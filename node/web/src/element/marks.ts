@@ -43,7 +43,7 @@ export function drawMarks(pen: Pen, map: SeatMap, marks: Marks, now: number): bo
   const mine = { fill: theme.ink, ink: theme.onink, text: "✓" };
   let isMoving = false;
   if (buyer) {
-    for (const [seat, position] of buyer.waiting) draw([seat], { fill: theme.panel, line: theme.ink, ink: theme.ink, text: String(position) });
+    for (const [seat, position] of buyer.waiting) draw([seat], { fill: theme.panel, line: theme.ink, ink: theme.ink, text: `#${position}` });
     draw(buyer.bought, mine);
     draw(buyer.chosen, mine);
     // The rings first, so that those of neighbours join.
@@ -100,7 +100,7 @@ function drawSeat(context: CanvasRenderingContext2D, map: SeatMap, hall: Hall, s
   context.font = `700 ${side * 0.6}px ${FONT}`;
   context.textAlign = "center";
   context.textBaseline = "middle";
-  if (side > 12) context.fillText(paint.text, 0, side * 0.04);
+  if (side > 12) context.fillText(paint.text, 0, side * 0.04, side * 0.9);
   context.restore();
 }
 

@@ -89,9 +89,9 @@ export class Sale {
 
   /**
    * Reads a performance, as soon as the node answers. `server` is its port for browsers, which has a quicker way to the hall.
-   * Throws a `Failure` when trying again is of no use.
+   * Throws a `Failure` when trying again is of no use. `onRetry` receives every other failure.
    */
-  static async load(api: Api, name: string, server: string | null, signal: AbortSignal): Promise<Sale> {
+  static async load(api: Api, name: string, server: string | null, signal: AbortSignal, onRetry?: (failure: Failure) => void): Promise<Sale> {
     let refusals = 0;
     for (let pause = RETRY_MS.first; ; pause = Math.min(pause * 2, RETRY_MS.max)) {
       try {
@@ -107,6 +107,7 @@ export class Sale {
         const failure = explain(error);
         if (failure.isTokenRefused) refusals++;
         if (!failure.isTransient || refusals === REFUSALS_MAX || signal.aborted) throw failure;
+        onRetry?.(failure);
       }
       await sleep(pause);
       signal.throwIfAborted();

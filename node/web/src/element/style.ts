@@ -30,6 +30,7 @@ button.main { display: block; width: 100%; height: 52px; border-radius: 12px; bo
 .keys .yours::before { background: var(--ink); }
 .keys .held::before { border: 1.5px solid var(--taken); }
 .keys .sold::before { width: 5px; height: 5px; margin: 4px; border-radius: 50%; background: var(--taken); }
+.keys .position::before { content: "#"; border: 1px solid var(--ink); color: var(--ink); font-size: 9px; line-height: 11px; font-weight: 700; text-align: center; }
 .bar .switch { margin: 0 -8px 0 0; }
 .map { grid-area: 2 / 1; position: relative; overflow: hidden; }
 .surface:focus-visible { outline-offset: -2px; }
@@ -44,7 +45,7 @@ button.main { display: block; width: 100%; height: 52px; border-radius: 12px; bo
 .overview i { will-change: transform; transform-origin: 0 0; position: absolute; left: 0; top: 0; border: 2px solid var(--ink); border-radius: 3px; }
 .tip { position: absolute; left: 0; top: 0; pointer-events: none; white-space: nowrap; padding: 9px 12px 10px; border-radius: 10px; background: var(--ink); color: var(--onink); font-size: 13px; line-height: 18px; }
 .tip b { display: block; font-size: 15px; line-height: 20px; font-weight: 650; }
-.message { position: absolute; inset: 0; display: grid; place-content: center; color: var(--ink2); }
+.message { position: absolute; inset: 0; display: grid; place-content: center; padding: 24px; text-align: center; color: var(--ink2); }
 .spoken { position: absolute; width: 1px; height: 1px; margin: -1px; overflow: hidden; clip-path: inset(50%); }
 
 header h2 { font-size: 34px; line-height: 38px; font-weight: 750; letter-spacing: -.025em; overflow-wrap: anywhere; }
@@ -112,12 +113,18 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .list [aria-pressed=true] { background: var(--ink); color: var(--onink); border-color: var(--ink); }
 .list small { font-size: 12px; line-height: 16px; color: var(--ink2); }
 
-@container (max-width: 1180px) { .keys { display: none; } .bar .switch { margin-left: auto; } }
+@container (max-width: 1180px) {
+  .frame { grid-template-rows: 72px minmax(0, 1fr); }
+  .bar { position: relative; padding-bottom: 20px; }
+  .keys { position: absolute; bottom: 6px; gap: 12px; margin: 0; font-size: 12px; line-height: 16px; }
+  .keys li { gap: 5px; }
+  .bar .switch { margin-left: auto; }
+}
 @container (max-width: 760px) {
-  .frame { grid-template: auto 44px minmax(0, 1fr) auto / minmax(0, 1fr); }
+  .frame { grid-template: auto 64px minmax(0, 1fr) auto / minmax(0, 1fr); }
   .side { display: contents; }
   ::slotted([slot=head]) { grid-area: 1 / 1; }
-  .bar { grid-area: 2 / 1; padding: 0 16px; }
+  .bar { grid-area: 2 / 1; padding: 0 16px 20px; }
   .map, .list { grid-area: 3 / 1; }
   .panel { grid-area: 4 / 1; background: var(--panel); max-height: 420px; padding: 16px; gap: 12px; border: 0; border-top: 1px solid var(--line); border-radius: 20px 20px 0 0; }
   .zoom, .overview, .foot { display: none; }

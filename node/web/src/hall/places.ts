@@ -1,4 +1,4 @@
-// Reads `/v1/venues/{venue}/places`, which `proto/README.md` describes.
+// Reads `/v1/venues/{venue}/places`, which `docs/api/browsers.md` describes.
 
 import type { RowPlaces } from "./hall";
 

@@ -12,8 +12,8 @@ export type Context = CanvasRenderingContext2D | OffscreenCanvasRenderingContext
 const SEATS_FROM_PX = 11;
 
 /** Size of names and counts in a hall that is `HALL_PX` wide. They grow and shrink a little with it. */
-const NAME_PX = 11.5;
-const COUNT_PX = 13.5;
+const NAME_PX = 13.5;
+const COUNT_PX = 10;
 const HALL_PX = 560;
 
 /** Whether blocks are shown by their names, and a press opens one. */
@@ -28,29 +28,32 @@ export function shortNames(blocks: Block[]): string[] {
 /** The names of the blocks, each with the number of its free seats. */
 export class BlockNames {
   private readonly names: string[];
-  /** At the size of `COUNT_PX`. */
-  private readonly widths: number[];
+  /** At the sizes of `NAME_PX` and `COUNT_PX`. */
+  private readonly widths: { name: number; count: number }[];
 
-  constructor(private readonly hall: Hall, private readonly free: ArrayLike<number>, font: string) {
+  constructor(private readonly hall: Hall, private readonly free: ArrayLike<number>, { font, formatSeatsLeft }: Skin) {
     const context = new OffscreenCanvas(1, 1).getContext("2d")!;
     this.names = shortNames(hall.blocks);
-    context.font = `700 ${COUNT_PX}px ${font}`;
-    const digit = context.measureText("0").width;
-    this.widths = hall.blocks.map(({ first, end }, index) => Math.max(context.measureText(this.names[index]).width, String(end - first).length * digit));
+    context.font = `700 ${NAME_PX}px ${font}`;
+    const nameWidths = this.names.map(name => context.measureText(name).width);
+    context.font = `500 ${COUNT_PX}px ${font}`;
+    this.widths = hall.blocks.map(({ first, end }, index) =>
+      ({ name: nameWidths[index], count: formatSeatsLeft ? context.measureText(formatSeatsLeft(end - first)).width : Infinity }));
   }
 
   private size(scale: number): number {
     return Math.min(1.35, Math.max(0.8, ((this.hall.box[2] - this.hall.box[0]) * scale) / HALL_PX));
   }
 
-  /** Width and height that a name takes; none where the block is too small for it. */
-  private room(index: number, scale: number): [number, number] | null {
+  /** The space that a label takes. A small block shows only its name, and a smaller one nothing. */
+  private room(index: number, scale: number): { width: number; height: number; hasCount: boolean } | undefined {
     const { box: [left, top, right, bottom], depth } = this.hall.blocks[index];
     const size = this.size(scale);
-    const width = (this.widths[index] + 8) * size;
-    const height = (NAME_PX + COUNT_PX + 8) * size;
-    const fits = (right - left + this.hall.pitch) * scale > width + 2 && (bottom - top + depth) * scale > height + 2;
-    return fits ? [width, height] : null;
+    const { name, count } = this.widths[index];
+    return [
+      { width: Math.max(name + 8, count + 7) * size, height: (NAME_PX + COUNT_PX + 8) * size, hasCount: true },
+      { width: (name + 8) * size, height: (NAME_PX + 6) * size, hasCount: false },
+    ].find(({ width, height }) => (right - left + this.hall.pitch) * scale > width + 2 && (bottom - top + depth) * scale > height + 2);
   }
 
   /** Rectangles that the seats leave free for the names, in device pixels of the whole hall; none from near. */
@@ -62,7 +65,7 @@ export class BlockNames {
       if (!room) return;
       const x = middle[0] * scale;
       const y = middle[1] * scale;
-      const corners = [x - room[0] / 2, y - room[1] / 2, x + room[0] / 2, y + room[1] / 2];
+      const corners = [x - room.width / 2, y - room.height / 2, x + room.width / 2, y + room.height / 2];
       holes.set(corners.map(at => at * density), index * 4);
     });
     return holes;
@@ -74,15 +77,17 @@ export class BlockNames {
     const shown = this.hall.blocks.flatMap(({ middle: [x, y] }, index) => {
       const at = index * 4;
       const isInside = holes[at + 2] > Math.max(left, holes[at]) && holes[at] < left + width && holes[at + 3] > top && holes[at + 1] < top + width;
-      return isInside ? [{ index, x: x * scale - left, y: y * scale - top }] : [];
+      return isInside ? [{ index, x: x * scale - left, y: y * scale - top, hasCount: this.room(index, scale / density)?.hasCount }] : [];
     });
     if (!shown.length) return;
-    context.font = `500 ${NAME_PX * size}px ${skin.font}`;
-    context.fillStyle = skin.muted;
-    for (const { index, x, y } of shown) context.fillText(this.names[index], x, y - (COUNT_PX / 2 + 0.5) * size);
-    context.font = `700 ${COUNT_PX * size}px ${skin.font}`;
+    context.font = `700 ${NAME_PX * size}px ${skin.font}`;
     context.fillStyle = skin.ink;
-    for (const { index, x, y } of shown) context.fillText(String(this.free[index]), x, y + (NAME_PX / 2 + 2) * size);
+    for (const { index, x, y, hasCount } of shown) context.fillText(this.names[index], x, y + (hasCount ? -COUNT_PX / 2 : 1) * size);
+    context.font = `500 ${COUNT_PX * size}px ${skin.font}`;
+    context.fillStyle = skin.muted;
+    for (const { index, x, y, hasCount } of shown) {
+      if (hasCount && skin.formatSeatsLeft) context.fillText(skin.formatSeatsLeft(this.free[index]), x, y + (NAME_PX / 2 + 1.5) * size);
+    }
   }
 }
 

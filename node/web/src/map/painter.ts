@@ -42,13 +42,20 @@ export class Painter {
   /** The width of the name of each area, at a font size of 1. */
   private readonly textWidths = new Map<string, number>();
   /** None for a hall whose blocks have no names. */
-  readonly names: BlockNames | null;
+  names: BlockNames | null = null;
 
   constructor(private readonly options: PainterOptions, public skin: Skin) {
     this.hall = options.hall;
-    this.names = options.freeOfBlock ? new BlockNames(options.hall, options.freeOfBlock, skin.font) : null;
+    this.setSkin(skin);
     this.plates = options.hall.blocks.map(block => shapePlate(block, options.hall));
     this.areas = options.hall.areas.filter(({ corners }) => corners.length).map(shapeArea);
+  }
+
+  /** Measures the labels of the blocks again, because their language may have changed. */
+  setSkin(skin: Skin) {
+    const { hall, freeOfBlock } = this.options;
+    this.skin = skin;
+    this.names = freeOfBlock ? new BlockNames(hall, freeOfBlock, skin) : null;
   }
 
   /** Paints a tile of the hall onto a canvas, at `x` and `y`. */

@@ -95,7 +95,7 @@ export class SeatMap {
   }
 
   set skin(skin: Skin) {
-    this.painter.skin = skin;
+    this.painter.setSkin(skin);
     this.paintAnew();
   }
 

@@ -37,6 +37,8 @@ export interface Skin {
   stage: string;
   stageInk: string;
   font: string;
+  /** The label under the name of a block, such as "313 left". Without it a block shows only its name. */
+  formatSeatsLeft?: (count: number) => string;
   /** The styles that `looks` of a map refers to. */
   seats: SeatStyle[];
 }
