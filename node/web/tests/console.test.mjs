@@ -55,30 +55,30 @@ async function find(page, text) {
 
 test("an operator watches a sale, takes a seat out of it, and refunds another one", async () => {
   const page = await openPage(browser, house.console);
-  await page.getByRole("link", { name: /Late set.*60 left/ }).waitFor();
+  await page.getByRole("link", { name: /Late set.*60 available/ }).waitFor();
   await checkPage(page);
   await page.getByRole("link", { name: /Late set/ }).click();
   const places = name => page.locator(".places div", { hasText: name }).locator("dd");
-  await places("Free").getByText("60").waitFor();
+  await places("Available").getByText("60").waitFor();
   await buy("ann", [0, 1]);
   await places("Sold").getByText("2").waitFor();
   await checkPage(page);
 
   const { seats } = await house.api.catalog.listSeats({ parent: "venues/club" });
   await find(page, nameSeat(seats[5]));
-  await page.getByRole("button", { name: "Take it out of the sale" }).click();
+  await page.getByRole("button", { name: "Block seat", exact: true }).click();
   await places("Blocked").getByText("1").waitFor();
-  await page.getByRole("button", { name: "Sell it again" }).waitFor();
+  await page.getByRole("button", { name: "Unblock seat" }).waitFor();
 
   await find(page, "ann");
   await page.getByText("Order 1").waitFor();
   await find(page, nameSeat(seats[0]));
-  await page.getByRole("button", { name: "Refund this seat" }).click();
+  await page.getByRole("button", { name: "Refund seat" }).click();
   await checkPage(page);
-  await page.getByRole("button", { name: /^Give ₩200,000 back$/ }).click();
+  await page.getByRole("button", { name: /^Refund ₩200,000$/ }).click();
   await places("Sold").getByText("1").waitFor();
 
-  await page.getByRole("link", { name: "All sales" }).click();
+  await page.getByRole("link", { name: "All performances" }).click();
   await page.getByRole("cell", { name: "RefundOrder" }).waitFor();
   await page.getByRole("cell", { name: "BlockSeats" }).waitFor();
   assert.deepEqual(page.faults, []);
@@ -91,7 +91,7 @@ test("an operator blocks a seat in a burst of holds, while a buyer looks at it",
   await shop.getByRole("button", { name: "List" }).click();
   await shop.locator("earlybird-seat-map select").selectOption({ label: await shop.locator("earlybird-seat-map option", { hasText: seats[seat].zone }).first().textContent() });
   await shop.locator(`#seat-${seat}`).click();
-  await shop.getByRole("button", { name: "Hold this seat" }).waitFor();
+  await shop.getByRole("button", { name: "Reserve 1 seat" }).waitFor();
 
   let isOver = false;
   let held = 0;
@@ -111,9 +111,9 @@ test("an operator blocks a seat in a burst of holds, while a buyer looks at it",
   const page = await openPage(browser, `${house.console}/#/${performance}`);
   await page.getByRole("searchbox").fill(nameSeat(seats[seat]));
   await page.keyboard.press("Enter");
-  await page.getByRole("button", { name: "Take it out of the sale" }).click();
-  await page.getByRole("button", { name: "Sell it again" }).waitFor();
-  await shop.getByRole("heading", { name: /^Not for sale any more/ }).waitFor();
+  await page.getByRole("button", { name: "Block seat", exact: true }).click();
+  await page.getByRole("button", { name: "Unblock seat" }).waitFor();
+  await shop.getByRole("heading", { name: /^No longer for sale/ }).waitFor();
   assert.equal(await shop.locator(`#seat-${seat}`).count(), 0);
   const late = house.api.seating.holdSeats({ performance, buyerId: "late", seats: [seat], requestId: randomUUID() });
   await assert.rejects(late, /block|sale/i);
@@ -125,21 +125,21 @@ test("an operator blocks a seat in a burst of holds, while a buyer looks at it",
 test("the console speaks Korean", async () => {
   const page = await openPage(browser, house.console);
   await page.getByRole("link", { name: "한국어" }).click();
-  await page.getByRole("heading", { name: "직접 한 작업" }).waitFor();
+  await page.getByRole("heading", { name: "관리자 작업 이력" }).waitFor();
   await checkPage(page);
   await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByRole("searchbox", { name: "좌석, 구매자, 주문 찾기" }).waitFor();
-  await page.locator(".places div", { hasText: "남음" }).waitFor();
+  await page.getByRole("searchbox", { name: "좌석, 구매자 ID, 주문 번호 검색" }).waitFor();
+  await page.locator(".places div", { hasText: "잔여" }).waitFor();
   await checkPage(page);
-  await page.getByRole("link", { name: "모든 판매" }).click();
+  await page.getByRole("link", { name: "전체 공연" }).click();
   await page.getByRole("link", { name: "English" }).click();
-  await page.getByRole("heading", { name: "Done by hand" }).waitFor();
+  await page.getByRole("heading", { name: "Admin log" }).waitFor();
   assert.deepEqual(page.faults, []);
 });
 
 test("an operator sees who sells what", async () => {
   const page = await openPage(browser, `${house.console}/#/nodes`);
-  await page.getByRole("heading", { name: "One node" }).waitFor();
+  await page.getByRole("heading", { name: "1 node" }).waitFor();
   await page.getByRole("row", { name: /^late-set node-1/ }).waitFor();
   await checkPage(page);
   assert.deepEqual(page.faults, []);
@@ -154,18 +154,18 @@ test("a sale is shown with its own money, refusals and demand", async () => {
   assert.ok(payableMinor < amountMinor, "the coupon takes something off");
   await orders.payHold({ hold, buyerId: "flora", coupon, amountMinor: payableMinor, paymentKey: randomUUID(), requestId: randomUUID() });
   const beside = await openPage(browser, `${house.console}/#/${other}`);
-  await beside.getByRole("cell", { name: "nobody is refused" }).waitFor();
+  await beside.getByRole("cell", { name: "No rejections" }).waitFor();
   const page = await openPage(browser, `${house.console}/#/${name}`);
-  await page.locator(".strips > div", { hasText: "Money, less refunds" }).getByText(`₩${payableMinor.toLocaleString("en")}`).waitFor();
+  await page.locator(".strips > div", { hasText: "Sales after refunds" }).getByText(`₩${payableMinor.toLocaleString("en")}`).waitFor();
 
   let isSeen = false;
   const refusals = (async () => {
     while (!isSeen) await seating.holdSeats({ performance: name, buyerId: "late", seats: [0], requestId: randomUUID() }).catch(() => {});
   })();
-  await page.getByRole("cell", { name: "the seat was taken" }).waitFor();
+  await page.getByRole("cell", { name: "Seat already taken" }).waitFor();
   await page.getByRole("button", { name: "Demand" }).click();
   await eventually("legend", async () => (await page.locator(".legend span").count()) > 1);
-  assert.ok(await beside.getByRole("cell", { name: "nobody is refused" }).isVisible(), "the refusals are of another sale");
+  assert.ok(await beside.getByRole("cell", { name: "No rejections" }).isVisible(), "the refusals are of another sale");
   isSeen = true;
   await refusals;
   await checkPage(page);
@@ -183,7 +183,7 @@ test("what was sold before the page was opened is not sold now", async () => {
   });
   await page.goto(`${house.console}/#/${name}`);
   const rate = await page.waitForFunction(() => document.querySelector(".places dd")?.textContent === "2" && document.querySelector(".strips p").textContent);
-  assert.equal(await rate.jsonValue(), "0 a second");
+  assert.equal(await rate.jsonValue(), "0 per second");
   assert.deepEqual(page.faults, []);
 });
 
@@ -192,13 +192,13 @@ test("the console shows who waits, how fast the node answers and each price, als
   await buy("ann", [0, 1], { of: name });
   const page = await openPage(browser, `${house.console}/#/${name}`, { colorScheme: "dark" });
   const strip = title => page.locator(".strips > div", { hasText: title });
-  await strip("In line for a seat").getByText("0 people").waitFor();
+  await strip("Waitlist").getByText("0 people").waitFor();
   const waitlist = createClient(Waitlist, createGrpcWebTransport({ baseUrl: house.console }));
   await waitlist.joinWaitlist({ performance: name, seat: 0, buyerId: "waiter", requestId: randomUUID() });
-  await strip("In line for a seat").getByText("1 person").waitFor();
+  await strip("Waitlist").getByText("1 person").waitFor();
   await eventually("latency", async () => {
     await assert.rejects(buy("late", [0], { of: name }));
-    return /\d ms, 1 in 100 over \d/.test(await strip("Answered in").textContent());
+    return /\d ms, p99 \d/.test(await strip("Median latency").textContent());
   });
   const { seats } = await house.api.catalog.listSeats({ parent: "venues/club" });
   const price = page.locator("[data-key=prices] tbody tr").filter({ has: page.getByText(seats[0].category, { exact: true }) });
@@ -215,14 +215,62 @@ test("buyers are found by any name, also if they have bought nothing", async () 
   await waitlist.joinWaitlist({ performance: name, seat: 0, buyerId: "waiter", requestId: randomUUID() });
   const page = await openPage(browser, `${house.console}/#/${name}`);
   await page.getByRole("searchbox").waitFor();
-  for (const [text, found] of [["48213", /^Order 1 of 48213: 1 seat/], ["1", /^Order 1 of 48213/], ["holder", /^Holds Stalls B 1, Stalls B 2/], ["waiter", /^Waits for Stalls A 1, as number 1/]]) {
+  for (const [text, found] of [["48213", /^Order 1 by 48213: 1 seat/], ["1", /^Order 1 by 48213/], ["holder", /^Holding Stalls B 1, Stalls B 2/], ["waiter", /^On the waitlist for Stalls A 1, position 1/]]) {
     await find(page, text);
     await page.locator(".desk p", { hasText: found }).waitFor();
   }
   await checkPage(page);
   await find(page, "nobody");
-  await page.getByRole("alert").getByText("no buyer of this name").waitFor();
+  await page.getByRole("alert").getByText("No matching seat, order or buyer").waitFor();
   assert.deepEqual(page.faults, []);
+});
+
+test("orders of a performance are listed newest first, in pages, and can be opened", async () => {
+  const name = await open("order-list");
+  const page = await openPage(browser, `${house.console}/#/${name}`);
+  const listOrders = () => page.getByRole("button", { name: "Orders", exact: true }).click();
+  await listOrders();
+  await page.getByText("No orders yet.").waitFor();
+
+  const buyers = Array.from({ length: 21 }, (_, seat) => `fan-${seat}`);
+  for (const [seat, buyerId] of buyers.entries()) await buy(buyerId, [seat], { of: name });
+  await eventually("listed orders", async () => (await house.api.orders.listOrders({ parent: name })).orders.length === buyers.length);
+  const listed = page.locator(".order-list td:nth-child(2)");
+  const older = page.getByRole("button", { name: "Show older orders" });
+  await listOrders();
+  await older.waitFor();
+  assert.deepEqual(await listed.allTextContents(), buyers.slice(1).toReversed());
+  await checkPage(page);
+  await older.click();
+  await older.waitFor({ state: "detached" });
+  assert.deepEqual(await listed.allTextContents(), buyers.toReversed());
+
+  await page.getByRole("row", { name: /fan-0 .* 1 ₩198,000 paid$/ }).getByRole("button", { name: "Order 1" }).click();
+  await page.locator(".order", { hasText: "Order 1 by fan-0" }).getByRole("button", { name: "Refund order" }).waitFor();
+  assert.equal(await listed.count(), 0);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+test("the first page searches upcoming and past performances by name, id and venue", async () => {
+  await open("gala-new", { displayName: "Café Müller" });
+  await open("gala-old", { displayName: "Winter ball", closes: -3_600 });
+  const { displayName: venue } = await house.api.catalog.getVenue({ name: "venues/club" });
+  const page = await openPage(browser, house.console);
+  const search = page.getByRole("searchbox", { name: "Search performances" });
+  const lateSet = page.getByRole("link", { name: /^Late set/ });
+  await lateSet.waitFor();
+  for (const [text, expected] of [["MULLER cafe", ["Café Müller"]], ["gala", ["Café Müller", "Winter ball"]], [`winter ${venue}`, ["Winter ball"]], ["opera", []]]) {
+    await search.fill(text);
+    assert.deepEqual(await page.locator(".shows b").allTextContents(), expected, text);
+  }
+  await page.getByText("No performances match your search.").waitFor();
+  await checkPage(page);
+  await search.fill("");
+  await lateSet.waitFor();
+  await page.getByRole("heading", { name: "Admin log" }).waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
 });
 
 test("an operator reads the history of a seat, an order and a buyer", async () => {
@@ -235,16 +283,16 @@ test("an operator reads the history of a seat, an order and a buyer", async () =
   await page.getByRole("searchbox").waitFor();
   await page.locator(".places div", { hasText: "Sold" }).locator("dd").getByText("1", { exact: true }).waitFor();
   const readHistory = async (of, expected) => {
-    await page.getByRole("button", { name: `History of this ${of}` }).click();
+    await page.getByRole("button", { name: `${of} history` }).click();
     await eventually(`history of the ${of}`, async () => (await page.locator(".history li b").allTextContents()).join() === expected.join());
   };
   await find(page, "Stalls A 2");
-  await readHistory("seat", ["Held", "Given back", "Held", "Payment begun", "Paid"]);
+  await readHistory("seat", ["Held", "Released", "Held", "Payment started", "Paid"]);
   await page.locator(".history li", { hasText: "hugo · Stalls A 2 · Order 1" }).first().waitFor();
   await checkPage(page);
-  await readHistory("order", ["Held", "Payment begun", "Paid"]);
+  await readHistory("order", ["Held", "Payment started", "Paid"]);
   await find(page, "gail");
-  await readHistory("buyer", ["Held", "Given back"]);
+  await readHistory("buyer", ["Held", "Released"]);
   assert.deepEqual(page.faults, []);
 });
 
@@ -256,9 +304,9 @@ test("several seats of a row are taken out of the sale at once", async () => {
   await page.locator(".places div", { hasText: "Held" }).locator("dd").getByText("1", { exact: true }).waitFor();
   await find(page, "Stalls B 2-5");
   await page.getByRole("heading", { name: "Stalls, row B, 4 seats from 2 to 5" }).waitFor();
-  await page.getByRole("button", { name: "Take 3 of them out of the sale" }).click();
+  await page.getByRole("button", { name: "Block 3 seats" }).click();
   await blocked("3");
-  await page.getByRole("button", { name: "Sell 3 of them again" }).click();
+  await page.getByRole("button", { name: "Unblock 3 seats" }).click();
   await blocked("0");
   assert.deepEqual(page.faults, []);
 });
@@ -267,19 +315,19 @@ test("an operator pauses a sale, with a reason, and lets it go on", async () => 
   const name = await open("pause");
   const hold = () => house.api.seating.holdSeats({ performance: name, buyerId: "ida", seats: [0], requestId: randomUUID() });
   const page = await openPage(browser, `${house.console}/#/${name}`);
-  await page.getByRole("button", { name: "Pause the sale" }).click();
-  await page.getByLabel(/^Why/).fill("A fire drill");
-  await page.getByLabel(/^Holds keep their time/).check();
+  await page.getByRole("button", { name: "Pause sales" }).click();
+  await page.getByLabel(/^Reason/).fill("A fire drill");
+  await page.getByLabel(/^Freeze hold timers/).check();
   await checkPage(page);
-  await page.getByRole("button", { name: "Pause it" }).click();
+  await page.getByRole("button", { name: "Pause now" }).click();
   await page.getByText(/^Paused for/).waitFor();
   await page.getByText("A fire drill").waitFor();
   await checkPage(page);
   const { pause } = await house.api.catalog.getPerformance({ name });
   assert.deepEqual([pause.reason, pause.holdsWait], ["A fire drill", true]);
   await assert.rejects(hold(), /paused/i);
-  await page.getByRole("button", { name: "Resume the sale" }).click();
-  await page.getByRole("button", { name: "Pause the sale" }).waitFor();
+  await page.getByRole("button", { name: "Resume sales" }).click();
+  await page.getByRole("button", { name: "Pause sales" }).waitFor();
   await hold();
   assert.deepEqual(page.faults, []);
 });
@@ -290,13 +338,13 @@ test("an operator changes the terms of a sale, and what is not touched stays as 
   const name = await open("terms", { bookingFeeMinor: 2_000n, ticketTypes: [{ name: "child", prices: [{ category: "VIP", amountMinor: 90_000n }] }] });
   const before = await house.api.catalog.getPerformance({ name });
   const page = await openPage(browser, `${house.console}/#/${name}`);
-  await page.getByRole("button", { name: "Change the terms" }).click();
+  await page.getByRole("button", { name: "Edit performance" }).click();
   await page.getByLabel("Name", { exact: true }).fill("Second night");
-  await page.getByLabel("Begins").fill("2036-11-14T19:30");
-  await page.getByLabel("Price of VIP", { exact: true }).fill("250000");
-  await page.getByLabel("Price of VIP, child").fill("95000");
+  await page.getByLabel("Start time").fill("2036-11-14T19:30");
+  await page.getByLabel("VIP price", { exact: true }).fill("250000");
+  await page.getByLabel("VIP price (child)").fill("95000");
   await checkPage(page);
-  await page.getByRole("button", { name: "Save the changes" }).click();
+  await page.getByRole("button", { name: "Save changes" }).click();
   await page.getByRole("heading", { name: /^Second night.*2036.* 19:30 GMT\+9/ }).waitFor();
   const { startTime, prices, ticketTypes, phases, bookingFeeMinor } = await house.api.catalog.getPerformance({ name });
   assert.equal(Number(startTime.seconds) * 1000, Date.parse("2036-11-14T19:30+09:00"), "by the clocks of the venue");
@@ -311,18 +359,18 @@ test("terms are typed in major units, and an unclear amount or a skipped time is
   await house.api.catalog.updateVenue({ venue, updateMask: { paths: ["time_zone"] }, requestId: randomUUID() });
   const name = await open("rupiah", { currencyCode: "IDR", bookingFeeMinor: 50n });
   const page = await openPage(browser, `${house.console}/#/${name}`);
-  await page.getByRole("button", { name: "Change the terms" }).click();
+  await page.getByRole("button", { name: "Edit performance" }).click();
   const save = async (begins, price) => {
-    await page.getByLabel("Begins").fill(begins);
-    await page.getByLabel("Price of VIP", { exact: true }).fill(price);
-    await page.getByRole("button", { name: "Save the changes" }).click();
+    await page.getByLabel("Start time").fill(begins);
+    await page.getByLabel("VIP price", { exact: true }).fill(price);
+    await page.getByRole("button", { name: "Save changes" }).click();
   };
   await save("2036-03-30T02:30", "600000");
-  await page.getByText("Begins: 2036-03-30 02:30 does not exist in Europe/Berlin.").waitFor();
+  await page.getByText("Start time: 2036-03-30 02:30 does not exist in Europe/Berlin.").waitFor();
   await save("2036-10-26T02:30", "600,000");
-  await page.getByText("Price of VIP: write an amount in IDR without grouping").waitFor();
+  await page.getByText("VIP price: enter an amount in IDR without thousands separators").waitFor();
   await save("2036-10-26T02:30", "600000");
-  await page.getByRole("button", { name: "Change the terms" }).waitFor();
+  await page.getByRole("button", { name: "Edit performance" }).waitFor();
   const { startTime, prices, bookingFeeMinor } = await house.api.catalog.getPerformance({ name });
   assert.deepEqual([Number(startTime.seconds) * 1000, prices[0].amountMinor, bookingFeeMinor], [Date.parse("2036-10-26T02:30+02:00"), 60_000_000n, 50n]);
   assert.deepEqual(page.faults, []);
@@ -337,8 +385,8 @@ test("support finds a buyer without accents, and cancels an order that awaits a 
   await page.getByRole("searchbox").waitFor();
   await find(page, "ozlem");
   await page.getByRole("heading", { name: "Özlem" }).waitFor();
-  await page.getByRole("button", { name: "Cancel the order" }).click();
-  await page.getByRole("button", { name: "Close the account and release the seats" }).click();
+  await page.getByRole("button", { name: "Cancel order" }).click();
+  await page.getByRole("button", { name: "Cancel order and release seats" }).click();
   await page.locator(".order", { hasText: ", declined" }).waitFor();
   assert.equal((await house.api.orders.getOrder({ name: order.name })).declineReason, "DEPOSIT_CANCELLED");
   assert.deepEqual(page.faults, []);
@@ -354,7 +402,7 @@ test("a refund is followed to its end", async () => {
   const refund = house.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
   await eventually("refund", async () => (await house.api.orders.getOrder({ name: order.name })).state === REFUNDING);
   await find(page, "dora");
-  await page.locator(".order", { hasText: "refund under way" }).waitFor();
+  await page.locator(".order", { hasText: "refund pending" }).waitFor();
   await page.locator(".order", { hasText: ", refunded" }).waitFor();
   await refund;
   assert.deepEqual(page.faults, []);
@@ -371,12 +419,12 @@ test("whoever gives a deposit back says to which account", async () => {
   const page = await openPage(browser, `${house.console}/#/${name}`);
   await page.getByRole("searchbox").waitFor();
   await find(page, "emil");
-  await page.getByRole("button", { name: "Refund the order" }).click();
+  await page.getByRole("button", { name: "Refund order" }).click();
   await page.getByLabel("Bank code").fill("20");
   await page.getByLabel("Account number").fill("12345678901");
-  await page.getByLabel("Name of its holder").fill("Emil");
+  await page.getByLabel("Account holder").fill("Emil");
   await checkPage(page);
-  await page.getByRole("button", { name: /^Give ₩.* back$/ }).click();
+  await page.getByRole("button", { name: /^Refund ₩/ }).click();
   await page.locator(".order", { hasText: ", refunded" }).waitFor();
   assert.deepEqual(page.faults, []);
 });
@@ -389,9 +437,9 @@ test("sales that nobody has counted are not sold out, and those that are over ca
   const tour = page.getByRole("link", { name: /^tour-/ });
   await eventually("list", async () => (await tour.count()) === 51);
   assert.deepEqual((await tour.allTextContents()).filter(text => /Sold out/.test(text)), []);
-  await page.getByText("Give coupons of welcome").waitFor();
+  await page.getByText("Issue coupons for campaign welcome").waitFor();
   await checkPage(page);
-  await page.getByRole("heading", { name: "Over" }).waitFor();
+  await page.getByRole("heading", { name: "Past performances" }).waitFor();
   await page.getByRole("link", { name: /^premiere/ }).click();
   await page.getByRole("heading", { name: "premiere" }).waitFor();
   assert.deepEqual(page.faults, []);
@@ -403,15 +451,15 @@ test("an operator cancels a performance, which is asked once more, and watches t
   const order = await buy("bob", [20, 21]);
   const page = await openPage(browser, `${house.console}/#/${performance}`, { viewport: { width: 360, height: 740 } });
   // Whoever presses Enter twice has not read the question.
-  await page.getByRole("button", { name: "Cancel this performance" }).focus();
+  await page.getByRole("button", { name: "Cancel performance" }).focus();
   await page.keyboard.press("Enter");
-  await page.getByRole("button", { name: "Leave it as it is" }).and(page.locator(":focus")).waitFor();
+  await page.getByRole("button", { name: "Go back" }).and(page.locator(":focus")).waitFor();
   await page.keyboard.press("Enter");
-  await page.getByRole("button", { name: "Cancel this performance" }).click();
-  await page.getByText(/sold seats are refunded in full/).waitFor();
-  await page.getByRole("button", { name: "Leave it as it is" }).click();
-  await page.getByRole("button", { name: "Cancel this performance" }).click();
-  await page.getByLabel(/^Why/).fill("The singer is ill");
+  await page.getByRole("button", { name: "Cancel performance" }).click();
+  await page.getByText(/sold seats will be refunded in full/).waitFor();
+  await page.getByRole("button", { name: "Go back" }).click();
+  await page.getByRole("button", { name: "Cancel performance" }).click();
+  await page.getByLabel(/^Reason/).fill("The singer is ill");
   await page.keyboard.press("Enter");
   await checkPage(page);
   for (const button of await page.locator(".cancel button").all()) {
@@ -419,21 +467,21 @@ test("an operator cancels a performance, which is asked once more, and watches t
     assert.ok(x >= 0 && x + width <= 360, await button.textContent());
   }
   assert.equal((await house.api.catalog.getPerformance({ name: performance })).cancellation, undefined);
-  await page.getByRole("button", { name: "Cancel it, and refund everybody" }).click();
+  await page.getByRole("button", { name: "Cancel and refund all orders" }).click();
   await page.getByText("The singer is ill").waitFor();
 
   await page.getByRole("button", { name: "Stop", exact: true }).click();
-  await page.getByRole("button", { name: "Let it go on" }).and(page.locator(":focus")).waitFor();
+  await page.getByRole("button", { name: "Keep running" }).and(page.locator(":focus")).waitFor();
   await checkPage(page);
-  await page.getByRole("button", { name: "Stop it" }).click();
-  await page.getByText(/^stopped/).waitFor();
+  await page.getByRole("button", { name: "Stop job" }).click();
+  await page.getByText(/^Stopped/).waitFor();
   assert.equal((await house.api.orders.getOrder({ name: order.name })).state, PAID);
-  await page.getByRole("button", { name: "Try again" }).click();
-  await page.getByText(/^done/).waitFor();
+  await page.getByRole("button", { name: "Retry" }).click();
+  await page.getByText(/^Completed/).waitFor();
   await checkPage(page);
   assert.equal((await house.api.orders.getOrder({ name: order.name })).state, REFUNDED);
-  await page.getByRole("link", { name: "All sales" }).click();
-  await page.getByText("Refund the orders of late-set").first().waitFor();
+  await page.getByRole("link", { name: "All performances" }).click();
+  await page.getByText("Refund orders for late-set").first().waitFor();
   await page.getByRole("link", { name: /Late set.*Cancelled/ }).waitFor();
   assert.deepEqual(page.faults, []);
 });

@@ -37,9 +37,9 @@ test("ledgers that do not agree are told of", async () => {
     await page.reload();
   };
   await play(true);
-  await page.getByText("in three ledgers that agree").waitFor();
+  await page.getByText("orders, payment provider and journal match").waitFor();
   await play(false);
-  await page.getByText("The ledgers do not agree").waitFor();
+  await page.getByText("the payment records do not match").waitFor();
   await checkPage(page);
   await page.context().close();
 });

@@ -44,23 +44,23 @@ test("an operator moves a performance, empties a node and shares the work out an
   await page.getByRole("heading", { name: "2 nodes" }).waitFor();
   await checkPage(page);
   const soldBy = node => page.getByRole("row", { name: new RegExp(`^late-set ${node}`) });
-  const node = page.getByRole("region", { name: "Nodes" }).getByRole("row", { name: /^node-2/ });
+  const node = page.getByRole("region", { name: "Nodes", exact: true }).getByRole("row", { name: /^node-2/ });
   await soldBy("node-1").getByRole("button", { name: "Move" }).click();
   await soldBy("node-2").waitFor();
 
-  await node.getByRole("button", { name: "Empty it" }).click();
+  await node.getByRole("button", { name: "Drain", exact: true }).click();
   await checkPage(page);
-  await page.getByRole("button", { name: "Empty node-2" }).click();
-  await page.getByText(/groups of shows have moved/).waitFor();
+  await page.getByRole("button", { name: "Drain node-2" }).click();
+  await page.getByText(/^Buckets moved/).waitFor();
   await soldBy("node-1").waitFor();
-  await node.getByRole("button", { name: "Take it back" }).click();
-  await page.getByText("node-2 may sell again.").waitFor();
+  await node.getByRole("button", { name: "Undrain" }).click();
+  await page.getByText("node-2 is active again.").waitFor();
 
-  await page.getByRole("button", { name: "Share the work out anew" }).click();
-  await page.getByText(/groups of shows would move/).waitFor();
-  await page.getByRole("button", { name: "Move them" }).click();
+  await page.getByRole("button", { name: "Rebalance" }).click();
+  await page.getByText(/^Buckets .* to move/).waitFor();
+  await page.getByRole("button", { name: "Start rebalance" }).click();
   await page.getByRole("progressbar").waitFor();
-  await page.getByText(/^\d+ groups of shows have moved\.$/).waitFor();
+  await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await node.getByRole("cell", { name: /^(4|5)\d%$/ }).waitFor();
   isOver = true;
   await sales;

@@ -34,6 +34,6 @@ export class Demand {
       if (to === undefined) return from === this.most ? count(from) : words.range(count(from), count(this.most));
       return to === from + 1 ? count(from) : words.range(count(from), count(to - 1));
     };
-    return h("p", { class: "legend", "data-key": "legend" }, words.askedFor, steps.map((from, step) => h("span", { "--color": colors[step] }, name(from, steps[step + 1]))), this.most > 0 && words.times);
+    return h("p", { class: "legend", "data-key": "legend" }, words.askedFor, steps.map((from, step) => h("span", { "--color": colors[step] }, name(from, steps[step + 1]))));
   }
 }

@@ -1,6 +1,6 @@
 // Finds seats, a buyer or an order, tells their history, and does what an operator may do about them. What cannot be undone is asked once more.
 
-import { Order_State, Refund_State, type Order } from "../../api/earlybird/v1/orders_pb.js";
+import { Order_State, type Order } from "../../api/earlybird/v1/orders_pb.js";
 import { Hold_State, type Hold } from "../../api/earlybird/v1/seating_pb.js";
 import { send, sleep } from "../element/api";
 import { h, update } from "../element/dom";
@@ -11,6 +11,7 @@ import { button } from "./controls";
 import { clock, count, explainFailure, money, shorten, STATES, words } from "./format";
 import { findBuyer, findBuyers, findOrder, findOrderOfSeat, findSimilarBuyers, NOTHING, type Found } from "./found";
 import { History, type Subject } from "./history";
+import { nameOrderState, needsRefundAccount, OrderList } from "./order-list";
 import { SeatNames } from "./seat-names";
 
 const REFRESH_MS = 2_000;
@@ -32,6 +33,7 @@ export class Desk {
   readonly element = h("section", { class: "desk", "data-key": "desk", "aria-live": "polite", tabindex: -1, hidden: true });
   readonly search = h("form", { class: "find", role: "search", "data-key": "find" },
     h("input", { type: "search", "aria-label": words.find, placeholder: words.find, autocomplete: "off", spellcheck: "false" }), h("kbd", { "aria-hidden": true }, "/"));
+  readonly ordersButton = button("orders", words.orderList);
   /** The seats that are looked at; none while it is about a buyer or an order. */
   seats: number[] = [];
   private title = "";
@@ -46,9 +48,12 @@ export class Desk {
   private turn = 0;
   private names: SeatNames | null = null;
   private readonly history: History;
+  private readonly orderList: OrderList;
 
   constructor(private readonly api: ConsoleApi, private readonly sale: Sale, signal: AbortSignal, private readonly onSeats: (seats: number[]) => void) {
     this.history = new History(api, sale.performance.currencyCode);
+    this.orderList = new OrderList(api, sale.performance.name, sale.performance.currencyCode);
+    this.ordersButton.addEventListener("click", () => void this.try(() => this.openOrderList()).then(() => this.element.focus()));
     const input = this.search.querySelector("input")!;
     this.search.addEventListener("submit", event => {
       event.preventDefault();
@@ -91,6 +96,18 @@ export class Desk {
     await this.show(() => findBuyers(api, parent, buyerIds));
   }
 
+  private openOrderList(): Promise<void> {
+    this.look([], words.orderList);
+    return this.orderList.readNextPage();
+  }
+
+  private async openOrder(number: string): Promise<void> {
+    this.look([], words.order(number));
+    // The clicked button is gone, so keyboard users need a new focus.
+    this.element.focus();
+    await this.show(() => findOrder(this.api, this.sale.performance.name, number));
+  }
+
   private async openSeats(seats: number[]) {
     const { api, sale: { hall, states, performance: { name: parent } } } = this;
     const [first, last] = [seats[0], seats.at(-1)!];
@@ -113,6 +130,7 @@ export class Desk {
 
   private look(seats: number[], title: string, subject: Subject | null = null) {
     this.history.close();
+    this.orderList.close();
     Object.assign(this, { seats, title, subject, found: NOTHING, read: null, message: "", asked: null, turn: this.turn + 1 });
     this.onSeats(seats);
     this.render();
@@ -168,6 +186,8 @@ export class Desk {
       "cancel-deposit": () => this.changeOrder((name, requestId) => api.orders.cancelDeposit({ name, reason: "by the console", requestId })),
       history: () => this.openHistory(order),
       later: () => this.history.readOn(this.seatNames),
+      "open-order": () => this.openOrder(shorten(order)),
+      "older-orders": () => this.orderList.readNextPage(),
     };
     this.message = "";
     void this.try(steps[does]);
@@ -221,6 +241,7 @@ export class Desk {
       ...found.holds.map(hold => this.describeHold(hold)),
       ...found.waits.map(({ seat, position }) => h("div", { class: "order", "data-key": `wait-${seat}` }, h("p", {}, h("b", {}, words.waits), words.waitsFor(this.seatNames.name(seat), count(position))))),
       ...found.orders.map(order => this.describeOrder(order)),
+      this.orderList.element,
       this.history.element,
       h("p", { "data-key": "message", role: "alert", hidden: !message }, message),
     ]);
@@ -233,12 +254,12 @@ export class Desk {
   }
 
   private describeOrder(order: Order) {
-    const { name, seats, state, buyerId, amountMinor, createTime, refunds } = order;
+    const { name, seats, state, buyerId, amountMinor, createTime } = order;
     const asked = this.asked?.order === name ? this.asked : null;
-    const needsAccount = refunds.some(refund => refund.state === Refund_State.AWAITING_ACCOUNT);
+    const needsAccount = needsRefundAccount(order);
     const field = (key: string, text: string, length: number) => h("label", { "data-key": key }, text, h("input", { name: key, maxlength: length, required: true, autocomplete: "off" }));
     return h("div", { class: "order", "data-key": name },
-      h("p", {}, h("b", {}, words.order(shorten(name))), words.orderOf(buyerId, seats.length, money(amountMinor, this.sale.performance.currencyCode), needsAccount ? words.needsAccount : words.orders[Order_State[state]]),
+      h("p", {}, h("b", {}, words.order(shorten(name))), words.orderOf(buyerId, seats.length, money(amountMinor, this.sale.performance.currencyCode), nameOrderState(order)),
         h("span", {}, clock(createTime))),
       asked?.needsAccount && h("div", { class: "account", "data-key": "account" }, field("bank", words.bankCode, 20), field("number", words.accountNumber, 20), field("holder", words.accountHolder, 60)),
       asked

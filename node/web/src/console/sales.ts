@@ -1,14 +1,15 @@
 // All performances with how their sale stands, long work with its progress, and what people did by hand.
 
 import type { AdminCall } from "../../api/earlybird/v1/admin_pb.js";
-import type { Performance } from "../../api/earlybird/v1/catalog_pb.js";
+import type { Performance, Venue } from "../../api/earlybird/v1/catalog_pb.js";
 import { Job_State, type Job } from "../../api/earlybird/v1/jobs_pb.js";
 import type { SeatCounts } from "../../api/earlybird/v1/seating_pb.js";
 import { explain, readPages, sleep } from "../element/api";
 import { h, update } from "../element/dom";
+import { toSearchKey } from "../names";
 import { toMs } from "../time";
 import type { ConsoleApi } from "./api";
-import { clock, count, day, reason, STATES, words } from "./format";
+import { clock, count, day, reason, shorten, STATES, words } from "./format";
 import { JobList } from "./jobs";
 
 const REFRESH_MS = 3_000;
@@ -30,16 +31,21 @@ export const brand = () => h("a", { class: "brand", href: "#/", "aria-label": wo
 const PAGES = { "": words.sales, nodes: words.nodes };
 
 /** What stands over the pages that are not about one performance. */
-export const describeMenu = (page: keyof typeof PAGES) => [
+export const describeMenu = (page: keyof typeof PAGES, ...tools: HTMLElement[]) => [
   brand(), h("h1", { class: "spoken" }, PAGES[page]),
   h("nav", { "aria-label": words.pages }, Object.entries(PAGES).map(([name, text]) => h("a", { href: `#/${name}`, "aria-current": name === page && "page" }, text))),
+  ...tools,
   h("a", { class: "language", href: `?language=${words.other}#/${page}`, lang: words.other }, words.otherName),
 ];
 
 export async function openSales(api: ConsoleApi, { head, main }: Page, signal: AbortSignal) {
-  update(head, describeMenu(""));
+  const input = h("input", { type: "search", "aria-label": words.searchPerformances, placeholder: words.searchPerformances, autocomplete: "off", spellcheck: "false" }) as HTMLInputElement;
+  update(head, describeMenu("", h("div", { class: "find", role: "search" }, input)));
   const work = new JobList(api);
   const shown = { ...FIRST };
+  /** Draws the last loaded data, so typing in the search box sends no requests. */
+  let render = (): void => {};
+  input.addEventListener("input", () => render());
   main.addEventListener("click", event => {
     const list = (event.target as HTMLElement).dataset.more as keyof typeof shown | undefined;
     if (!list) return;
@@ -55,24 +61,34 @@ export async function openSales(api: ConsoleApi, { head, main }: Page, signal: A
         readPages(pageToken => api.jobs.listJobs({ pageSize: PAGE, pageToken }), page => page.jobs),
         api.admin.listAdminCalls({ pageSize: Math.min(shown.calls, PAGE) }),
       ]);
-      const { coming, over } = sortOut(performances);
+      const findMatches = () => sortOut(searchPerformances(performances, venues, input.value));
       const timeZones = new Map(venues.map(({ name, timeZone }) => [name, timeZone]));
+      const next = findMatches().coming.slice(0, COUNTED_MAX);
       // Who cannot be counted at the moment is listed all the same.
-      const counted = await Promise.allSettled(coming.slice(0, COUNTED_MAX).map(each => api.seating.getSeatMap({ performance: each.name })));
+      const counted = await Promise.allSettled(next.map(each => api.seating.getSeatMap({ performance: each.name })));
       if (signal.aborted) return;
-      const counts = counted.map(each => (each.status === "fulfilled" ? each.value.counts : undefined));
+      const counts = new Map(counted.map((each, index) => [next[index].name, each.status === "fulfilled" ? each.value.counts : undefined]));
       const ended = jobs.filter(hasEnded);
       const hidden = new Set(ended.slice(shown.jobs));
       work.show(jobs.filter(job => !hidden.has(job)));
-      update(main, [
-        coming.length ? h("ul", { class: "shows", "data-key": "coming" }, coming.map((each, index) => describe(each, timeZones, counts[index]))) : h("p", { class: "empty" }, words.nothingOnSale),
-        ...(jobs.length ? [heading(words.longWork), work.element, more("jobs", words.earlierWork, hidden.size > 0)] : []),
-        ...(over.length ? [heading(words.over), h("ul", { class: "shows", "data-key": "over" }, over.slice(0, shown.over).map(each => describe(each, timeZones))), more("over", words.earlierPerformances, over.length > shown.over)] : []),
-        heading(words.byHand),
-        calls.length ? describeCalls(calls) : h("p", { class: "empty", "data-key": "no-calls" }, words.nothingYet),
-        more("calls", words.earlierCalls, nextPageToken !== "" && shown.calls < PAGE),
-      ]);
+      render = () => {
+        const { coming, over } = findMatches();
+        const isSearching = input.value.trim() !== "";
+        const empty = h("p", { class: "empty", role: "status" }, isSearching && !over.length ? words.noMatches : words.nothingOnSale);
+        update(main, [
+          coming.length ? h("ul", { class: "shows", "data-key": "coming" }, coming.map(each => describe(each, timeZones, counts.get(each.name)))) : empty,
+          ...(jobs.length && !isSearching ? [heading(words.longWork), work.element, more("jobs", words.earlierWork, hidden.size > 0)] : []),
+          ...(over.length ? [heading(words.over), h("ul", { class: "shows", "data-key": "over" }, over.slice(0, shown.over).map(each => describe(each, timeZones))), more("over", words.earlierPerformances, over.length > shown.over)] : []),
+          ...(isSearching ? [] : [
+            heading(words.byHand),
+            calls.length ? describeCalls(calls) : h("p", { class: "empty", "data-key": "no-calls" }, words.nothingYet),
+            more("calls", words.earlierCalls, nextPageToken !== "" && shown.calls < PAGE),
+          ]),
+        ]);
+      };
+      render();
     } catch (error) {
+      render = () => {};
       if (!signal.aborted) update(main, [h("p", { class: "empty", role: "alert" }, words.noAnswer(explain(error).message))]);
     }
   }
@@ -86,6 +102,16 @@ const hasEnded = ({ state }: Job): boolean => state > Job_State.RUNNING;
 const heading = (text: string) => h("h2", { "data-key": text }, text);
 const more = (list: keyof typeof FIRST, text: string, isThere: boolean) =>
   h("p", { "data-key": `more-${list}`, hidden: !isThere }, h("button", { type: "button", "data-more": list }, text));
+
+/** Keeps the performances whose name, id or venue contains every word of `text`. Ignores case and accents. */
+function searchPerformances(performances: Performance[], venues: Venue[], text: string): Performance[] {
+  const terms = toSearchKey(text).split(" ");
+  const venueNames = new Map(venues.map(({ name, displayName }) => [name, displayName]));
+  return performances.filter(({ name, displayName, venue }) => {
+    const key = toSearchKey(`${displayName} ${shorten(name)} ${venueNames.get(venue) ?? ""}`);
+    return terms.every(term => key.includes(term));
+  });
+}
 
 /** What is sold or still to take place, the next one first and those without a date last; and what is over, the latest first. */
 function sortOut(performances: Performance[]) {

@@ -55,7 +55,7 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   /** Its name and times may change. */
   const showPerformance = () => {
     const { displayName, startTime, phases } = sale.performance;
-    update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, pause.door]);
+    update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, desk.ordersButton, pause.door]);
     strips.openings = phases.map(phase => ({ at: toMs(phase.openTime), name: phase.grades.length ? words.members : words.everyone }));
   };
   showPerformance();

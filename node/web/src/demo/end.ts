@@ -22,7 +22,7 @@ export function showEnd(recording: Recording, hall: Hall, theme: Theme, track: T
   setOver(true);
   const playback = new Playback(recording, hall.count);
   playback.playTo(lengthMs);
-  const sold = playback.isSoldOut ? "Sold out" : `${format(playback.counts[SeatState.SOLD])} seats were sold`;
+  const sold = playback.isSoldOut ? "Sold out" : `${format(playback.counts[SeatState.SOLD])} seats sold`;
   element("outcome").textContent = `${sold} in ${seconds} seconds.`;
   element("summary").textContent = summarize(recording, hall);
   element("moments").replaceChildren(...MOMENTS.map(share => describeMoment(recording, hall, theme, share * lengthMs)));
@@ -39,8 +39,8 @@ export function setOver(isOver: boolean) {
 
 function summarize({ buyers, outcome }: Recording, hall: Hall): string {
   const people = `${format(buyers)} people wanted ${format(hall.count)} seats.`;
-  if (!outcome) return `${people} Every answer is now compared with the node, the payment provider and the journal.`;
-  return `${people} ${outcome.isProven ? "Nobody got a seat twice, and nobody was overtaken." : "Not everything was as it should be: the terminal says what."}`;
+  if (!outcome) return `${people} Checking every response against the server, the payment provider and the journal.`;
+  return `${people} ${outcome.isProven ? "No seat was sold twice, and no buyer jumped the queue." : "Some checks failed. See the terminal for details."}`;
 }
 
 function findEnd(recording: Recording, hall: Hall): number {
@@ -66,10 +66,10 @@ function describeMoment(recording: Recording, hall: Hall, theme: Theme, atMs: nu
 
 function listFacts(outcome: Outcome): HTMLElement[] {
   const facts = [
-    [format(outcome.requests), "requests, each answered"],
-    [`${format(outcome.latencyMedianMs)} ms`, `was the usual wait for an answer; 1 in 100 took over ${format(outcome.latencyP99Ms)} ms`],
-    [formatMoney(outcome.soldMinor, outcome.currency, "en"), outcome.doLedgersAgree ? "in three ledgers that agree" : "as buyers were told. The ledgers do not agree"],
-    [format(outcome.waited), `waited in line; ${format(outcome.offered)} were offered a seat that came back`],
+    [format(outcome.requests), "requests answered"],
+    [`${format(outcome.latencyMedianMs)} ms`, `median latency; p99 ${format(outcome.latencyP99Ms)} ms`],
+    [formatMoney(outcome.soldMinor, outcome.currency, "en"), outcome.doLedgersAgree ? "in sales; orders, payment provider and journal match" : "in sales confirmed to buyers; the payment records do not match"],
+    [format(outcome.waited), `joined a waitlist; ${format(outcome.offered)} were offered a seat`],
   ];
   return facts.map(([figure, words]) => {
     const fact = document.createElement("div");

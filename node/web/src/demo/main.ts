@@ -74,7 +74,7 @@ function say() {
   element("sold").textContent = format(counts[SeatState.SOLD]);
   element("elapsed").textContent = `sold in ${(now() / 1000).toFixed(1)} seconds`;
   const rate = recording.answers.findLast(answer => answer.atMs <= now())?.perSecond ?? 0;
-  element("rate").textContent = `${format(rate)} answers a second. Nearly all of them say that somebody else was faster.`;
+  element("rate").textContent = `${format(rate)} requests per second. Most are rejected because the seat is already taken.`;
   element("count-paying").textContent = format(counts[SeatState.PAYING]);
   element("count-held").textContent = format(counts[SeatState.HELD]);
   element("count-free").textContent = format(counts[SeatState.FREE]);
