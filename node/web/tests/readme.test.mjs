@@ -23,14 +23,14 @@ test("the plain page holds seats and pays for them", async () => {
   });
   await page.goto(house.serve(`<!doctype html><title>Seats</title>${html}`));
   await findMap();
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await press(/^Pay ₩/);
-  await shows("These seats are yours");
+  await shows("Your tickets");
 });
 
 test("the hall of one's own is shown whole, and the names of its prices fit on a phone", async () => {
   await open({ change: plan => Object.assign(plan, JSON.parse(example("json"))) });
-  await shows("4 of 4 places left");
+  await shows("4 of 4 seats left");
   await page.setViewportSize({ width: 1200, height: 800 });
   await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))));
   assert.ok(await element().locator(".overview").isHidden(), "the small hall would only hide seats");
@@ -41,7 +41,7 @@ test("the hall of one's own is shown whole, and the names of its prices fit on a
 
 test("each part that is documented is open to the page's style", async () => {
   await open();
-  await press("Find the best 2 together");
+  await press("Find the best 2 seats");
   await shows("to pay");
   const documented = [...README.match(/^Parts: (.+?)\./m)[1].matchAll(/`(.+?)`/g)].map(([, name]) => name);
   const found = await element().evaluate(map => [...map.shadowRoot.querySelectorAll("[part]")].flatMap(each => [...each.part]));
