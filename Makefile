@@ -58,12 +58,12 @@ clean-demo: ## Remove what the demo left
 	rm -rf target/demo
 
 .PHONY: bench
-bench: ## Measure earlybird and its peers side by side, with OLD=557500f also beside that release; installs Redis and PostgreSQL when missing
+bench: ## Measure earlybird beside Redis and PostgreSQL (installed if missing); OLD=557500f adds that release, RECORD=1 updates the page
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target --bin earlybird)
 	redis=$$(scripts/ensure-redis.sh) && postgres=$$(scripts/ensure-postgres.sh) && \
 	PATH="$$PATH:$$redis:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side \
-	-- $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird)
+	-- $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
 
 .PHONY: test
 test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web ## Everything that must pass before a change lands
@@ -176,6 +176,7 @@ picture: ## Draw the picture of the README again
 .PHONY: check-pages
 check-pages: ## Whether the files, names, links and headings that the pages name are there, and their picture is as it is drawn
 	$(PYTHON) scripts/check-pages.py
+	$(PYTHON) scripts/api-reference.py --check
 	$(PYTHON) venues/draw_onsale.py --check
 
 .PHONY: measure-map
@@ -187,6 +188,7 @@ measure-map: ## Measure how fast the seat map is: 50,000 seats of which 2,000 ch
 .PHONY: proto
 proto: ## Write the Rust code of the protocol files again: what proto/src/generated/ has
 	$(CARGO) run --locked -p earlybird-proto-generator
+	$(PYTHON) scripts/api-reference.py
 
 .PHONY: web
 web: ## Build the seat map, the console and the page of the demo again: what node/web/dist/ has
