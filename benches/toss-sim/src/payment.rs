@@ -174,7 +174,7 @@ impl Payment {
             || (self.status == Status::Canceled && self.approved_at.is_some())
     }
 
-    /// What was captured, in minor units, whether or not it went back since.
+    /// The captured amount in minor units, before any refund.
     #[must_use]
     pub fn captured_amount(&self) -> i64 {
         self.minor_if_captured(self.total_amount)

@@ -6,7 +6,7 @@ use earlybird_persistence::DiskError;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// What the node's latest writes have shown about the store.
+/// The state of the store, as the node's latest writes show it.
 #[derive(Debug)]
 pub struct StoreContact {
     answered_at: Mutex<Instant>,

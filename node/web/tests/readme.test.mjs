@@ -1,4 +1,4 @@
-// What people copy from the manual works.
+// Runs the examples of the seat map and seating plan pages in a browser.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";

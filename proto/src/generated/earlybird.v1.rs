@@ -20,7 +20,7 @@ pub struct Venue {
     /// When it was imported.
     #[prost(message, optional, tag = "6")]
     pub create_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// What the plan draws beside the seats, such as the stage: its shapes and texts, at most 10,000. A circle is a polygon. None for a venue that
+    /// The shapes and texts beside the seats, such as the stage; at most 10,000. A circle is a polygon. The list is empty for a venue that
     /// an older release imported.
     #[prost(message, repeated, tag = "7")]
     pub areas: ::prost::alloc::vec::Vec<VenueArea>,

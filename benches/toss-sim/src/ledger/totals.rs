@@ -33,7 +33,7 @@ pub struct Line {
     pub order_id: OrderId,
     pub payment_key: PaymentKey,
     pub status: Status,
-    /// What was captured, in minor units.
+    /// The captured amount, in minor units.
     pub captured_amount: i64,
     /// What of that went back.
     pub refunded_amount: i64,
