@@ -3,6 +3,9 @@
 use prost::DecodeError;
 use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
 
+const VARINT: u8 = WireType::Varint as u8;
+const LENGTH_DELIMITED: u8 = WireType::LengthDelimited as u8;
+
 /// What a field holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Value<'m> {
@@ -32,7 +35,21 @@ impl<'m> Fields<'m> {
         found
     }
 
+    /// Reads a field whose key, and number or length, have one byte each. Most fields of a command are that short.
     #[inline]
+    fn read_short(&mut self) -> Option<(u32, Value<'m>)> {
+        let [key @ 0x08..0x80, number @ ..0x80, ref rest @ ..] = *self.0 else { return None };
+        let value;
+        (value, self.0) = match key & 7 {
+            VARINT => (Value::Varint(number.into()), rest),
+            LENGTH_DELIMITED => {
+                rest.split_at_checked(number.into()).map(|(bytes, rest)| (Value::Bytes(bytes), rest))?
+            }
+            _ => return None,
+        };
+        Some((u32::from(key >> 3), value))
+    }
+
     fn read(&mut self) -> Result<(u32, Value<'m>), DecodeError> {
         let message = &mut self.0;
         let (number, wire_type) = decode_key(message)?;
@@ -66,10 +83,13 @@ impl<'m> Fields<'m> {
 impl<'m> Iterator for Fields<'m> {
     type Item = Result<(u32, Value<'m>), DecodeError>;
 
-    #[inline]
+    #[inline(always)]
     fn next(&mut self) -> Option<Self::Item> {
         if self.0.is_empty() {
             return None;
+        }
+        if let Some(field) = self.read_short() {
+            return Some(Ok(field));
         }
         let field = self.read();
         if field.is_err() {

@@ -44,7 +44,8 @@ pub fn of_performance(id: impl Display) -> String {
 pub fn of_hold(performance: &str, hold: impl Display) -> String {
     // Each reply about a hold has one, and `format!` would allocate three times.
     let mut name = String::with_capacity(performance.len() + 32);
-    write!(name, "{performance}/holds/{hold}").expect("a string takes any text");
+    name.extend([performance, "/holds/"]);
+    write!(name, "{hold}").expect("a string takes any text");
     name
 }
 

@@ -12,16 +12,24 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker, ready};
 
-use earlybird_proto::v1::{BatchSessionRequest, BatchSessionResponse, SessionRequest, SessionResponse};
+use bytes::{Buf as _, Bytes};
+use earlybird_proto::fields::{Fields, Value};
+use earlybird_proto::v1::{SessionRequest, SessionResponse};
 use futures::Stream;
 use parking_lot::Mutex;
 use prost::Message as _;
-use tonic::{Code, Status, Streaming};
+use tonic::client::Grpc;
+use tonic::codegen::http::uri::PathAndQuery;
+use tonic::{Code, Request, Status, Streaming};
 
 use crate::connect::{Wire, seating};
+use crate::encoded::EncodedCodec;
 
 /// A batch ends when it has this many bytes. With one more command it stays below the node's limit of 64 KiB.
 const BATCH_BYTES: usize = 32 * 1024;
+/// `BatchSessionRequest.commands` and `BatchSessionResponse.replies`.
+const BATCH_ITEMS: u32 = 1;
+const BATCH_SESSION: &str = "/earlybird.v1.Seating/BatchSession";
 
 /// One session. Dropping it ends the stream.
 pub struct SessionClient {
@@ -32,8 +40,8 @@ pub struct SessionClient {
 
 enum Replies {
     Single(Streaming<SessionResponse>),
-    /// With the rest of the current message.
-    Batched(Streaming<BatchSessionResponse>, std::vec::IntoIter<SessionResponse>),
+    /// With the rest of the current message. Decoding one reply at a time reuses the memory of the reply before.
+    Batched(Streaming<Bytes>, Bytes),
 }
 
 impl Replies {
@@ -41,16 +49,31 @@ impl Replies {
         match self {
             Self::Single(replies) => Pin::new(replies).poll_next(cx),
             Self::Batched(batches, rest) => loop {
-                if let Some(reply) = rest.next() {
+                if let Some(reply) = take_reply(rest)? {
                     return Poll::Ready(Some(Ok(reply)));
                 }
                 let Some(batch) = ready!(Pin::new(&mut *batches).poll_next(cx)?) else {
                     return Poll::Ready(None);
                 };
-                *rest = batch.replies.into_iter();
+                *rest = batch;
             },
         }
     }
+}
+
+/// Takes the first reply from an encoded `BatchSessionResponse`.
+fn take_reply(batch: &mut Bytes) -> Result<Option<SessionResponse>, Status> {
+    let damaged = |error| Status::internal(format!("a batch of replies cannot be decoded: {error}"));
+    let mut fields = Fields(batch);
+    while let Some(field) = fields.next() {
+        if let (BATCH_ITEMS, Value::Bytes(reply)) = field.map_err(damaged)? {
+            let reply = SessionResponse::decode(reply).map_err(damaged)?;
+            let read = batch.len() - fields.0.len();
+            batch.advance(read);
+            return Ok(Some(reply));
+        }
+    }
+    Ok(None)
 }
 
 impl SessionClient {
@@ -72,9 +95,12 @@ impl SessionClient {
     pub async fn open_batched(wire: &Wire) -> Result<SessionClient, Status> {
         let outbox = Arc::new(Outbox::default());
         let requests = BatchStream(RequestStream { batch: VecDeque::new(), outbox: Arc::clone(&outbox) });
-        match seating(wire).batch_session(requests).await {
+        let mut client = Grpc::new(wire.clone());
+        client.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
+        let path = PathAndQuery::from_static(BATCH_SESSION);
+        match client.streaming(Request::new(requests), path, EncodedCodec).await {
             Ok(replies) => {
-                let replies = Replies::Batched(replies.into_inner(), Vec::new().into_iter());
+                let replies = Replies::Batched(replies.into_inner(), Bytes::new());
                 Ok(SessionClient { pending: VecDeque::new(), outbox, replies })
             }
             Err(status) if status.code() == Code::Unimplemented => Self::open(wire).await,
@@ -181,19 +207,18 @@ impl Stream for RequestStream {
 struct BatchStream(RequestStream);
 
 impl Stream for BatchStream {
-    type Item = BatchSessionRequest;
+    /// An encoded `BatchSessionRequest`.
+    type Item = Vec<u8>;
 
-    fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<BatchSessionRequest>> {
+    fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Vec<u8>>> {
         let Some(first) = ready!(Pin::new(&mut self.0).poll_next(cx)) else { return Poll::Ready(None) };
-        let (mut bytes, mut commands) =
-            (first.encoded_len(), Vec::with_capacity(1 + self.0.batch.len().min(512)));
-        commands.push(first);
-        while bytes < BATCH_BYTES
+        let mut batch = Vec::with_capacity(BATCH_BYTES.min(128 * (1 + self.0.batch.len())));
+        prost::encoding::message::encode(BATCH_ITEMS, &first, &mut batch);
+        while batch.len() < BATCH_BYTES
             && let Some(command) = self.0.batch.pop_front()
         {
-            bytes += command.encoded_len();
-            commands.push(command);
+            prost::encoding::message::encode(BATCH_ITEMS, &command, &mut batch);
         }
-        Poll::Ready(Some(BatchSessionRequest { commands }))
+        Poll::Ready(Some(batch))
     }
 }

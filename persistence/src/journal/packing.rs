@@ -9,20 +9,40 @@
 //! What is committed together has the same time, and numbers that follow each other, so little more than its request is left of an entry.
 //! Compression libraries look for runs of four equal bytes and more, and pay three for each: the runs here are shorter.
 
+use std::hint::select_unpredictable;
+
 /// Adds an entry to a body.
 pub(crate) fn pack_entry(body: &mut Vec<u8>, before: &[u8], entry: &[u8]) {
     let (common, beyond) = entry.split_at(entry.len().min(before.len()));
-    for (bytes, before) in common.chunks(8).zip(before.chunks(8)) {
-        let (mut packed, mut length) = ([0; 9], 1);
-        for (place, (byte, before)) in bytes.iter().zip(before).enumerate() {
-            // Without a branch: nobody can foresee which bytes differ.
-            packed[length] = *byte;
-            packed[0] |= u8::from(byte != before) << place;
-            length += usize::from(byte != before);
-        }
-        body.extend_from_slice(&packed[..length]);
+    let (words, last) = common.as_chunks();
+    let (words_before, last_before) = before[..common.len()].as_chunks();
+    for (word, before) in words.iter().zip(words_before) {
+        pack_word(body, *word, *before);
+    }
+    if !last.is_empty() {
+        let pad = |bytes: &[u8]| std::array::from_fn(|place| bytes.get(place).copied().unwrap_or(0));
+        pack_word(body, pad(last), pad(last_before));
     }
     body.extend_from_slice(beyond);
+}
+
+#[inline(always)]
+fn pack_word(body: &mut Vec<u8>, word: [u8; 8], before: [u8; 8]) {
+    let (mut places, mut packed, mut bytes) = (0, 0_u64, 0);
+    if word != before {
+        for place in (0..8).rev() {
+            // Without a branch, because the CPU cannot predict which bytes differ.
+            let differs = word[place] != before[place];
+            places = places << 1 | u8::from(differs);
+            packed = select_unpredictable(differs, packed << 8 | u64::from(word[place]), packed);
+            bytes += usize::from(differs);
+        }
+    }
+    body.push(places);
+    // A copy of constant length needs no call.
+    let end = body.len() + bytes;
+    body.extend_from_slice(&packed.to_le_bytes());
+    body.truncate(end);
 }
 
 /// Turns the entry before into the one of this length that `body` begins with. Returns what comes behind it; none if it is damaged.

@@ -154,6 +154,15 @@ impl Routes {
         Some(self.last)
     }
 
+    /// [`Self::find`] for bytes that may not be UTF-8. They are checked only if they are not the id that was found last.
+    #[inline]
+    pub(super) fn find_encoded(&mut self, id: &[u8]) -> Option<RouteIndex> {
+        if self.get(self.last).is_some_and(|route| route.id.as_bytes() == id) {
+            return Some(self.last);
+        }
+        self.find(str::from_utf8(id).ok()?)
+    }
+
     /// Finds the route of a performance, or adds one.
     pub(super) fn find_or_insert(&mut self, id: &str) -> RouteIndex {
         self.last = self.find(id).unwrap_or_else(|| self.insert(id));

@@ -41,11 +41,11 @@ const _: () = assert!(DEFERRED_BYTES_MAX <= validate::SEATS_NAMED_MAX);
 struct HoldFields<'m> {
     tag: u64,
     round: Option<u32>,
-    performance: &'m str,
+    performance: &'m [u8],
     buyer_id: &'m str,
     grade: &'m str,
     seats: Seats,
-    request_id: &'m str,
+    request_id: &'m [u8],
 }
 
 impl<'m> HoldFields<'m> {
@@ -64,10 +64,11 @@ impl<'m> HoldFields<'m> {
         }
         for field in Fields(body?) {
             match field.ok()? {
-                (PERFORMANCE, Value::Bytes(text)) => hold.performance = str::from_utf8(text).ok()?,
+                // These two are checked when they are used. An earlier value would never be, so neither may come twice.
+                (PERFORMANCE, Value::Bytes(text)) if hold.performance.is_empty() => hold.performance = text,
+                (REQUEST_ID, Value::Bytes(text)) if hold.request_id.is_empty() => hold.request_id = text,
                 (BUYER_ID, Value::Bytes(text)) => hold.buyer_id = str::from_utf8(text).ok()?,
                 (GRADE, Value::Bytes(text)) => hold.grade = str::from_utf8(text).ok()?,
-                (REQUEST_ID, Value::Bytes(text)) => hold.request_id = str::from_utf8(text).ok()?,
                 (SEATS, Value::Varint(seat)) => hold.seats.push(SeatIndex(u32::try_from(seat).ok()?)),
                 (SEATS, Value::Bytes(mut packed)) => {
                     while !packed.is_empty() {
@@ -87,7 +88,7 @@ impl<'m> HoldFields<'m> {
         if !self.grade.is_empty() {
             validate::grade_form(self.grade).ok()?;
         }
-        validate::request_id(self.request_id).ok()
+        validate::parse_request_id(self.request_id)
     }
 }
 
@@ -119,8 +120,7 @@ impl Session {
     #[inline]
     fn find_deferrable<'m>(&mut self, message: &'m [u8]) -> Option<(RouteIndex, HoldFields<'m>, RequestId)> {
         let hold = HoldFields::read(message)?;
-        let id = hold.performance.strip_prefix("performances/")?;
-        let index = self.routes.find(id)?;
+        let index = self.routes.find_encoded(hold.performance.strip_prefix(b"performances/")?)?;
         let route = self.routes.get(index)?;
         let is_next_in_order = matches!(route.state, RouteState::ThisNode)
             && route.awaiting_grade.is_empty()
@@ -132,7 +132,7 @@ impl Session {
             return None;
         }
         let request = hold.check()?;
-        self.origin.caller.may_act_in(id, hold.buyer_id).ok()?;
+        self.origin.caller.may_act_in(route.id(), hold.buyer_id).ok()?;
         Some((index, hold, request))
     }
 
@@ -187,7 +187,7 @@ mod tests {
         let read = HoldFields::read(&message).unwrap();
         assert_eq!(
             (read.tag, read.performance, read.buyer_id, read.grade),
-            (300, "performances/aida", "ann", "vip")
+            (300, &b"performances/aida"[..], "ann", "vip")
         );
         assert_eq!(read.seats[..], [SeatIndex(1), SeatIndex(70_000)]);
         assert_eq!(read.check(), validate::request_id(&hold.request_id).ok());

@@ -13,9 +13,7 @@ use earlybird_engine::{Rejection, SeatIndex, SeatList};
 use earlybird_proto::fields::{Fields, Value};
 use earlybird_proto::v1;
 use prost::Message as _;
-use prost::encoding::{
-    WireType, encode_key, encode_varint, encoded_len_varint, int32, key_len, uint32, uint64,
-};
+use prost::encoding::{WireType, encode_varint, encoded_len_varint, int32, key_len, uint32, uint64};
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 
@@ -272,12 +270,9 @@ impl Encoder for SessionCodec {
 
     fn encode(&mut self, message: ClientReply, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
         match &message {
-            ClientReply::Own(response) => {
-                return response.encode(buffer).map_err(|error| Status::internal(error.to_string()));
-            }
             ClientReply::FromPeer { tag, reply } => write_reply(*tag, reply, buffer),
             ClientReply::Batch(batch) => buffer.put_slice(batch),
-            ClientReply::SeatTaken { .. } | ClientReply::Refusal { .. } => {
+            ClientReply::Own(_) | ClientReply::SeatTaken { .. } | ClientReply::Refusal { .. } => {
                 self.encoded.clear();
                 message.write(&mut self.encoded);
                 buffer.put_slice(&self.encoded);
@@ -327,7 +322,7 @@ fn write_command(sent: &ForwardedCommand, buffer: &mut impl BufMut) {
 }
 
 /// Writes a `SessionResponse` with an error, without the three allocations of building one.
-fn write_refusal(tag: u64, reason: Reason, message: &str, seats: &[SeatIndex], buffer: &mut impl BufMut) {
+fn write_refusal(tag: u64, reason: Reason, message: &str, seats: &[SeatIndex], buffer: &mut Vec<u8>) {
     let (code, texts) = (reason.code() as i32, [(REASON, reason.as_str_name()), (MESSAGE, message)]);
     let field_bytes = |field, length| key_len(field) + encoded_len_varint(length as u64) + length;
     let seats_bytes = seats.iter().map(|seat| encoded_len_varint(seat.0.into())).sum();
@@ -352,7 +347,8 @@ fn write_refusal(tag: u64, reason: Reason, message: &str, seats: &[SeatIndex], b
 fn write_seat_taken(tag: u64, seats: &[SeatIndex], buffer: &mut Vec<u8>) {
     let seats_bytes: usize = seats.iter().map(|seat| encoded_len_varint(seat.0.into())).sum();
     let template = SEAT_TAKEN.as_slice();
-    uint64::encode(TAG, &tag, buffer);
+    push_varint(u64::from(TAG << 3), buffer);
+    push_varint(tag, buffer);
     begin_field(
         ERROR,
         template.len() + key_len(SEATS) + encoded_len_varint(seats_bytes as u64) + seats_bytes,
@@ -360,13 +356,23 @@ fn write_seat_taken(tag: u64, seats: &[SeatIndex], buffer: &mut Vec<u8>) {
     );
     buffer.extend_from_slice(template);
     begin_field(SEATS, seats_bytes, buffer);
-    seats.iter().for_each(|seat| encode_varint(seat.0.into(), buffer));
+    seats.iter().for_each(|seat| push_varint(seat.0.into(), buffer));
 }
 
 #[inline]
-fn begin_field(field: u32, bytes: usize, buffer: &mut impl BufMut) {
-    encode_key(field, WireType::LengthDelimited, buffer);
-    encode_varint(bytes as u64, buffer);
+fn begin_field(field: u32, bytes: usize, buffer: &mut Vec<u8>) {
+    push_varint(u64::from(field << 3 | WireType::LengthDelimited as u32), buffer);
+    push_varint(bytes as u64, buffer);
+}
+
+/// Like prost's `encode_varint`, which is not inlined and so costs a call for each constant key.
+#[inline(always)]
+fn push_varint(mut value: u64, buffer: &mut Vec<u8>) {
+    while value >= 0x80 {
+        buffer.push(value as u8 | 0x80);
+        value >>= 7;
+    }
+    buffer.push(value as u8);
 }
 
 fn write_reply(tag: u64, reply: &[u8], buffer: &mut impl BufMut) {

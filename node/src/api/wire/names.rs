@@ -155,7 +155,9 @@ pub fn is_id(id: &str) -> bool {
 }
 
 fn split_child<'n>(name: &'n str, collection: &str) -> Option<(&'n str, u64)> {
-    let (performance, number) = name.strip_prefix("performances/")?.split_once(collection)?;
+    let rest = name.strip_prefix("performances/")?;
+    let (performance, rest) = rest.split_at(rest.bytes().position(|byte| byte == b'/')?);
+    let number = rest.strip_prefix(collection)?;
     // Signs and leading zeros are refused, so that each hold and order has exactly one name.
     let canonical = !number.starts_with('0') && number.bytes().all(|byte| byte.is_ascii_digit());
     (is_id(performance) && canonical).then_some(())?;

@@ -60,6 +60,7 @@ pub fn member(text: String) -> Result<earlybird_persistence::BuyerId, Problem> {
 ///
 /// # Errors
 /// The description for the invalid field.
+#[inline]
 pub fn buyer_form(text: &str) -> Result<(), String> {
     if text.is_empty() {
         return Err("required".to_owned());
@@ -108,9 +109,10 @@ pub fn grade_form(text: &str) -> Result<(), String> {
 /// # Errors
 /// `INVALID_FIELD` otherwise.
 pub fn request_id(text: &str) -> Result<RequestId, Problem> {
-    // The parser accepts other forms as well; only the one with hyphens has this length.
+    if let Some(id) = parse_request_id(text.as_bytes()) {
+        return Ok(id);
+    }
     match Uuid::try_parse(text) {
-        Ok(id) if text.len() == UUID_BYTES && !id.is_nil() => Ok(RequestId(*id.as_bytes())),
         Ok(id) if id.is_nil() => Err(Problem::invalid_field("request_id", "must not be the zero UUID")),
         _ if text.is_empty() => {
             Err(Problem::invalid_field("request_id", "required: a UUID, a new one for each request"))
@@ -120,6 +122,15 @@ pub fn request_id(text: &str) -> Result<RequestId, Problem> {
             "must be a UUID such as 6f1c2a34-58d7-4b0e-9a3c-2f6d1e0b7c55",
         )),
     }
+}
+
+/// A valid `request_id`. None for any other bytes.
+#[inline]
+#[must_use]
+pub fn parse_request_id(text: &[u8]) -> Option<RequestId> {
+    // The parser accepts other forms as well; only the one with hyphens has this length.
+    let id = Uuid::try_parse_ascii(text).ok().filter(|id| text.len() == UUID_BYTES && !id.is_nil())?;
+    Some(RequestId(id.into_bytes()))
 }
 
 /// Checks a `request_id`, and returns it as the type of the store.
