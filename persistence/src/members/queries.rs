@@ -1,4 +1,5 @@
-//! Members: statements and rows, for both databases. Rows go in as one JSON array, which both can take apart.
+//! Members: statements and rows, for both databases. Rows go in as one array per column on PostgreSQL, and as one JSON
+//! array on SQLite.
 
 use std::collections::HashMap;
 
@@ -34,19 +35,15 @@ fn member((id, grade, year, month_day, updated_at): MemberColumns) -> Result<Mem
     })
 }
 
-/// Members as the statement takes them. One row for each id, the last that was sent: a statement changes a row once.
-fn sent(members: &[MemberRow]) -> Result<String, StoreError> {
+/// One row for each id, the last that was sent: a statement changes a row once.
+fn keep_last_rows(members: &[MemberRow]) -> Result<Vec<&MemberRow>, StoreError> {
     check_count(members.len())?;
     let mut last: HashMap<&BuyerId, usize> = HashMap::with_capacity(members.len());
     for (place, member) in members.iter().enumerate() {
         last.insert(&member.id, place);
     }
     let rows = members.iter().enumerate().filter(|(place, member)| last[&member.id] == *place);
-    let rows = rows.map(|(_, member)| {
-        let (year, day) = member.birth.map(|birth| (birth.year, birth.day.column())).unzip();
-        (member.id.as_str(), member.grade.as_deref(), year, day, member.updated_at.0)
-    });
-    Ok(serde_json::to_string(&rows.collect::<Vec<_>>()).expect("JSON has texts and numbers"))
+    Ok(rows.map(|(_, member)| member).collect())
 }
 
 /// The distinct texts that mean `grade`, given the grades that are stored.
@@ -72,16 +69,6 @@ macro_rules! member_queries {
         use $crate::base::error::StoreError;
         use $crate::base::ids::BuyerId;
         use $crate::members::{MemberFilter, MemberRow};
-
-        pub(crate) async fn put_members(
-            connection: &mut $connection,
-            members: &[MemberRow],
-            by: &str,
-        ) -> Result<u64, StoreError> {
-            let sql = include_str!(concat!("../../sql/", $dialect, "/put_members.sql"));
-            let query = sqlx::query(sql).bind(super::sent(members)?);
-            commit_with_cause(connection, query, by).await
-        }
 
         pub(crate) async fn member(
             connection: &mut $connection,
@@ -187,13 +174,54 @@ macro_rules! member_queries {
 }
 
 pub(crate) mod postgres {
+    use sqlx::postgres::{PgArguments, Postgres};
+    use sqlx::query::Query;
+
+    use crate::base::columns::saturating;
     use crate::commits::queries::postgres::commit_with_cause;
 
     member_queries!(sqlx::PgConnection, "postgres");
+
+    pub(crate) async fn put_members(
+        connection: &mut sqlx::PgConnection,
+        members: &[MemberRow],
+        by: &str,
+    ) -> Result<u64, StoreError> {
+        let rows = super::keep_last_rows(members)?;
+        let put = bind_columns(include_str!("../../sql/postgres/put_members.sql"), &rows);
+        commit_with_cause(connection, put, by).await
+    }
+
+    fn bind_columns<'q>(sql: &'q str, rows: &[&'q MemberRow]) -> Query<'q, Postgres, PgArguments> {
+        let births = rows.iter().map(|row| row.birth);
+        let (years, days): (Vec<Option<i64>>, Vec<Option<i64>>) = births
+            .map(|birth| birth.map(|birth| (i64::from(birth.year), birth.day.column())).unzip())
+            .unzip();
+        sqlx::query(sql)
+            .bind(rows.iter().map(|row| row.id.as_str()).collect::<Vec<_>>())
+            .bind(rows.iter().map(|row| row.grade.as_deref()).collect::<Vec<_>>())
+            .bind(years)
+            .bind(days)
+            .bind(rows.iter().map(|row| saturating(row.updated_at.0)).collect::<Vec<_>>())
+    }
 }
 
 pub(crate) mod sqlite {
     use crate::commits::queries::sqlite::commit_with_cause;
 
     member_queries!(sqlx::SqliteConnection, "sqlite");
+
+    pub(crate) async fn put_members(
+        connection: &mut sqlx::SqliteConnection,
+        members: &[MemberRow],
+        by: &str,
+    ) -> Result<u64, StoreError> {
+        let rows = super::keep_last_rows(members)?.into_iter().map(|member| {
+            let (year, day) = member.birth.map(|birth| (birth.year, birth.day.column())).unzip();
+            (member.id.as_str(), member.grade.as_deref(), year, day, member.updated_at.0)
+        });
+        let json = serde_json::to_string(&rows.collect::<Vec<_>>()).expect("JSON has texts and numbers");
+        let put = sqlx::query(include_str!("../../sql/sqlite/put_members.sql")).bind(json);
+        commit_with_cause(connection, put, by).await
+    }
 }
