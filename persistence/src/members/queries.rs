@@ -178,6 +178,7 @@ pub(crate) mod postgres {
     use sqlx::query::Query;
 
     use crate::base::columns::saturating;
+    use crate::base::error::Cause;
     use crate::commits::queries::postgres::commit_with_cause;
 
     member_queries!(sqlx::PgConnection, "postgres");
@@ -188,8 +189,34 @@ pub(crate) mod postgres {
         by: &str,
     ) -> Result<u64, StoreError> {
         let rows = super::keep_last_rows(members)?;
+        // `ON CONFLICT` looks each row up and confirms it in the write-ahead log. A first import needs neither.
+        if are_all_new(connection, &rows).await? {
+            let add = bind_columns(include_str!("../../sql/postgres/add_members.sql"), &rows);
+            match commit_with_cause(connection, add, by).await {
+                // Another import has added one of them since. Nothing was written.
+                Err(error) if is_unique_violation(&error) => {}
+                added => return added,
+            }
+        }
         let put = bind_columns(include_str!("../../sql/postgres/put_members.sql"), &rows);
         commit_with_cause(connection, put, by).await
+    }
+
+    async fn are_all_new(
+        connection: &mut sqlx::PgConnection,
+        rows: &[&MemberRow],
+    ) -> Result<bool, StoreError> {
+        let ids: Vec<&str> = rows.iter().map(|row| row.id.as_str()).collect();
+        let query = sqlx::query(include_str!("../../sql/postgres/first_known_member.sql")).bind(ids);
+        Ok(query.fetch_optional(connection).await.map_err(store_error)?.is_none())
+    }
+
+    fn is_unique_violation(error: &StoreError) -> bool {
+        matches!(
+            error,
+            StoreError::Unavailable { source: Cause::Database(sqlx::Error::Database(refusal)) }
+                if refusal.is_unique_violation()
+        )
     }
 
     fn bind_columns<'q>(sql: &'q str, rows: &[&'q MemberRow]) -> Query<'q, Postgres, PgArguments> {

@@ -326,6 +326,34 @@ async fn an_import_that_was_overtaken_is_told_last() {
     assert_eq!(of_zoe().await, ["MEMBER_CHANGED", "MEMBER_DELETED", "MEMBER_CHANGED"]);
 }
 
+/// All members look new when the import begins.
+#[tokio::test]
+async fn an_import_replaces_a_member_that_was_added_meanwhile() {
+    let Some(fixture) = Fixture::postgres().await else { return };
+    let store = &*fixture.store;
+    let members = ["ann", "ben", "zoe"].map(|id| MemberRow {
+        id: id.into(),
+        grade: Some("vip".into()),
+        birth: None,
+        updated_at: UnixMillis(2),
+    });
+    let mut beside =
+        Beside::begin(&fixture, "INSERT INTO member (member_id, updated_at_ms) VALUES ('ben', 1)").await;
+    let add = async {
+        beside.sees_waiting(1).await;
+        beside.run("COMMIT").await;
+    };
+    assert_eq!(tokio::join!(store.put_members(&members, "admin:kim"), add).0.unwrap(), 3);
+
+    for member in &members {
+        assert_eq!(store.member(&member.id).await.unwrap().as_ref(), Some(member));
+    }
+    let told =
+        sqlx::query_scalar("SELECT member_id FROM outbox WHERE caused_by = 'admin:kim' ORDER BY member_id");
+    let told: Vec<String> = told.fetch_all(&mut beside.watcher).await.unwrap();
+    assert_eq!(told, ["ann", "ben", "zoe"]);
+}
+
 /// Its rows have the numbers of another server, which may be far ahead of this one.
 #[tokio::test]
 async fn a_restored_dump_is_followed_by_new_commits() {
