@@ -276,6 +276,18 @@ async fn performances_are_read_ahead_almost_to_the_end() {
     stage.old.drain().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_small_performance_is_read_ahead_to_the_end() {
+    let house = House::new();
+    let (node, shard) = house.start(&Config::default()).await;
+    held(shard.submit_and_wait(hold_of(1), None).await);
+    let performance = shard.performance();
+    node.directory.read_bucket_ahead(performance.bucket, std::slice::from_ref(&performance.id)).await;
+    let ahead = node.directory.ahead.take_state(&performance.id).expect("it was read");
+    assert!(ahead.state.snapshot() == shard.read_state(|state| state.snapshot()));
+    node.drain().await;
+}
+
 /// It was left to a next owner that there was none of, and the buyer had paid for a seat that stayed on hold.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_payment_is_settled_although_its_outcome_came_in_a_pause() {

@@ -20,7 +20,7 @@ use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use super::Directory;
-use super::recovery::{RecoveredState, RecoveryError, complete_state, read_start};
+use super::recovery::{RecoveredState, RecoveryError, complete_state, read_start, recover_state};
 use crate::catalog::PerformanceInfo;
 use crate::runtime::machine::Machine;
 
@@ -32,6 +32,9 @@ const KEEP_AFTER: Duration = Duration::from_secs(3);
 const CONCURRENCY: usize = 4;
 /// About how many entries are read with one query. So few keep a core of the database from its commits for less than a millisecond.
 const PAGE_ENTRIES: usize = 500;
+/// A performance within both limits is rebuilt faster than a thread is started and scheduled.
+const SMALL_ENTRIES_MAX: u64 = 100;
+const SMALL_SEATS_MAX: usize = 10_000;
 /// How long a state is kept for its bucket, and how many are.
 const KEPT_MAX: Duration = Duration::from_secs(10);
 const STATES_MAX: usize = 256;
@@ -94,8 +97,18 @@ impl Directory {
         keep_from: Instant,
     ) -> anyhow::Result<()> {
         let _one_of_few = self.ahead.readers.acquire().await?;
-        let Some(info) = self.parts.catalog.performance(performance).await? else { return Ok(()) };
+        let (info, heads) = tokio::try_join!(
+            self.parts.catalog.performance(performance),
+            self.parts.store.heads(std::slice::from_ref(performance))
+        )?;
+        let Some(info) = info else { return Ok(()) };
         let (machine, seed) = (self.machine(), self.machine().draw_u64());
+        let is_journal_short = heads.iter().all(|(_, head)| head.0 <= SMALL_ENTRIES_MAX);
+        if is_journal_short && info.layout.capacity() <= SMALL_SEATS_MAX {
+            // A drain keeps all cores busy. A thread of low priority would then wait for one after each query.
+            self.ahead.keep_state(performance, recover_state(&*self.parts.store, &info, seed).await?);
+            return Ok(());
+        }
         let reading = read_state(Arc::clone(&self.parts.store), Arc::clone(&info), seed, keep_from);
         let mut recovered = machine.run_low_priority("earlybird-read-ahead", reading).await??;
         if Instant::now() < keep_from {
