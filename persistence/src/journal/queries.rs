@@ -62,12 +62,12 @@ macro_rules! journal_queries {
             after: Option<&PerformanceId>,
             limit: usize,
         ) -> Result<AwakePerformances, StoreError> {
-            let wanted: String =
-                Bucket::all().map(|bucket| if buckets.contains(&bucket) { '1' } else { '0' }).collect();
+            let wanted: Vec<u8> = Bucket::all().map(|bucket| u8::from(buckets.contains(&bucket))).collect();
             let query = sqlx::query_as(include_str!("../../sql/shared/awake_performances.sql"))
                 .bind(after.map_or("", PerformanceId::as_str))
                 .bind(page_limit(limit))
-                .bind(wanted);
+                .bind(wanted)
+                .bind(vec![1_u8]);
             Ok(snapshot_rows::awake_performances(query.fetch_all(connection).await.map_err(store_error)?))
         }
     };
