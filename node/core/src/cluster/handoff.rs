@@ -40,6 +40,8 @@ const UNKNOWN_PAUSE: Duration = Duration::from_millis(50);
 const HAND_OVER_MAX: Duration = Duration::from_secs(10);
 /// An epoch that no bucket has.
 const NO_EPOCH: Epoch = Epoch(0);
+/// How long a transfer keeps the connections warm for the next ones.
+const WARM_FOR: Duration = Duration::from_millis(100);
 /// Buckets sealed at a time. More would wait for each other in the store; so they wait before they are sealed, and are still
 /// served.
 pub(super) const SEALED_MAX: usize = 4;
@@ -151,6 +153,7 @@ impl Cluster {
             }
         };
         let transferred = began.elapsed();
+        *self.last_transfer.lock() = Some(Instant::now());
         moving.finish_handoff(epoch);
         drop(seal_permit);
 
@@ -193,8 +196,11 @@ impl Cluster {
         request.set_timeout(PREPARE_MAX);
         peer.prepare(request).await.map_err(|status| HandoffError::Peer(to.clone(), status))?;
         // A transfer that changes nothing. It opens a connection and caches the query plan, which would otherwise prolong the
-        // pause.
-        self.store.transfer(bucket, (self.incarnation, NO_EPOCH), to).await?;
+        // pause. In a drain or a rebalance the previous transfer has done that, and this one would only delay the real ones.
+        let is_warm = self.last_transfer.lock().is_some_and(|at| at.elapsed() < WARM_FOR);
+        if !is_warm {
+            self.store.transfer(bucket, (self.incarnation, NO_EPOCH), to).await?;
+        }
         Ok(())
     }
 

@@ -83,6 +83,8 @@ pub struct Cluster {
     refresh_lock: tokio::sync::Mutex<()>,
     /// Limits how many buckets are sealed at a time. Sealed buckets answer nobody.
     seal_permits: Semaphore,
+    /// When this node last transferred a bucket in the store.
+    last_transfer: Mutex<Option<tokio::time::Instant>>,
     /// Held by a rebalance.
     rebalance_lock: Arc<tokio::sync::Mutex<()>>,
     /// The machine's uptime until which this node is the coordinator; none if it is not.
@@ -135,6 +137,7 @@ impl Cluster {
             renewals: Mutex::default(),
             refresh_lock: tokio::sync::Mutex::default(),
             seal_permits: Semaphore::new(handoff::SEALED_MAX),
+            last_transfer: Mutex::default(),
             rebalance_lock: Arc::default(),
             coordinator_until: Mutex::default(),
             other_coordinator: Mutex::default(),
