@@ -31,17 +31,31 @@ impl RequestId {
     }
 }
 
-impl RequestStamp {
-    /// The stamp of a request as an entry of this form has it.
-    pub(crate) fn in_form(self, form: Form) -> Self {
-        if form < Form::V7 {
-            return self;
-        }
-        // With 32 bits, one reuse in four thousand million passes for a retry.
-        let salted = sip::SipHasher24::new_with_key(&self.id.0).hash(&self.fingerprint.to_le_bytes()) as u32;
-        Self { id: self.id.hashed(), fingerprint: salted.into() }
+/// A stamp as it was sent, with the hash of its id, so that one command computes that hash once.
+#[derive(Clone, Copy)]
+pub(crate) struct SentStamp {
+    pub(crate) sent: RequestStamp,
+    pub(crate) hashed_id: RequestId,
+}
+
+impl SentStamp {
+    pub(crate) fn new(sent: RequestStamp) -> Self {
+        Self { sent, hashed_id: sent.id.hashed() }
     }
 
+    /// The stamp of a request as an entry of this form has it.
+    pub(crate) fn in_form(&self, form: Form) -> RequestStamp {
+        if form < Form::V7 {
+            return self.sent;
+        }
+        let RequestStamp { id, fingerprint } = self.sent;
+        // With 32 bits, one reuse in four thousand million passes for a retry.
+        let salted = sip::SipHasher24::new_with_key(&id.0).hash(&fingerprint.to_le_bytes()) as u32;
+        RequestStamp { id: self.hashed_id, fingerprint: salted.into() }
+    }
+}
+
+impl RequestStamp {
     /// Whether it is of form 7 or later. A snapshot has older ones as well, and does not say which.
     pub(crate) fn is_hashed(&self) -> bool {
         self.id.0.ends_with(&HASHED_MARK) && u32::try_from(self.fingerprint).is_ok()
@@ -57,8 +71,8 @@ mod tests {
     /// Journals have these: a change would let every retry across an upgrade have a second effect.
     #[test]
     fn the_hashes_are_fixed() {
-        assert_eq!(STAMP.in_form(Form::V6), STAMP);
-        let written = STAMP.in_form(Form::V7);
+        assert_eq!(SentStamp::new(STAMP).in_form(Form::V6), STAMP);
+        let written = SentStamp::new(STAMP).in_form(Form::V7);
         assert_eq!(
             (u128::from_be_bytes(written.id.0), written.fingerprint),
             (0xd06fa9b061c07d074f6ecf5d68617368, 2_367_251_318)
@@ -69,6 +83,7 @@ mod tests {
     #[test]
     fn the_same_body_under_another_id_does_not_show_it() {
         let other = RequestStamp { id: RequestId([8; 16]), ..STAMP };
-        assert_ne!(other.in_form(Form::V7).fingerprint, STAMP.in_form(Form::V7).fingerprint);
+        let written = |stamp| SentStamp::new(stamp).in_form(Form::V7).fingerprint;
+        assert_ne!(written(other), written(STAMP));
     }
 }

@@ -37,7 +37,10 @@ pub use forget_orders::OldOrders;
 
 pub use hold::find_taken_seats;
 
+use std::mem::take;
+
 use crate::event::Events;
+use crate::stamp::SentStamp;
 use crate::{
     Answer, BuyerId, CategoryIndex, Chance, CouponUse, Entry, EntryExtension, Event, Form, Grade, HoldId,
     Millis, OrderId, Receipt, RefundId,
@@ -54,7 +57,8 @@ use crate::{
 /// # Errors
 /// Why the command is turned down. A rejection is not remembered: the same request may be tried again.
 pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decision, Rejection> {
-    if let Some(stamp) = &command.request
+    let request = command.request.map(SentStamp::new);
+    if let Some(stamp) = &request
         && let Some(answer) = state.requests.answer_of(stamp)?
     {
         return Ok(Decision::Replay(answer.clone()));
@@ -64,36 +68,39 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         return Err(Rejection::PerformanceDeleted);
     }
     let true_time = Timestamp(now.0.saturating_sub(command.clock_lead.0));
-    let mut events = match decide_events(state, now, true_time, command) {
+    // The events are large, so they stay in `decided` until the entry takes them.
+    let mut decided = decide_events(state, now, true_time, command);
+    let events = match decided {
         Err(Rejection::HoldNotFound) if command.request.is_some() => {
             let answer = begin_payment::answer_again(state, &command.action);
             return answer.map(Decision::Replay).ok_or(Rejection::HoldNotFound);
         }
+        Err(rejection) => return Err(rejection),
         // The command has had its effect already, under another request id.
-        Ok(events) if events.is_empty() => return Ok(Decision::Replay(Answer::Done)),
-        decided => decided?,
+        Ok(ref events) if events.is_empty() => return Ok(Decision::Replay(Answer::Done)),
+        Ok(ref mut events) => events,
     };
-    let withholds_offers = sale_end::withhold_offers(state, true_time, &mut events);
-    let extension = write_extension(state, now, true_time, &events, withholds_offers);
+    let withholds_offers = sale_end::withhold_offers(state, true_time, events);
+    let extension = write_extension(state, now, true_time, events, withholds_offers);
     let store_away_since = match &command.action {
         Action::RenewOffer { hold } => state.hold(*hold).map(|offer| offer.created_at),
         _ => None,
     };
-    let entry = || Entry {
+    let mut entry = |extension| Entry {
         form: state.next_form(),
         sequence: Sequence(state.sequence.0 + 1),
         at: now,
-        request: command.request.map(|stamp| stamp.in_form(state.next_form())),
+        request: request.map(|stamp| stamp.in_form(state.next_form())),
         by: command.by.clone(),
         store_away_since,
         extension,
-        events,
+        events: take(events),
     };
     // Only old forms leave something out. Asking first spares the others a copy of the entry, which takes a twentieth of a hold's time.
     if state.next_form() < Form::V4 {
-        return Ok(Decision::Commit(entry().into_written()));
+        return Ok(Decision::Commit(entry(extension).into_written()));
     }
-    Ok(Decision::Commit(entry()))
+    Ok(Decision::Commit(entry(extension)))
 }
 
 /// The fields that format 9 adds to an entry. None if all have their defaults.
@@ -107,7 +114,9 @@ fn write_extension(
     if state.next_form() < Form::V9 {
         return None;
     }
-    let closes_early = sale_end::is_over(state, now, events) && !sale_end::is_over(state, true_time, events);
+    let closes_early = true_time < now
+        && sale_end::is_over(state, now, events)
+        && !sale_end::is_over(state, true_time, events);
     let tells_deadline =
         |event: &Event| matches!(event, Event::Offered { .. } | Event::Extended { .. } | Event::SaleResumed);
     let extension = EntryExtension {

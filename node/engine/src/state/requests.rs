@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::key_index::KeyIndex;
 use super::slab::Slab;
+use crate::stamp::SentStamp;
 use crate::{Answer, Form, Limits, Rejection, RequestId, RequestStamp, Timestamp};
 
 /// An answered request.
@@ -87,20 +88,25 @@ impl Requests {
         }
     }
 
-    /// The answer that a request was given, if it is remembered. `stamp` is as it was sent.
-    pub(crate) fn answer_of(&self, stamp: &RequestStamp) -> Result<Option<&Answer>, Rejection> {
-        match self.find_sent(stamp.id) {
+    /// The answer that a request was given, if it is remembered.
+    pub(crate) fn answer_of(&self, stamp: &SentStamp) -> Result<Option<&Answer>, Rejection> {
+        match self.find_either(stamp.sent.id, || stamp.hashed_id) {
             None => Ok(None),
-            Some(known) if [*stamp, stamp.in_form(Form::V7)].contains(&known.stamp) => {
+            Some(known) if [stamp.sent, stamp.in_form(Form::V7)].contains(&known.stamp) => {
                 Ok(Some(&known.answer))
             }
             Some(_) => Err(Rejection::RequestIdReused),
         }
     }
 
-    /// The request that was sent with this id. It is looked for twice only while some of before form 7 are remembered beside later ones.
+    /// The request that was sent with this id.
     pub(crate) fn find_sent(&self, id: RequestId) -> Option<&Answered> {
-        let hashed = if self.unhashed < self.records.len() { self.find(id.hashed()) } else { None };
+        self.find_either(id, || id.hashed())
+    }
+
+    /// Looks twice only while records from before form 7 are remembered beside later ones.
+    fn find_either(&self, id: RequestId, hashed_id: impl FnOnce() -> RequestId) -> Option<&Answered> {
+        let hashed = if self.unhashed < self.records.len() { self.find(hashed_id()) } else { None };
         hashed.or_else(|| if self.unhashed > 0 { self.find(id) } else { None })
     }
 
