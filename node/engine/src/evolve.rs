@@ -28,22 +28,22 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     state.sequence = entry.sequence;
     state.form = entry.form;
     let found = if entry.form >= Form::V4 { track_buyers(state, entry) } else { Found::default() };
-    let mut apply = |event, found| Application { state, at: entry.at, changed }.apply_event(event, found);
+    let mut application = Application { state, at: entry.at, changed };
     let (asked_for, others) = entry.events.split_first().expect("an entry has the event that was asked for");
-    let answer = apply(asked_for, found);
+    let answer = application.apply_event(asked_for, found);
     for other in others {
-        apply(other, Found::default());
+        application.apply_event(other, Found::default());
     }
     state.has_withheld_offers |= entry.extension.as_ref().is_some_and(|extension| extension.withholds_offers);
-    let limits = state.settings().limits;
+    let limits = &state.terms_in_force.settings.limits;
     // From form 4 on requests are forgotten only at a later request, at the end of the sale, and with orders that their answers may name.
     let forgets_requests = matches!(asked_for, Event::RequestsForgotten | Event::OrdersForgotten { .. });
     if entry.request.is_some() || forgets_requests || entry.form < Form::V4 {
-        state.requests.forget_outdated(entry.at, &limits, entry.form);
+        state.requests.forget_outdated(entry.at, limits, entry.form);
     }
     if let Some(stamp) = entry.request {
         let answered = Answered { stamp, at: entry.at, answer: answer.clone() };
-        state.requests.remember(answered, &limits, entry.form);
+        state.requests.remember(answered, limits, entry.form);
     }
     answer
 }
@@ -268,6 +268,7 @@ impl Application<'_> {
     }
 
     /// Takes a hold out of the books of holds and of its buyer.
+    #[inline]
     fn consume_hold(&mut self, slot: HoldSlot) -> Hold {
         let hold = self.state.holds.remove(slot);
         self.state.buyers.get_mut(hold.buyer).holds.retain(|other| *other != slot);
@@ -280,6 +281,7 @@ impl Application<'_> {
         self.state.buyers.forget_unused(buyer);
     }
 
+    #[inline(always)]
     fn claim_all(&mut self, seats: &[SeatIndex], from: Claim, to: Claim) {
         for &seat in seats {
             assert_eq!(self.state.seats.claim(seat), from, "I1: a claim passes on, it is never overwritten");

@@ -29,6 +29,7 @@ use crate::{Settings, State, Timestamp};
 const DRAWS_IN_VAIN_MAX: usize = 16;
 
 /// The events of `cause`, by which `former` gives `seats` back, and of what follows from it.
+#[inline]
 pub(crate) fn give_back(
     state: &State,
     now: Timestamp,
@@ -43,7 +44,12 @@ pub(crate) fn give_back(
     if !lets_rest && state.waitlists.waiters() == 0 {
         return Events::from_buf([cause]);
     }
-    let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
+    pass_on(Promotion::new(state, now, chance, cause, state.settings()), seats, former, lets_rest)
+}
+
+/// Lets the seats that `former` gives back rest, or offers them. Then offers `former` the free seats that they wait for.
+fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot, lets_rest: bool) -> Events {
+    let state = promotion.state;
     promotion.former = Some((former, seats.len() as u32));
     if lets_rest {
         promotion.let_rest(seats);

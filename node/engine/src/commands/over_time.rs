@@ -62,9 +62,17 @@ impl<'s> Past<'s> {
     }
 
     /// Rejects a buyer who gave one of these seats back a moment ago.
+    #[inline]
     pub(super) fn require_none_barred(&self, seats: &[SeatIndex]) -> Result<(), Rejection> {
-        let barred = self.barred(|seat| seats.contains(&seat));
-        if barred.seats.is_empty() { Ok(()) } else { Err(barred.into_rejection()) }
+        let is_wanted = |seat| seats.contains(&seat);
+        let has_barred = |record: &TrackRecord| {
+            record.barred_seats(self.now, &self.limits).any(|(seat, _)| is_wanted(seat))
+        };
+        if self.record.is_some_and(has_barred) {
+            Err(self.barred(is_wanted).into_rejection())
+        } else {
+            Ok(())
+        }
     }
 
     /// Those of the wanted seats that the buyer may not hold yet.

@@ -64,6 +64,11 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) -> Found {
 /// For how long the buyer could have paid a hold that this entry ends. The time of a payment does not count, nor that in which the store took
 /// nothing, or holds waited. The exception is a payment that ends as `NOT_SETTLED`: all of its time counts.
 fn time_to_pay(orders: &Orders, hold: &Hold, entry: &Entry, hold_time: Timestamp) -> Millis {
+    let end_by = |deadline| entry.store_away_since.into_iter().fold(hold_time.min(deadline), Ord::min);
+    // Most holds end without an order.
+    if hold.paying.is_none() && orders.of_hold(hold.id).next().is_none() {
+        return end_by(hold.deadline).since(hold.created_at);
+    }
     let is_unsettled = |order: &Order| match (order.state, entry.events.first()) {
         (OrderStateName::Paying, Some(Event::PaymentDeclined { reason, .. })) => &**reason == NOT_SETTLED,
         _ => order.decline_reason.as_deref() == Some(NOT_SETTLED),
@@ -73,8 +78,7 @@ fn time_to_pay(orders: &Orders, hold: &Hold, entry: &Entry, hold_time: Timestamp
         order.settle_by.filter(|_| entry.form == Form::V5 || (entry.form > Form::V5 && is_unsettled(order)))
     };
     let unsettled = hold.paying.and_then(|order| orders.find(order.into())).and_then(settle_by);
-    let deadline = unsettled.into_iter().fold(hold.deadline, Ord::max);
-    let end = entry.store_away_since.into_iter().fold(hold_time.min(deadline), Ord::min);
+    let end = end_by(unsettled.into_iter().fold(hold.deadline, Ord::max));
     let asked = orders.of_hold(hold.id).filter(|(_, order)| settle_by(order).is_none());
     let asked_ms = asked.map(|(_, order)| {
         // Money that came late has overwritten when the order was declined.

@@ -44,6 +44,7 @@ impl Buyer {
     }
 
     /// Counts a hold of so many seats.
+    #[inline]
     pub(crate) fn add_hold(&mut self, hold: HoldSlot, seats: u32) {
         if !self.name.is_nobody() {
             self.holds.push(hold);
@@ -105,6 +106,7 @@ impl Buyers {
     }
 
     /// Forgets the buyer if nothing refers to them any more.
+    #[inline]
     pub(crate) fn forget_unused(&mut self, slot: BuyerSlot) {
         let buyer = self.get(slot);
         if buyer.claims == 0 && buyer.orders == 0 && buyer.waits.is_empty() && buyer.track_record.is_none() {

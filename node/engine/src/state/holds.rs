@@ -60,6 +60,7 @@ impl Holds {
         self.burnt = self.burnt.max(first.0.saturating_sub(1));
     }
 
+    #[inline]
     pub(crate) fn slot_of(&self, id: HoldId) -> Option<HoldSlot> {
         self.index.find(&id, |slot| self.records.get(slot).id == id).map(HoldSlot)
     }
@@ -69,6 +70,7 @@ impl Holds {
     }
 
     /// Accepts the next hold.
+    #[inline]
     pub(crate) fn accept(&mut self, hold: Hold) -> HoldSlot {
         assert!(hold.id.0 > self.accepted, "holds are numbered in the order of acceptance");
         self.accepted = hold.id.0;
@@ -76,6 +78,7 @@ impl Holds {
     }
 
     /// Stores a hold that was accepted before, from a snapshot.
+    #[inline]
     pub(crate) fn insert(&mut self, hold: Hold) -> HoldSlot {
         let id = hold.id;
         let slot = self.records.insert(hold);
@@ -83,6 +86,7 @@ impl Holds {
         HoldSlot(slot)
     }
 
+    #[inline]
     pub(crate) fn remove(&mut self, slot: HoldSlot) -> Hold {
         let hold = self.records.remove(slot.0);
         self.index.remove(&hold.id, slot.0);

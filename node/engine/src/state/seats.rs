@@ -90,6 +90,7 @@ impl SeatTable {
         self.claim(seat) == Claim::Free
     }
 
+    #[inline]
     pub(crate) fn set(&mut self, seat: SeatIndex, claim: Claim) {
         let place = &mut self.claims[seat.as_usize()];
         let (old, new) = (place.status(), claim.status());

@@ -65,6 +65,7 @@ impl TrackRecord {
     }
 
     /// Keeps the buyer from seats that they give back now.
+    #[inline]
     pub(crate) fn bar_seats(&mut self, at: Timestamp, seats: &[SeatIndex], limits: &LimitsOverTime) {
         let pause = limits.hold_again_after_ms;
         self.given_back.retain(|(seat, since)| at.since(*since) < pause && !seats.contains(seat));
@@ -139,6 +140,7 @@ impl TrackRecords {
     }
 
     /// Begins a record for a buyer who has none.
+    #[inline]
     pub(crate) fn begin_if_missing(&mut self, buyers: &mut Buyers, buyer: BuyerSlot, now: Timestamp) {
         if buyers.get(buyer).track_record.is_none() {
             if self.queue.len() >= RECORDS_MAX {
