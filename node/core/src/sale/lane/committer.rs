@@ -41,6 +41,12 @@ const READ_BACK_PAUSE: Duration = Duration::from_millis(250);
 /// How often replies are checked for their time-out while the store does not answer.
 const TIME_OUT_REPLIES_EVERY: Duration = Duration::from_millis(200);
 
+/// The shortest time between two commits during a rush. A commit costs as much CPU time as several hundred rejections, and a rush has
+/// just enough successful holds to keep the store busy with tiny commits.
+const RUSH_COMMIT_EVERY: Duration = Duration::from_millis(3);
+/// A rush has more rejected holds than this for each command that is committed.
+const RUSH_REJECTIONS_MIN: u64 = 64;
+
 /// An offer that the store has taken so long after it was made begins anew.
 const OFFER_LATE_AFTER: Duration = Duration::from_secs(1);
 
@@ -89,8 +95,12 @@ impl Committer {
             let batches = self.lane.next_batches().await;
             let batch_count = batches.len();
             let command_count = batches.iter().map(|batch| batch.commands.len()).sum();
+            let next_at = is_rush(&batches).then(|| Instant::now() + RUSH_COMMIT_EVERY);
             self.commit_batches(batches).await;
             self.lane.mark_settled(batch_count, command_count);
+            if let Some(next_at) = next_at {
+                tokio::time::sleep_until(next_at).await;
+            }
         }
     }
 
@@ -347,6 +357,13 @@ impl Committer {
             }
         }
     }
+}
+
+/// Whether the performances of these batches have rejected nearly all holds since their last commit.
+pub(super) fn is_rush(batches: &[ShardBatch]) -> bool {
+    let rejections: u64 = batches.iter().map(|batch| batch.shard.figures().take_new_rejections()).sum();
+    let commands: u64 = batches.iter().map(|batch| batch.commands.len() as u64).sum();
+    rejections > RUSH_REJECTIONS_MIN * commands
 }
 
 /// Answers the callers of shards that were invalidated after they queued their batch. Returns the other batches.

@@ -79,6 +79,19 @@ async fn settle(node: &Node, lane: &Arc<Lane>, batches: Vec<ShardBatch>) {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn commits_are_spaced_only_while_nearly_all_holds_are_rejected() {
+    let (node, shard) = House::new().start(&Config::default()).await;
+    let is_rush_after = |rejections, entries| {
+        shard.figures().count_commands(Some(earlybird_proto::Reason::SeatTaken), rejections);
+        super::committer::is_rush(&[batch(&shard, entries)])
+    };
+    assert!(is_rush_after(400, 2));
+    assert!(!is_rush_after(0, 1), "earlier rejections count once");
+    assert!(!is_rush_after(400, 40));
+    node.drain().await;
+}
+
 /// What an actor decides in one go may be more than the store takes at once.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_too_large_is_committed_in_parts() {

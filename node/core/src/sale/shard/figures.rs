@@ -24,6 +24,8 @@ pub struct SaleFigures {
     /// How often each seat was asked for. Made when somebody asks for one.
     requests: OnceLock<Box<[AtomicU32]>>,
     capacity: u32,
+    /// The count of `SEAT_TAKEN` at the last call of [`Self::take_new_rejections`].
+    rejections_taken: AtomicU64,
 }
 
 impl SaleFigures {
@@ -33,6 +35,7 @@ impl SaleFigures {
             times: [const { AtomicU64::new(0) }; STEPS],
             requests: OnceLock::new(),
             capacity,
+            rejections_taken: AtomicU64::new(0),
         }
     }
 
@@ -68,6 +71,12 @@ impl SaleFigures {
     #[must_use]
     pub fn count_accepted(&self) -> u64 {
         self.outcomes[0].load(Relaxed)
+    }
+
+    /// How many holds were rejected with `SEAT_TAKEN` since the last call. Only the performance's committer calls this.
+    pub(in crate::sale) fn take_new_rejections(&self) -> u64 {
+        let total = self.outcomes[Reason::SeatTaken as usize].load(Relaxed);
+        total.saturating_sub(self.rejections_taken.swap(total, Relaxed))
     }
 
     /// The reasons for which commands were refused, each with their number.
