@@ -3,7 +3,6 @@ version: v2
 clean: true
 inputs:
   - directory: ../../proto
-  - directory: proto
 plugins:
   - local: protoc-gen-es
     out: api

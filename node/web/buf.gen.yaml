@@ -18,9 +18,10 @@ inputs:
       - earlybird.v1.Waitlist.LeaveWaitlist
       - earlybird.v1.Waitlist.ListWaitlistEntries
       - earlybird.v1.Waitlist.WatchOffers
+      - google.rpc.ErrorInfo
+      - google.rpc.RetryInfo
     exclude_types:
       - earlybird.v1.rules
-  - directory: proto
 plugins:
   - local: protoc-gen-es
     out: src/api

@@ -10,7 +10,7 @@ import { Coupons } from "../api/earlybird/v1/coupons_pb.js";
 import { Orders } from "../api/earlybird/v1/orders_pb.js";
 import { Seating } from "../api/earlybird/v1/seating_pb.js";
 import { Shows } from "../api/earlybird/v1/shows_pb.js";
-import { ErrorInfoSchema } from "../api/google/rpc/error_info_pb.js";
+import { ErrorInfoSchema } from "../api/google/rpc/error_details_pb.js";
 
 const ATTEMPTS_MAX = 6;
 const PAUSE_MS = 200;

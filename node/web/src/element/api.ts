@@ -5,7 +5,7 @@ import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { Catalog } from "../api/earlybird/v1/catalog_pb";
 import { Seating } from "../api/earlybird/v1/seating_pb";
 import { Waitlist } from "../api/earlybird/v1/waitlist_pb";
-import { ErrorInfoSchema, RetryInfoSchema } from "../api/google/rpc/error_info_pb";
+import { ErrorInfoSchema, RetryInfoSchema } from "../api/google/rpc/error_details_pb";
 import { toMs } from "../time";
 
 export interface Api {
