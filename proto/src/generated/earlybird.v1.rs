@@ -174,7 +174,8 @@ pub struct ListVenuesResponse {
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
 }
-/// Request of `ListSeats`.
+/// Request of `ListSeats`. A seat must match every filter that is not empty; if no seat does, the page is empty. All filters but `guid` ignore
+/// letter case, extra spaces and the Unicode normal form.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSeatsRequest {
     /// `venues/{venue}`.
@@ -183,9 +184,24 @@ pub struct ListSeatsRequest {
     /// At most so many; 1,000 when 0, never more than 10,000.
     #[prost(int32, tag = "2")]
     pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
+    /// `next_page_token` of the page before; empty for the first. All fields but `page_size` must be the same as then.
     #[prost(string, tag = "3")]
     pub page_token: ::prost::alloc::string::String,
+    /// Only the seat with exactly this `seat_guid` in the plan.
+    #[prost(string, tag = "4")]
+    pub guid: ::prost::alloc::string::String,
+    /// Only seats of this zone, such as `Stalls`.
+    #[prost(string, tag = "5")]
+    pub zone: ::prost::alloc::string::String,
+    /// Only seats of this row, such as `A`.
+    #[prost(string, tag = "6")]
+    pub row: ::prost::alloc::string::String,
+    /// Only seats with this number, such as `3`.
+    #[prost(string, tag = "7")]
+    pub number: ::prost::alloc::string::String,
+    /// Only seats with this zone, row and number in one text: `Stalls/A/3`, or `Stalls, row A, seat 3` as in `Change.seat_labels`.
+    #[prost(string, tag = "8")]
+    pub label: ::prost::alloc::string::String,
 }
 /// Response of `ListSeats`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -7326,8 +7342,8 @@ pub struct Change {
     /// coupons also a job, such as `job:coupon-expiry-1767225600000`; empty where an older release has changed them.
     #[prost(string, tag = "5")]
     pub caused_by: ::prost::alloc::string::String,
-    /// Whose hold, order or place in line it is. `ReadChanges` tells it with `HELD` and `OFFERED`, and of places in line; `ListHistory` always.
-    /// Empty for seats that rest. Also the member, or whose coupon it is.
+    /// Whose hold, order or place in line it is. `ReadChanges` tells it with `HELD`, `OFFERED`, `PAID` and `REFUNDED`, and of places in line;
+    /// `ListHistory` always. Empty for seats that rest. Also the member, or whose coupon it is.
     #[prost(string, tag = "6")]
     pub buyer_id: ::prost::alloc::string::String,
     /// `performances/{performance}/holds/{hold}`, of what happens to a hold, and of `PAYING`.
@@ -7342,7 +7358,8 @@ pub struct Change {
     /// The seats, told as `buyer_id` is, and of refunds that begin, of rests that begin and of blocks.
     #[prost(uint32, repeated, tag = "10")]
     pub seats: ::prost::alloc::vec::Vec<u32>,
-    /// In minor units of the performance's currency.
+    /// Of `PAYING` and `PAID`: the order's total. Of `REFUNDING` and `REFUNDED`: the amount of that refund. In minor units of the performance's
+    /// currency.
     #[prost(int64, tag = "11")]
     pub amount_minor: i64,
     /// Until when. For a hold it is the deadline that `ListHolds` gives at `change_time`; see `holds_wait`.
@@ -7370,6 +7387,12 @@ pub struct Change {
     /// `OFFERED` or `EXTENDED` during the pause, add only the time since that change.
     #[prost(message, optional, tag = "19")]
     pub hold_shift: ::core::option::Option<::prost_types::Duration>,
+    /// Of `PAID` and `REFUNDED`: the ISO 4217 code of `amount_minor`, such as `KRW`.
+    #[prost(string, tag = "20")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// Of `PAID` and `REFUNDED`: a label for each of `seats`, in the same order, such as `Stalls, row A, seat 3`. `ListSeats` accepts it as `label`.
+    #[prost(string, repeated, tag = "21")]
+    pub seat_labels: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Nested message and enum types in `Change`.
 pub mod change {
@@ -7420,7 +7443,7 @@ pub mod change {
         Paying = 6,
         /// An order waits for a bank transfer until `expire_time`.
         AwaitingDeposit = 7,
-        /// An order is paid, and its seats are sold. `GetOrder` tells all of it.
+        /// An order is paid: its `seats` are sold to `buyer_id` for `amount_minor`. `GetOrder` has the other details.
         Paid = 8,
         /// A payment was declined, for a `reason` of the provider's. The hold goes on, unless it is `hold_over`.
         Declined = 9,
@@ -7428,7 +7451,7 @@ pub mod change {
         Refunding = 10,
         /// An account was named that a refund can go to.
         RefundAccountGiven = 11,
-        /// A refund is complete, and its seats have come back.
+        /// A `refund` is complete: `buyer_id` has got `amount_minor` back, and the refund's `seats` have come back.
         Refunded = 12,
         /// A refund was refused, for this `reason`; its seats stay sold.
         RefundFailed = 13,

@@ -282,7 +282,12 @@ async fn read_seats(wire: &Wire, performance: &Performance) -> anyhow::Result<Se
     let reduced_list = performance.ticket_types.first().map_or(&[][..], |first| &first.prices);
     let mut page_token = String::new();
     loop {
-        let request = ListSeatsRequest { parent: performance.venue.clone(), page_size: 10_000, page_token };
+        let request = ListSeatsRequest {
+            parent: performance.venue.clone(),
+            page_size: 10_000,
+            page_token,
+            ..Default::default()
+        };
         let page = catalog(wire).list_seats(request).await?.into_inner();
         for seat in &page.seats {
             let own = performance.seat_prices.iter().find(|own| own.seats.contains(&seat.seat));

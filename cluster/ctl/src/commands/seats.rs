@@ -74,7 +74,7 @@ pub(super) async fn choose_seats(
 
 /// All seats of a venue.
 pub(super) async fn read_seats(on: &Node, venue: String) -> Result<Vec<Seat>, Failure> {
-    let mut request = ListSeatsRequest { parent: venue, page_size: PAGE_SIZE, page_token: String::new() };
+    let mut request = ListSeatsRequest { parent: venue, page_size: PAGE_SIZE, ..Default::default() };
     let mut seats = Vec::new();
     loop {
         let page = on.catalog().list_seats(on.quick(request.clone())).await?.into_inner();

@@ -129,8 +129,12 @@ async fn find_difference(
     }
     let mut page_token = String::new();
     loop {
-        let request =
-            ListSeatsRequest { parent: present.name.clone(), page_size: SEATS_PER_PAGE, page_token };
+        let request = ListSeatsRequest {
+            parent: present.name.clone(),
+            page_size: SEATS_PER_PAGE,
+            page_token,
+            ..Default::default()
+        };
         let page = on
             .catalog()
             .max_decoding_message_size(usize::MAX)
