@@ -2031,6 +2031,9 @@ pub struct Order {
     /// By when `SettlePayment` must say what became of the money, or had to. Not set where the payment provider is asked.
     #[prost(message, optional, tag = "26")]
     pub settle_deadline: ::core::option::Option<::prost_types::Timestamp>,
+    /// The shop's own reference, as `PayHold` or `BeginPayment` had it; empty for none.
+    #[prost(string, tag = "27")]
+    pub reference: ::prost::alloc::string::String,
 }
 /// Nested message and enum types in `Order`.
 pub mod order {
@@ -2327,6 +2330,10 @@ pub struct PayHoldRequest {
     /// ticket.
     #[prost(message, repeated, tag = "7")]
     pub tickets: ::prost::alloc::vec::Vec<Ticket>,
+    /// The shop's own reference for the order, such as its order number; at most 200 characters without control characters, or empty.
+    /// `ListOrders` finds the order by it. It need not be unique. It must not contain personal data, because erasure keeps it.
+    #[prost(string, tag = "8")]
+    pub reference: ::prost::alloc::string::String,
 }
 /// Request of `BeginPayment`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2356,6 +2363,9 @@ pub struct BeginPaymentRequest {
     /// How long `SettlePayment` may take, 1 second to 31 days; 15 minutes when not set. It has at least the time that the hold has left.
     #[prost(message, optional, tag = "8")]
     pub settle_within: ::core::option::Option<::prost_types::Duration>,
+    /// As in `PayHold`.
+    #[prost(string, tag = "9")]
+    pub reference: ::prost::alloc::string::String,
 }
 /// Request of `SettlePayment`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2445,6 +2455,9 @@ pub struct ListOrdersRequest {
     /// `shows/{show}`: only orders of the performances that it has now. A page may have fewer than asked for, as in a search.
     #[prost(string, tag = "10")]
     pub show: ::prost::alloc::string::String,
+    /// Only orders with exactly this `reference`; empty for all. The lookup uses an index.
+    #[prost(string, tag = "11")]
+    pub reference: ::prost::alloc::string::String,
 }
 /// Response of `ListOrders`.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -14,9 +14,19 @@ impl Mutation for v1::BeginPaymentRequest {
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
         let settle_within = validate::settle_within(self.settle_within.as_ref())?;
-        let Self { hold, buyer_id, amount_minor, payment_key, request_id, coupon, tickets, .. } = self;
-        let same =
-            v1::PayHoldRequest { hold, buyer_id, amount_minor, payment_key, request_id, coupon, tickets };
+        let Self {
+            hold, buyer_id, amount_minor, payment_key, request_id, coupon, tickets, reference, ..
+        } = self;
+        let same = v1::PayHoldRequest {
+            hold,
+            buyer_id,
+            amount_minor,
+            payment_key,
+            request_id,
+            coupon,
+            tickets,
+            reference,
+        };
         pay_hold::check_payment::<Self>(same, stamp, Some(settle_within))
     }
 

@@ -234,7 +234,8 @@ mod tests {
                 amount_minor: 100,
                 payment_key: "key",
                 coupon: "coupons/c",
-                tickets: tickets.clone()
+                tickets: tickets.clone(),
+                reference: ""
             }
         );
         check!(
@@ -267,7 +268,8 @@ mod tests {
                 payment_key: "key",
                 coupon: "coupons/c",
                 tickets: tickets,
-                settle_within: minute
+                settle_within: minute,
+                reference: ""
             }
         );
         check!(5_045_317_706_653_737_507, CancelDepositRequest { name: order, buyer_id: "a", reason: "ill" });
