@@ -92,9 +92,15 @@ pub(crate) struct Manner {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
+    /// Writes a sample hall and a sale file to start from; never overwrites a file
+    Init {
+        /// Folder for hall.csv and sale.toml; it is created if needed [default: the current folder]
+        #[arg(value_hint = ValueHint::DirPath)]
+        folder: Option<PathBuf>,
+    },
     /// Creates or updates a venue, its performances and their show from a sale file; shows the changes first
     Apply {
-        /// Sale file, such as venues/carmen.toml
+        /// Sale file, such as the sale.toml that init writes
         #[arg(value_hint = ValueHint::FilePath)]
         file: PathBuf,
         /// Validates the file and shows the changes without applying them

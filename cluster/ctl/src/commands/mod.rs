@@ -7,6 +7,7 @@ mod check_plan;
 mod differences;
 mod find;
 mod history;
+mod init;
 mod kafka;
 mod look;
 mod members;
@@ -35,6 +36,9 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
     if let Command::Completions { shell } = command {
         clap_complete::generate(shell, &mut Cli::command(), "earlybirdctl", &mut stdout());
         return Ok(());
+    }
+    if let Command::Init { folder } = &command {
+        return init::init(manner.output, folder.as_deref());
     }
     if let Command::CheckPlan { file, svg } = &command {
         return check_plan::check_plan(manner.output, file, svg.as_deref());
@@ -104,7 +108,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         // Done above: it checks its file before it connects.
         Command::Apply { .. } | Command::Members(_) => Ok(()),
         // Done above, without a node.
-        Command::Completions { .. } | Command::CheckPlan { .. } => Ok(()),
+        Command::Completions { .. } | Command::CheckPlan { .. } | Command::Init { .. } => Ok(()),
     }
 }
 

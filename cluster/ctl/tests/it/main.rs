@@ -1,6 +1,7 @@
 //! The program as it is run: its flags and its exit codes.
 
 mod check_plan;
+mod init;
 
 use std::net::TcpListener;
 use std::process::{Command, Output, Stdio};

@@ -1,0 +1,108 @@
+//! `earlybirdctl init`: writes a sample hall and a sale file, without a node.
+
+use std::fs::{self, File};
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan as _};
+use serde::Serialize;
+
+use crate::failure::Failure;
+use crate::output::{Output, Shown};
+
+const SALE_TEMPLATE: &str = include_str!("init/sale.toml");
+
+/// The rows of the sample hall: zone, one letter for each row, and category.
+const ROWS: [(&str, &str, &str); 3] =
+    [("Stalls", "ABC", "Premium"), ("Stalls", "DEFG", "Standard"), ("Balcony", "HJK", "Standard")];
+const SEATS_PER_ROW: u32 = 12;
+
+#[derive(Serialize)]
+struct SampleFiles {
+    seating_plan: PathBuf,
+    sale_file: PathBuf,
+}
+
+impl Shown for SampleFiles {
+    fn text(&self) -> String {
+        let (plan, sale) = (self.seating_plan.display(), self.sale_file.display());
+        let argument = quote_for_shell(&sale.to_string());
+        format!(
+            "Wrote {plan} and {sale}.\n\n\
+             Start a node, unless one is running:\n  earlybird serve\n\
+             In another terminal, put the sample on sale:\n  earlybirdctl apply {argument}\n\
+             Then see its sales:\n  earlybirdctl report opening-night"
+        )
+    }
+}
+
+pub(super) fn init(output: Output, folder: Option<&Path>) -> Result<(), Failure> {
+    let folder = folder.unwrap_or(Path::new(""));
+    let files = SampleFiles { seating_plan: folder.join("hall.csv"), sale_file: folder.join("sale.toml") };
+    let contents = [(&files.seating_plan, list_seats()), (&files.sale_file, fill_template(Timestamp::now()))];
+    // Both names are checked first, so that a refusal leaves no half of a sample behind.
+    if let Some((path, _)) = contents.iter().find(|(path, _)| path.symlink_metadata().is_ok()) {
+        return Err(Failure::failed(format!(
+            "{} already exists, so nothing was written; name another folder: earlybirdctl init FOLDER",
+            path.display()
+        )));
+    }
+    fs::create_dir_all(folder).map_err(|error| {
+        Failure::failed(format!("cannot create the folder {}: {error}", folder.display()))
+    })?;
+    for (path, content) in contents {
+        File::create_new(path)
+            .and_then(|mut file| file.write_all(content.as_bytes()))
+            .map_err(|error| Failure::failed(format!("cannot write {}: {error}", path.display())))?;
+    }
+    output.print(&files)
+}
+
+fn list_seats() -> String {
+    let mut list = "zone,row,seat,category\n".to_owned();
+    for (zone, rows, category) in ROWS {
+        for row in rows.chars() {
+            list.extend((1..=SEATS_PER_ROW).map(|seat| format!("{zone},{row},{seat},{category}\n")));
+        }
+    }
+    list
+}
+
+/// The sale opens a day before `now`, so it is open even on a node whose clock is behind.
+fn fill_template(now: Timestamp) -> String {
+    let today = now.to_zoned(TimeZone::UTC).date();
+    SALE_TEMPLATE
+        .replace("@OPEN_DAY@", &today.saturating_sub(1.day()).to_string())
+        .replace("@START_DAY@", &today.saturating_add(90.days()).to_string())
+}
+
+/// A path as one argument that can be pasted into a POSIX shell.
+fn quote_for_shell(path: &str) -> String {
+    let path = if path.starts_with('-') { format!("./{path}") } else { path.to_owned() };
+    if path.chars().all(|character| character.is_alphanumeric() || "/._-".contains(character)) {
+        return path;
+    }
+    format!("'{}'", path.replace('\'', r"'\''"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sample_dates_follow_the_clock() {
+        let sale = fill_template("2040-01-01T00:00:00Z".parse().unwrap());
+        assert!(sale.contains("open_time = 2039-12-31 00:00"), "{sale}");
+        assert!(sale.contains("start_time = 2040-03-31 19:30"), "{sale}");
+    }
+
+    #[test]
+    fn printed_path_is_one_shell_argument() {
+        for (path, argument) in
+            [("a/sale.toml", "a/sale.toml"), ("-a/b", "./-a/b"), ("Ann's $hall/b", r"'Ann'\''s $hall/b'")]
+        {
+            assert_eq!(quote_for_shell(path), argument);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+//! `init`, which needs no node. `make test-packages` applies its sample to one.
+
+use std::fs;
+
+use super::{DONE, UNREACHABLE, check, check_unsent, run};
+
+#[test]
+fn sample_is_a_valid_plan_and_sale_file() {
+    let parent = tempfile::tempdir().unwrap();
+    let folder = parent.path().join("new/folder").display().to_string();
+    let output = run(&["init", &folder]);
+    assert_eq!(output.status.code(), Some(DONE));
+    let (plan, sale) = (format!("{folder}/hall.csv"), format!("{folder}/sale.toml"));
+    assert!(String::from_utf8_lossy(&output.stdout).contains(&format!("earlybirdctl apply {sale}")));
+
+    let output = run(&["check-plan", &plan, "--output", "json"]);
+    let shown: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(shown["seats"], 120);
+    assert_eq!(shown["warnings"], serde_json::json!([]));
+    // An error in the file would be reported before the missing node.
+    check_unsent(&["apply", &sale, "--dry-run"], UNREACHABLE, "cannot reach");
+}
+
+#[test]
+fn existing_file_is_kept_and_nothing_is_written() {
+    for name in ["hall.csv", "sale.toml"] {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join(name);
+        fs::write(&file, "mine").unwrap();
+        check(&["init", folder.path().to_str().unwrap(), "--yes"], 1, &format!("{name} already exists"));
+        check(&["init", file.to_str().unwrap()], 1, "cannot create the folder");
+        assert_eq!(fs::read_to_string(file).unwrap(), "mine");
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+    }
+}
