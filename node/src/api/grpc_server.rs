@@ -1,4 +1,4 @@
-//! The gRPC server: every service of the API, health, reflection and gRPC-Web on one port.
+//! The gRPC server: every service of the API, health, reflection, gRPC-Web and Connect on one port.
 //!
 //! ```text
 //!  listener/serve.rs ► listener/gate.rs ───────► admin_log/ ───────────► forwarding/ ────────────► services/
@@ -37,9 +37,9 @@ use super::Services;
 use super::admin_log::recorder::Recorder;
 use super::auth::BrowserSessions;
 use super::forwarding::router::Router;
+use super::listener::connect::Protocols;
 use super::listener::connection::Connection;
 use super::listener::gate::{Gate, IMPORT_BYTES_MAX, PUBLIC_BYTES_MAX};
-use super::listener::grpc_web::GrpcWeb;
 use super::listener::serve::ConnectionServer;
 use super::pipeline::{Pipeline, ServiceRoutes};
 use super::services::browsers::BrowsersService;
@@ -136,7 +136,9 @@ impl GrpcServer {
 
     /// Serves until `stop` is cancelled and the calls in progress have ended. With `tls` every connection is encrypted.
     pub(crate) async fn run(self, listener: TcpListener, tls: Option<Arc<Tls>>, stop: CancellationToken) {
-        let make_service = |connection: Arc<Connection>| GrpcWeb::new(self.pipeline.open(connection));
+        let make_service = |connection: Arc<Connection>| {
+            Protocols::new(self.pipeline.open(Arc::clone(&connection)), connection)
+        };
         ConnectionServer::new(&self.config, tls).run(listener, make_service, stop).await;
     }
 }

@@ -23,6 +23,7 @@ use tonic::Status;
 use tonic::body::Body;
 
 use super::buyers::BuyerCalls;
+use super::connect::request::ConnectBody;
 use super::connection::Connection;
 use super::content_type::require_call;
 use super::grpc_web::TextResponse;
@@ -232,6 +233,10 @@ impl Gate {
         if is_one_message {
             self.limit_body(request, &caller, Arc::clone(&open));
         }
+        if let Some(connect) = request.extensions_mut().remove::<ConnectBody>() {
+            let bytes_max = self.decompressed_bytes_max(request.uri().path(), &caller);
+            *request.body_mut() = connect.translate(std::mem::take(request.body_mut()), bytes_max);
+        }
         if caller.subject().is_some() {
             request.extensions_mut().insert(caller);
         }
@@ -344,7 +349,7 @@ impl Gate {
         Ok(request)
     }
 
-    /// The length at which decompression of a message stops.
+    /// The length at which decompression or translation of a message stops.
     fn decompressed_bytes_max(&self, path: &str, caller: &Caller) -> usize {
         match caller.buyer() {
             Some(_) => BUYER_REQUEST_BYTES_MAX,

@@ -2,11 +2,12 @@
 
 pub(super) mod backlog;
 mod buyers;
+pub(super) mod connect;
 pub(super) mod connection;
 mod content_type;
 pub(crate) mod gate;
 pub(super) mod gated;
-pub(super) mod grpc_web;
+mod grpc_web;
 mod gzip;
 mod handshake;
 mod intake;

@@ -1,4 +1,4 @@
-//! What the ports for pages have in common: a GET reads a resource, and everything else is a call by gRPC-Web.
+//! What the ports for pages have in common: a GET reads a resource, and everything else is a call.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -11,8 +11,8 @@ use tonic::body::Body;
 use tower::{Service, ServiceExt as _, service_fn};
 
 use super::page_body::{OpenPage, PageBody};
+use crate::api::listener::connect::Protocols;
 use crate::api::listener::connection::Connection;
-use crate::api::listener::grpc_web::GrpcWeb;
 
 /// The service of a connection: `read` finds what is read, and `calls` answers the calls. The connection is busy until a page was sent.
 pub(super) fn serve_pages<S, R>(
@@ -25,10 +25,10 @@ pub(super) fn serve_pages<S, R>(
 + 'static
 where
     S: Service<Request<Body>, Response = Response<Body>, Error = Infallible> + Clone + Send + 'static,
-    S::Future: Send,
+    S::Future: Send + 'static,
     R: Future<Output = Response<Bytes>> + Send + 'static,
 {
-    let calls = GrpcWeb::new(calls);
+    let calls = Protocols::new(calls, Arc::clone(&connection));
     service_fn(move |request: Request<Body>| {
         if request.method() != Method::GET {
             return Either::Right(calls.clone().oneshot(request));

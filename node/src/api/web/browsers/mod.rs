@@ -40,7 +40,8 @@ const PREFLIGHT_MAX_AGE: Duration = Duration::from_secs(7200);
 /// Streams on one connection: more than a page opens, and a proxy opens further connections. Each takes memory before anybody knows whose it is.
 const STREAMS_MAX: u32 = 256;
 /// What pages send besides `authorization` and `content-type`, and what they may read.
-const REQUEST_HEADERS: [&str; 3] = ["x-grpc-web", "x-user-agent", "grpc-timeout"];
+const REQUEST_HEADERS: [&str; 5] =
+    ["x-grpc-web", "x-user-agent", "grpc-timeout", "connect-protocol-version", "connect-timeout-ms"];
 const RESPONSE_HEADERS: [&str; 3] = ["grpc-status", "grpc-message", "grpc-status-details-bin"];
 
 pub(crate) struct BrowserServer {
@@ -101,11 +102,12 @@ fn limit_connections(grpc: &GrpcConfig, browsers: &BrowsersConfig) -> GrpcConfig
 /// Lets pages of these origins call, and no others.
 fn allow_origins(origins: &[String]) -> CorsLayer {
     let origins = origins.iter().filter_map(|origin| HeaderValue::from_str(origin).ok());
-    let names = |names: [&'static str; 3]| names.map(HeaderName::from_static);
     CorsLayer::new()
         .allow_origin(origins.collect::<Vec<_>>())
         .allow_methods([Method::GET, Method::POST])
-        .allow_headers([&names(REQUEST_HEADERS)[..], &[AUTHORIZATION, CONTENT_TYPE]].concat())
-        .expose_headers([&names(RESPONSE_HEADERS)[..], &[ETAG]].concat())
+        .allow_headers(
+            [&REQUEST_HEADERS.map(HeaderName::from_static)[..], &[AUTHORIZATION, CONTENT_TYPE]].concat(),
+        )
+        .expose_headers([&RESPONSE_HEADERS.map(HeaderName::from_static)[..], &[ETAG]].concat())
         .max_age(PREFLIGHT_MAX_AGE)
 }

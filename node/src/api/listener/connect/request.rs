@@ -1,0 +1,120 @@
+//! Turns the body of a Connect request into one gRPC message.
+
+use std::io::Read as _;
+
+use bytes::Bytes;
+use flate2::bufread::MultiGzDecoder;
+use http::HeaderMap;
+use http::header::CONTENT_TYPE;
+use http_body_util::{BodyExt as _, Limited, StreamBody};
+use hyper::body::Frame;
+use prost::Message as _;
+use prost_reflect::{DynamicMessage, MessageDescriptor};
+use tonic::Status;
+use tonic::body::Body;
+
+use crate::api::errors::{Problem, Reason};
+
+/// The prefix of a gRPC message: a flag for compression, and the length.
+pub(super) const PREFIX_BYTES: usize = 5;
+/// The longest explanation of invalid JSON. It can quote the request.
+const CAUSE_CHARS_MAX: usize = 300;
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum BodyFormat {
+    Json,
+    Protobuf,
+}
+
+impl BodyFormat {
+    pub(super) fn of_headers(headers: &HeaderMap) -> Option<Self> {
+        let name = headers.get(CONTENT_TYPE)?.to_str().ok()?.split(';').next()?.trim();
+        [Self::Json, Self::Protobuf]
+            .into_iter()
+            .find(|format| name.eq_ignore_ascii_case(format.content_type()))
+    }
+
+    pub(super) fn content_type(self) -> &'static str {
+        match self {
+            Self::Json => "application/json",
+            Self::Protobuf => "application/proto",
+        }
+    }
+}
+
+/// The extension of a request whose body is still in the form of Connect.
+#[derive(Clone)]
+pub(in crate::api::listener) struct ConnectBody {
+    pub(super) message: MessageDescriptor,
+    pub(super) format: BodyFormat,
+    pub(super) is_gzip: bool,
+}
+
+impl ConnectBody {
+    /// A body with the same message in the form of gRPC. It fails if the request is invalid or too long.
+    pub(in crate::api::listener) fn translate(self, body: Body, message_bytes_max: usize) -> Body {
+        // Base64 makes a seating plan a third longer.
+        let bytes_max = match self.format {
+            BodyFormat::Json => message_bytes_max.div_ceil(3) * 4,
+            BodyFormat::Protobuf => message_bytes_max,
+        };
+        let message = async move {
+            let received = Limited::new(body, bytes_max).collect().await;
+            let received = received
+                .map_err(|error| {
+                    error.downcast::<Status>().map_or_else(|_| too_long(bytes_max), |status| *status)
+                })?
+                .to_bytes();
+            let plain = if self.is_gzip { decompress(&received, bytes_max)? } else { received };
+            self.write_message(&plain).map(Frame::data)
+        };
+        Body::new(StreamBody::new(futures::stream::once(message)))
+    }
+
+    fn write_message(&self, plain: &[u8]) -> Result<Bytes, Status> {
+        let mut message = vec![0; PREFIX_BYTES];
+        match self.format {
+            BodyFormat::Json => read_json(self.message.clone(), plain)?.encode_raw(&mut message),
+            BodyFormat::Protobuf => message.extend_from_slice(plain),
+        }
+        let length = u32::try_from(message.len() - PREFIX_BYTES).map_err(|_| too_long(u32::MAX as usize))?;
+        message[1..PREFIX_BYTES].copy_from_slice(&length.to_be_bytes());
+        Ok(message.into())
+    }
+}
+
+/// Reads protobuf's JSON, and refuses unknown fields. An empty body is an empty message.
+fn read_json(descriptor: MessageDescriptor, json: &[u8]) -> Result<DynamicMessage, Problem> {
+    let json = json.strip_prefix(BYTE_ORDER_MARK).unwrap_or(json);
+    if json.trim_ascii().is_empty() {
+        return Ok(DynamicMessage::new(descriptor));
+    }
+    let (mut reader, mut track) =
+        (serde_json::Deserializer::from_slice(json), serde_path_to_error::Track::new());
+    let read = DynamicMessage::deserialize(
+        descriptor,
+        serde_path_to_error::Deserializer::new(&mut reader, &mut track),
+    );
+    read.and_then(|message| reader.end().map(|()| message)).map_err(|error| {
+        let path = track.path();
+        let is_in_field = error.is_data() && path.iter().next().is_some();
+        let shorten = |text: String| text.chars().take(CAUSE_CHARS_MAX).collect::<String>();
+        let field = if is_in_field { shorten(path.to_string()) } else { "body".to_owned() };
+        let cause = if error.is_data() { error.to_string() } else { format!("is not valid JSON: {error}") };
+        Problem::new(Reason::InvalidField, "").with_field(field, shorten(cause))
+    })
+}
+
+fn decompress(compressed: &[u8], bytes_max: usize) -> Result<Bytes, Status> {
+    let mut plain = Vec::new();
+    MultiGzDecoder::new(compressed).take(bytes_max as u64 + 1).read_to_end(&mut plain).map_err(|error| {
+        Problem::invalid_field("content-encoding", format!("the body is not valid gzip: {error}"))
+    })?;
+    if plain.len() > bytes_max { Err(too_long(bytes_max)) } else { Ok(plain.into()) }
+}
+
+/// Has the code with which the transport refuses a gRPC message of that length.
+fn too_long(bytes_max: usize) -> Status {
+    Status::out_of_range(format!("the request is too long: the limit is {bytes_max} bytes"))
+}
