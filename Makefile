@@ -184,6 +184,7 @@ picture: ## Draw the picture of the README again
 check-pages: ## Whether the files, names, links and headings that the pages name are there, and their picture is as it is drawn
 	$(PYTHON) scripts/check-pages.py
 	$(PYTHON) scripts/api-reference.py --check
+	$(PYTHON) scripts/openapi.py --check
 	$(PYTHON) venues/draw_onsale.py --check
 
 .PHONY: measure-map
@@ -196,6 +197,7 @@ measure-map: ## Measure how fast the seat map is: 50,000 seats of which 2,000 ch
 proto: ## Write the Rust code of the protocol files again: what proto/src/generated/ has
 	$(CARGO) run --locked -p earlybird-proto-generator
 	$(PYTHON) scripts/api-reference.py
+	$(PYTHON) scripts/openapi.py
 
 .PHONY: web
 web: ## Build the seat map, the console and the page of the demo again: what node/web/dist/ has
