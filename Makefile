@@ -203,6 +203,11 @@ proto: ## Write the Rust code of the protocol files again: what proto/src/genera
 web: ## Build the seat map, the console and the page of the demo again: what node/web/dist/ has
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent build
 
+.PHONY: seat-map-package
+seat-map-package: ## Pack the npm package @earlybird/seat-map into target/packages/
+	PATH="$$(scripts/ensure-node.sh):$$PATH"; packages=$$(mkdir -p "$(TARGET)/packages" && cd "$(TARGET)/packages" && pwd); \
+	cd node/web && npm ci --silent && npm run --silent generate && node seat-map/pack.mjs "$$packages"
+
 .PHONY: check-web
 check-web: ## Whether node/web/dist/ is what its sources give
 	@committed=$$(mktemp -d); trap 'rm -r "$$committed"' EXIT; cp -R node/web/dist "$$committed"; \

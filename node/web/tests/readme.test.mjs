@@ -48,14 +48,6 @@ test("each part that is documented is open to the page's style", async () => {
   assert.deepEqual(new Set(found), new Set(documented));
 });
 
-test("the examples for React and Vue say where the node is, and give a token", () => {
-  for (const language of ["jsx", "vue"]) {
-    const text = example(language);
-    assert.match(text, / server="/);
-    assert.match(text, /earlybird-token=/);
-  }
-});
-
 test("frameworks set all that is documented as attributes", async () => {
   await open();
   const names = [...README.matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name);

@@ -9,6 +9,7 @@ import { readTheme, spreadPrices, THEMES } from "../tokens";
 import { connect, createTransport, sleep, type Failure } from "./api";
 import { describeBar, describeZoom } from "./bar";
 import { Buyer } from "./buyer";
+import type { SeatMapAttributes, SeatMapElement, SeatMapEventMap } from "./contract";
 import { money, nameSeat, nameState, type PanelState } from "./describe";
 import { h, update } from "./dom";
 import { describeList } from "./list";
@@ -20,7 +21,7 @@ import { describePanel, partyOf, tickClocks } from "./panel";
 import { Sale } from "./sale";
 import { Speech } from "./speech";
 import { Streams } from "./streams";
-import { style } from "./style";
+import { getStyleSheet } from "./style";
 import { showTip } from "./tip";
 import { TokenRequests } from "./token-requests";
 import { formatSpan, WORDS, type Language } from "./words";
@@ -44,8 +45,19 @@ const LOADING_MS = 5_000;
 
 const NOWHERE: Spot = { seat: -1, block: -1 };
 
-export class EarlybirdSeatMap extends HTMLElement {
-  static readonly observedAttributes = ["server", "performance", "buyer", "lang", "theme", "time-zone", "token"];
+/** An object, so that the compiler reports a missing attribute. `token-lasts` is read each time it is needed. */
+const OBSERVED: Record<Exclude<keyof SeatMapAttributes, "token-lasts">, true> = {
+  server: true, performance: true, buyer: true, lang: true, theme: true, "time-zone": true, token: true,
+};
+
+/** Server-side rendering has no `HTMLElement`. There the class is declared, but never used. */
+const BaseElement: typeof HTMLElement = globalThis.HTMLElement ?? Object;
+
+export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
+  static readonly observedAttributes = Object.keys(OBSERVED);
+
+  /** Narrowed, so that the element can read only the attributes that its types declare. */
+  declare getAttribute: SeatMapElement["getAttribute"];
 
   private readonly root = this.attachShadow({ mode: "open" });
   private readonly bar = h("div", { class: "bar", part: "bar" });
@@ -75,11 +87,11 @@ export class EarlybirdSeatMap extends HTMLElement {
   /** Not `theme`: frameworks would set a property of that name instead of the attribute. */
   private palette = THEMES.light;
   private tokenAt = 0;
-  private readonly tokenRequests = new TokenRequests(() => this.tell("token", {}), failure => this.showFailure(failure));
+  private readonly tokenRequests = new TokenRequests(() => this.tell("earlybird-token", {}), failure => this.showFailure(failure));
 
   constructor() {
     super();
-    this.root.adoptedStyleSheets = [style];
+    this.root.adoptedStyleSheets = [getStyleSheet()];
     this.root.append(h("div", { class: "frame" }, this.bar, this.host, this.list, h("div", { class: "side" }, h("slot", { name: "head" }), this.panel)), this.speech.element);
     this.root.addEventListener("click", event => this.run(event));
     this.list.addEventListener("change", event => {
@@ -100,7 +112,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     this.close();
   }
 
-  attributeChangedCallback(name: string, before: string | null, after: string | null) {
+  attributeChangedCallback(name: keyof typeof OBSERVED, before: string | null, after: string | null) {
     if (before === after) return;
     if (name === "token") {
       this.tokenAt = performance.now();
@@ -218,11 +230,11 @@ export class EarlybirdSeatMap extends HTMLElement {
 
   private showFailure({ reason, message }: Failure) {
     if (!this.map) this.message.textContent = WORDS[this.language].failures[reason] ?? WORDS[this.language].failed;
-    this.tell("error", { reason, message });
+    this.tell("earlybird-error", { reason, message });
   }
 
-  private tell(name: string, detail: object) {
-    this.dispatchEvent(new CustomEvent(`earlybird-${name}`, { detail, bubbles: true, composed: true }));
+  private tell<Name extends keyof SeatMapEventMap>(name: Name, detail: SeatMapEventMap[Name]["detail"]) {
+    this.dispatchEvent(new CustomEvent(name, { detail, bubbles: true, composed: true }));
   }
 
   private open(state: PanelState) {
@@ -290,7 +302,7 @@ export class EarlybirdSeatMap extends HTMLElement {
     if (!buyer) return;
     this.render();
     this.map?.redraw();
-    this.tell("change", { seats: [...buyer.chosen], hold: buyer.hold?.name ?? null, offers: buyer.offers.map(offer => offer.name) });
+    this.tell("earlybird-change", { seats: [...buyer.chosen], hold: buyer.hold?.name ?? null, offers: buyer.offers.map(offer => offer.name) });
   }
 
   private tick() {
@@ -424,7 +436,7 @@ export class EarlybirdSeatMap extends HTMLElement {
       leave: () => buyer?.stopWaiting(seats[0]),
       extend: () => claim && buyer?.extend(claim),
       release: () => claim && buyer?.release(claim),
-      pay: () => claim && this.tell("pay", { hold: claim.name, seats: claim.seats, amountMinor: claim.amount, currency: state.sale.performance.currencyCode }),
+      pay: () => claim && this.tell("earlybird-pay", { hold: claim.name, seats: claim.seats, amountMinor: claim.amount, currency: state.sale.performance.currencyCode }),
     };
     actions[target.dataset.do!]?.();
     this.render();

@@ -2,9 +2,18 @@
 
 import { FONT, THEMES, themeRules } from "../tokens";
 
-export const style = new CSSStyleSheet();
+let sheet: CSSStyleSheet | undefined;
 
-style.replaceSync(`
+/** Creates the sheet on first use, because server-side rendering has no `CSSStyleSheet`. All elements share it. */
+export function getStyleSheet(): CSSStyleSheet {
+  if (!sheet) {
+    sheet = new CSSStyleSheet();
+    sheet.replaceSync(RULES);
+  }
+  return sheet;
+}
+
+const RULES = `
 :host { ${themeRules(THEMES.light)}; color-scheme: light; display: block; height: 640px; container-type: inline-size;
   color: var(--ink); background: var(--ground); font: 450 15px/22px ${FONT}; font-variant-numeric: tabular-nums; word-break: keep-all; }
 :host([hidden]) { display: none; }
@@ -150,4 +159,4 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 }
 @container (min-width: 1900px) { .frame { grid-template-columns: minmax(0, 1fr) 480px; } .side, .bar { zoom: 1.2; } }
 @media (prefers-reduced-motion: no-preference) { .clock .gauge, .price .gauge { transition: background-size .3s; } }
-`);
+`;

@@ -1,0 +1,91 @@
+// The public interface of <earlybird-seat-map>. The element is checked against it, and the npm package ships this file as its
+// declarations. It must therefore contain only types, and import nothing.
+
+/** The attributes of the seat map. None of them is also a property, except the standard `lang`. */
+export interface SeatMapAttributes {
+  /** `performances/{performance}`. */
+  performance: string;
+  /** The buyer's id. Without it, the map is read-only. */
+  buyer?: string | undefined;
+  /** The token that is sent with each call, from `Browsers.CreateBrowserSession`. */
+  token?: string | undefined;
+  /** The token's lifetime in seconds. Default: 600. */
+  "token-lasts"?: number | string | undefined;
+  /** The URL of the node's browser port. Default: the page's own origin. */
+  server?: string | undefined;
+  /** Default: the system's setting. */
+  theme?: "light" | "dark" | undefined;
+  /** A language tag. `ko` gives Korean, and any other language gives English. Default: the language of the nearest ancestor. */
+  lang?: string | undefined;
+  /** The time zone for a venue that has none, such as `Asia/Seoul`. Default: the browser's. */
+  "time-zone"?: string | undefined;
+}
+
+/** The buyer's selection, hold and offers. */
+export interface SeatMapChangeDetail {
+  /** The indexes of the chosen seats. */
+  seats: number[];
+  /** The name of the buyer's hold. */
+  hold: string | null;
+  /** The names of the buyer's waitlist offers. */
+  offers: string[];
+}
+
+/** The hold or offer that the buyer wants to pay for. */
+export interface SeatMapPayDetail {
+  /** `performances/{performance}/holds/{hold}`. */
+  hold: string;
+  /** The indexes of its seats. */
+  seats: number[];
+  /** The total for standard tickets with booking fees, in minor units. */
+  amountMinor: number;
+  /** An ISO 4217 code, such as `KRW`. */
+  currency: string;
+}
+
+/** The cause of a failure. */
+export interface SeatMapErrorDetail {
+  /** The API's error reason, such as `PERMISSION_DENIED`. */
+  reason: string;
+  message: string;
+}
+
+/** An event of the seat map. It bubbles. */
+export interface SeatMapEvent<Detail> extends CustomEvent<Detail> {
+  readonly target: SeatMapElement;
+}
+
+/** The events of the seat map, by name. */
+export interface SeatMapEventMap {
+  /** Seats were chosen, held, offered, released or lost. */
+  "earlybird-change": SeatMapEvent<SeatMapChangeDetail>;
+  /** The buyer wants to pay. Call `refresh()` after the payment. */
+  "earlybird-pay": SeatMapEvent<SeatMapPayDetail>;
+  /** The element needs a token. Set the attribute `token`. */
+  "earlybird-token": SeatMapEvent<Record<never, never>>;
+  /** The performance cannot be shown, or two token requests brought no valid token. */
+  "earlybird-error": SeatMapEvent<SeatMapErrorDetail>;
+}
+
+/** Standard attributes that a page may also set on the seat map. */
+export type StandardAttribute =
+  | "class" | "dir" | "exportparts" | "hidden" | "id" | "inert" | "part" | "role" | "slot" | "style" | "tabindex" | "title"
+  | `aria-${string}` | `data-${string}`;
+
+/** The element `<earlybird-seat-map>`. */
+export interface SeatMapElement extends HTMLElement {
+  /** Reloads the buyer's holds, offers and orders. Call it after a payment. */
+  refresh(): Promise<void>;
+  getAttribute(name: keyof SeatMapAttributes | StandardAttribute): string | null;
+  setAttribute(name: StandardAttribute, value: string): void;
+  setAttribute<Name extends keyof SeatMapAttributes>(name: Name, value: SeatMapAttributes[Name] & string): void;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    "earlybird-seat-map": SeatMapElement;
+  }
+
+  // The events bubble, so every element, the document and the window can listen for them.
+  interface GlobalEventHandlersEventMap extends SeatMapEventMap {}
+}
