@@ -33,10 +33,19 @@ release: ## Build the programs for production in target/dist/, each with its deb
 	@scripts/split-debug-info.sh target/dist/earlybird target/dist/earlybirdctl
 	@ls -lh target/dist/earlybird target/dist/earlybirdctl target/dist/*.debug
 
+# The cargo profile of the packaged programs: make dist PROFILE=release
+PROFILE = dist
+
+.PHONY: dist
+dist: sdk-typescript sdk-python seat-map-package ## Build the tarball, the Debian package, the npm tarballs and the wheel in target/packages/
+	@scripts/ensure-dpkg.sh
+	$(CARGO) build --locked --profile $(PROFILE) -p earlybird -p earlybirdctl -p rush -p toss-sim
+	packaging/pack.sh "$(TARGET)/$(if $(filter dev test,$(PROFILE)),debug,$(PROFILE))" "$(TARGET)/packages"
+
 .PHONY: demo
 demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/demo/
 	$(CARGO) build --locked --profile quick --bin earlybird --bin rush
-	$(CARGO) run --locked --profile quick --bin rush -- demo
+	$(CARGO) run --locked --profile quick --bin rush -- demo --dir target/demo
 
 # Not for the demo: to prepare for changes makes a first build longer by half a minute.
 .PHONY: quick
@@ -99,6 +108,11 @@ test-web: ## Seat map, shop, console and demo in a browser, against the programs
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	PATH="$$(scripts/ensure-node.sh):$$PATH$${postgres:+:$$postgres}"; export CHROMIUM=$$(scripts/ensure-chromium.sh); \
 	export PROGRAMS="$(TARGET)/programs"; cd node/web && ../../scripts/in-memory.sh npm test
+
+.PHONY: test-packages
+test-packages: ## Pack the programs that test-rust has built, and use both packages outside the checkout
+	@scripts/ensure-dpkg.sh
+	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" scripts/in-memory.sh $(PYTHON) -m unittest discover -v -s packaging/tests
 
 # SOAK_SEEDS are the seeds of chance, each for SOAK_ROUNDS on-sales: make soak SOAK_SEEDS="7 8" SOAK_ROUNDS=3
 SOAK_SEEDS ?= 1 2 3 4 5 6 7 8

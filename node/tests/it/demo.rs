@@ -84,5 +84,5 @@ async fn a_demo_without_a_server_says_what_is_missing() {
     let output = output.expect("it starts");
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2));
-    assert!(said.contains("the server is not at /nowhere: build it"), "{said}");
+    assert!(said.contains("the server is not at /nowhere: install earlybird"), "{said}");
 }

@@ -41,7 +41,10 @@ fn generate(command: Command, folder: &Path) -> io::Result<()> {
     ] {
         let mut script = Vec::new();
         clap_complete::generate(shell, &mut command.clone(), &name, &mut script);
-        write_file(&folder.join(file), &script)?;
+        // clap_complete 4.6 spells a hyphenated program name in two ways, so Bash would not complete its subcommands.
+        let script = String::from_utf8_lossy(&script);
+        let script = script.replace(&name.replace('-', "__subcmd__"), &name.replace('-', "__"));
+        write_file(&folder.join(file), script.as_bytes())?;
     }
     let mut command = command.disable_help_subcommand(true);
     command.build();
@@ -50,8 +53,9 @@ fn generate(command: Command, folder: &Path) -> io::Result<()> {
 
 /// Writes one page for the command, and one for each of its subcommands.
 fn write_man_pages(command: &Command, folder: &Path) -> io::Result<()> {
-    // The default footer has the program's version text, which may be several lines long.
-    let man = Man::new(command.clone()).source(concat!("earlybird ", env!("CARGO_PKG_VERSION")));
+    // The default footer has the program's version text, which may be several lines long. An empty date needs its quotes.
+    let man =
+        Man::new(command.clone()).date(r#""""#).source(concat!("earlybird ", env!("CARGO_PKG_VERSION")));
     let mut page = Vec::new();
     man.render(&mut page)?;
     write_file(&folder.join(man.get_filename()), &page)?;

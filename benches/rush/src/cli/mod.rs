@@ -20,11 +20,11 @@ Exit codes:
 
 Examples:
   rush demo
-  rush onsale --plan venues/arena.json --report out.json --html out.html
+  rush onsale --plan arena.json --report out.json --html out.html
   rush onsale --venue hall --buyers 2000 --duration 30s --compress 1
   rush onsale --performance gala --endpoint http://node-1:50051 --endpoint http://node-2:50051
-  rush postpone --plan venues/arena.json --buyers 100000 --by 10m
-  rush churn --plan venues/arena.json --in-flight 1024
+  rush postpone --plan arena.json --buyers 100000 --by 10m
+  rush churn --plan arena.json --in-flight 1024
   rush mix --venue hall --reject-share 0.995 --rate 50000 --json mix.json";
 
 /// Open-loop load generator for earlybird that also verifies the results through the API.

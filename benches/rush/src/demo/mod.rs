@@ -54,8 +54,9 @@ pub(crate) struct DemoArgs {
     /// Path of the server binary [default: the `earlybird` beside this program]
     #[arg(long, value_name = "PATH")]
     server: Option<PathBuf>,
-    /// Directory for the node's files and the reports; the database in it is recreated.
-    #[arg(long, default_value = "target/demo", value_name = "FOLDER")]
+    /// Directory for the node's files and the reports; the database in it is recreated
+    /// [default: earlybird-demo, or target/demo if the directory target exists]
+    #[arg(long, default_value_os_t = choose_default_folder(), hide_default_value = true, value_name = "FOLDER")]
     dir: PathBuf,
     /// Number of buyers.
     #[arg(long, default_value_t = BUYERS)]
@@ -69,6 +70,11 @@ pub(crate) struct DemoArgs {
     /// Random seed; timing can still differ between runs.
     #[arg(long, default_value_t = 1)]
     seed: u64,
+}
+
+/// In a checkout, the files go among the build's outputs, which git ignores.
+fn choose_default_folder() -> PathBuf {
+    if Path::new("target").is_dir() { "target/demo" } else { "earlybird-demo" }.into()
 }
 
 /// Runs the demo until it is over or told to end. The node ends with it, whatever happens.

@@ -33,7 +33,7 @@ pub(super) fn find_program(named: Option<&Path>) -> anyhow::Result<PathBuf> {
     };
     ensure!(
         program.is_file(),
-        "the server is not at {}: build it with `cargo build --bin earlybird`, or say with --server where it is",
+        "the server is not at {}: install earlybird beside rush, or give its path with --server",
         program.display()
     );
     Ok(program)

@@ -31,8 +31,8 @@ pub(super) fn run(args: &DemoArgs) -> ExitCode {
     let error = rush.exec();
     if error.kind() == ErrorKind::NotFound {
         eprintln!(
-            "earlybird: the demo needs the program rush, beside earlybird or on the PATH. In a checkout, build it with \
-             `cargo build --release --bin rush`, or run `make demo`."
+            "earlybird: the demo needs the program rush, beside earlybird or on the PATH. The tarball and the Debian \
+             package include it. With cargo, install or build the package rush too."
         );
     } else {
         eprintln!("earlybird: cannot run rush: {error}");

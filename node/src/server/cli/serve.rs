@@ -16,7 +16,7 @@ const EXIT_CODE_CONFIG: u8 = 2;
 /// Options of `earlybird serve`. Flags override EARLYBIRD_SECTION__KEY variables, which override the file.
 #[derive(Debug, Args)]
 pub(super) struct ServeArgs {
-    /// Configuration file (TOML); node/earlybird.example.toml explains every key
+    /// Configuration file (TOML); --check-config prints every key, and earlybird.example.toml explains them
     #[arg(long, value_name = "FILE", env = "EARLYBIRD_CONFIG")]
     config: Option<PathBuf>,
     /// Prints the effective configuration and exits; if it or a file it names is invalid, prints the errors (exit code 2)

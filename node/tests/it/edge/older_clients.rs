@@ -117,7 +117,7 @@ async fn demo_runs_rush_or_says_where_to_get_it() {
         .unwrap();
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        String::from_utf8_lossy(&output.stderr).contains("cargo build --release --bin rush"),
+        String::from_utf8_lossy(&output.stderr).contains("install or build the package rush"),
         "{output:?}"
     );
 }

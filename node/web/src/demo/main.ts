@@ -42,7 +42,7 @@ recording.read("sale", () => {
   element("buyers").textContent = format(recording.buyers);
   if (!startedAt && recording.hasBegun) begin();
   if (playback.isOver && recording.outcome) showEnd(recording, hall, theme(), track);
-}).catch(() => (element("elapsed").textContent = "The demo has ended. Start it again with: make demo"));
+}).catch(() => (element("elapsed").textContent = "The demo has ended. Start it again with: earlybird demo"));
 
 /** Milliseconds since the opening, as played. */
 function now(): number {

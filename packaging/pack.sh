@@ -1,0 +1,88 @@
+#!/usr/bin/env bash
+# Packs built programs into a tarball and a Debian package. It compiles nothing, and the programs must run on this machine.
+# GZIP_LEVEL=1 packs faster.
+set -euo pipefail
+umask 022
+
+[[ $# -eq 2 ]] || { echo "usage: $0 PROGRAMS_FOLDER OUTPUT_FOLDER" >&2; exit 2; }
+for program in earlybird earlybirdctl rush toss-sim; do
+  [[ -x $1/$program ]] || { echo "$0: there is no program $1/$program" >&2; exit 1; }
+done
+mkdir -p "$2"
+programs=$(realpath "$1")
+output=$(realpath "$2")
+level=${GZIP_LEVEL:-9}
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+version=$("$programs/earlybird" --version | sed -n '1s/^earlybird //p')
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# Fills a folder that is laid out like /usr with everything that both packages have, except the programs.
+stage_shared_files() {
+  local prefix=$1 program
+  for program in "$prefix"/bin/*; do "$program" --generate-manuals "$prefix/share"; done
+  install -D -m 644 -t "$prefix/share/earlybird" node/earlybird.example.toml proto/openapi.json
+  install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
+  install -D -m 644 -t "$prefix/share/earlybird/proto/google/rpc" proto/google/rpc/*.proto
+  install -D -m 644 -t "$prefix/share/earlybird/venues" venues/{arena.json,club.json,carmen.toml,refunds-korea.json}
+  install -D -m 644 -t "$prefix/share/doc/earlybird" README.md
+  cp -R --no-preserve=mode docs "$prefix/share/doc/earlybird"
+}
+
+pack_tarball() {
+  local name
+  name=earlybird-$version-linux-$(uname -m)
+  local prefix=$work/$name
+  mkdir -p "$prefix/bin" "$prefix/lib/systemd/system"
+  ln "$work"/stripped/* "$prefix/bin"
+  stage_shared_files "$prefix"
+  install -m 644 LICENSE "$prefix/share/doc/earlybird"
+  sed 's|=/usr/bin/|=/usr/local/bin/|' packaging/earlybird.service >"$prefix/lib/systemd/system/earlybird.service"
+  tar --create --sort=name --owner=0 --group=0 --numeric-owner --directory "$work" "$name" |
+    gzip "-$level" >"$output/$name.tar.gz"
+  echo "$output/$name.tar.gz"
+}
+
+# Prints the Debian packages of the shared libraries that the programs need. dpkg-shlibdeps expects a source package.
+list_libraries() (
+  mkdir -p "$work/source/debian"
+  cd "$work/source"
+  touch debian/control
+  dpkg-shlibdeps -O --warnings=0 "$work"/stripped/* | sed -n 's/^shlibs:Depends=//p'
+)
+
+pack_debian() {
+  local root=$work/debian architecture libraries size
+  local prefix=$root/usr
+  # Debian has another program named rush. `earlybird demo` finds ours beside the target of the link /usr/bin/earlybird.
+  mkdir -p "$prefix/bin" "$prefix/lib/earlybird"
+  ln "$work"/stripped/{earlybird,rush} "$prefix/lib/earlybird"
+  ln "$work"/stripped/{earlybirdctl,toss-sim} "$prefix/bin"
+  ln -s ../lib/earlybird/earlybird "$prefix/bin/earlybird"
+  ln -s ../lib/earlybird/rush "$prefix/bin/earlybird-rush"
+  stage_shared_files "$prefix"
+  mv "$prefix"/share/zsh/{site-functions,vendor-completions}
+  gzip -9n "$prefix"/share/man/man1/*
+  install -m 644 packaging/debian/copyright "$prefix/share/doc/earlybird"
+  install -D -m 644 -t "$root/lib/systemd/system" packaging/earlybird.service
+  install -D -m 644 node/earlybird.example.toml "$root/etc/earlybird/earlybird.toml"
+
+  architecture=$(dpkg --print-architecture)
+  libraries=$(list_libraries)
+  size=$(du -sk "$root" | cut -f1)
+  install -D -t "$root/DEBIAN" packaging/debian/{postinst,prerm,postrm}
+  echo /etc/earlybird/earlybird.toml >"$root/DEBIAN/conffiles"
+  (cd "$root" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
+  sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$size/; s/@LIBRARIES@/$libraries/" \
+    packaging/debian/control >"$root/DEBIAN/control"
+  dpkg-deb --root-owner-group -Zgzip "-z$level" --build "$root" "$output/earlybird_${version}_$architecture.deb" >/dev/null
+  echo "$output/earlybird_${version}_$architecture.deb"
+}
+
+mkdir "$work/stripped"
+for program in earlybird earlybirdctl rush toss-sim; do
+  strip -o "$work/stripped/$program" "$programs/$program"
+  chmod 755 "$work/stripped/$program"
+done
+pack_tarball
+pack_debian

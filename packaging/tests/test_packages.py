@@ -1,0 +1,166 @@
+"""Packs the programs in $PROGRAMS, and uses each package in an empty folder outside the checkout.
+
+The packages are unpacked, not installed, so the maintainer scripts and systemd do not run.
+"""
+
+import configparser
+import json
+import os
+import shlex
+import subprocess
+import tempfile
+import time
+import unittest
+import urllib.request
+from pathlib import Path
+
+PACK = Path(__file__).resolve().parents[1] / "pack.sh"
+WORK = Path(unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="earlybird-packages-")))
+
+
+def setUpModule():
+    subprocess.run([PACK, os.environ["PROGRAMS"], WORK], env={**os.environ, "GZIP_LEVEL": "1"}, check=True)
+
+
+class PackageChecks:
+    """The checks that both packages must pass. `prefix` is the unpacked folder that has bin/ and share/."""
+
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp(dir=WORK))
+        self.environment = {"PATH": str(self.prefix / "bin")}
+
+    def call(self, *command, exit_codes=(0,)):
+        done = subprocess.run(
+            command,
+            cwd=self.folder,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=180,
+            check=False,
+        )
+        self.assertIn(done.returncode, exit_codes, f"{command}\n{done.stdout}\n{done.stderr}")
+        return done.stdout
+
+    def start_node(self):
+        """Runs the unit's command with the packaged configuration, on free ports."""
+        unit = configparser.ConfigParser()
+        unit.read(self.unit)
+        program, *arguments = shlex.split(unit["Service"]["ExecStart"])
+        arguments[arguments.index("/etc/earlybird/earlybird.toml")] = self.config
+        ready = self.folder / "ready.json"
+        flags = ["--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--ready-file", ready]
+        command = [self.prefix / Path(program).relative_to(self.installed_prefix), *arguments, *flags]
+        log = self.folder / "node.log"
+        with log.open("w") as output:
+            node = subprocess.Popen(command, cwd=self.folder, env=self.environment, stdout=output, stderr=output)
+        self.addCleanup(node.wait)
+        self.addCleanup(node.kill)
+        deadline = time.monotonic() + 60
+        while not ready.exists():
+            self.assertTrue(node.poll() is None and time.monotonic() < deadline, log.read_text())
+            time.sleep(0.05)
+        self.environment["EARLYBIRD_ENDPOINT"] = f"http://{json.loads(ready.read_text())['grpc']}"
+        return node
+
+    def test_sample_is_on_sale_at_once(self):
+        node = self.start_node()
+        printed = self.call("earlybirdctl", "init", "Ann's hall")
+        commands = [shlex.split(line) for line in printed.splitlines() if line.startswith("  earlybirdctl ")]
+        self.assertEqual(commands[0][1], "apply")
+        for command in commands:
+            self.call(*command, "--yes")
+
+        hold = {"performance": "performances/opening-night", "buyerId": "ann", "seats": [0, 119], "requestId": "r1"}
+        request = urllib.request.Request(
+            f"{self.environment['EARLYBIRD_ENDPOINT']}/earlybird.v1.Seating/HoldSeats",
+            json.dumps(hold).encode(),
+            {"content-type": "application/json"},
+        )
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
+            self.assertEqual(json.load(response)["amountMinor"], "7000")
+
+        self.call("earlybirdctl", "apply", self.prefix / "share/earlybird/venues/carmen.toml", "--yes")
+        node.terminate()
+        self.assertEqual(node.wait(60), 0)
+        self.assertTrue((self.folder / "earlybird.db").exists())
+
+    def test_demo_sells_seats_and_reconciles_them(self):
+        # The demo exits with 1 if these few buyers leave seats, or if a busy machine expires holds late.
+        printed = self.call("earlybird", "demo", "--buyers=2000", "--tries=2", "--compress=60", exit_codes=(0, 1))
+        for check in ["what the buyers were told", "the journal replays", "provider, orders and journal have the same"]:
+            self.assertIn(f"✔ {check}", printed)
+        self.assertIn("earlybird-demo/report.html", printed)
+        self.assertEqual([path.name for path in self.folder.iterdir()], ["earlybird-demo"])
+
+    def test_every_program_has_a_man_page_and_completions(self):
+        programs = ["earlybird", "earlybirdctl", self.rush, "toss-sim"]
+        self.assertCountEqual(os.listdir(self.prefix / "bin"), programs)
+        pages = {path.name.partition(".")[0] for path in (self.prefix / "share/man/man1").iterdir()}
+        self.assertLessEqual({*programs, "earlybird-serve", "earlybirdctl-apply", f"{self.rush}-demo"}, pages)
+        for program in programs:
+            self.assertIn("Usage:", self.call(program, "--help"))
+            self.assertTrue((self.prefix / f"share/zsh/{self.zsh_folder}/_{program}").is_file())
+            self.assertTrue((self.prefix / f"share/fish/vendor_completions.d/{program}.fish").is_file())
+
+    def test_bash_completes_flags(self):
+        script = """
+            source "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1))
+            [[ $(complete -p "$1") =~ -F\\ ([^ ]+) ]]; "${BASH_REMATCH[1]}" "$1" "${@: -1}" "${@: -2:1}"
+            echo "${COMPREPLY[@]}"
+        """
+        for words, flag in [
+            (["earlybird", "serve", "--sto"], "--store"),
+            (["earlybirdctl", "apply", "--dry"], "--dry-run"),
+            ([self.rush, "demo", "--buy"], "--buyers"),
+            (["toss-sim", "--lis"], "--listen"),
+        ]:
+            completions = self.prefix / "share/bash-completion/completions" / words[0]
+            self.assertEqual(self.call("/bin/bash", "-c", script, completions, *words).strip(), flag)
+
+    def test_protos_come_with_their_imports(self):
+        protos = self.prefix / "share/earlybird/proto"
+        lines = [line for path in protos.rglob("*.proto") for line in path.read_text().splitlines()]
+        imports = {line.split('"')[1] for line in lines if line.startswith("import ")}
+        for name in imports | {"earlybird/v1/seating.proto", "google/rpc/error_details.proto"}:
+            self.assertTrue(name.startswith("google/protobuf/") or (protos / name).is_file(), name)
+
+
+class Tarball(PackageChecks, unittest.TestCase):
+    prefix = WORK / "tarball"
+    installed_prefix = "/usr/local"
+    unit = prefix / "lib/systemd/system/earlybird.service"
+    config = prefix / "share/earlybird/earlybird.example.toml"
+    rush = "rush"
+    zsh_folder = "site-functions"
+
+    @classmethod
+    def setUpClass(cls):
+        (tarball,) = WORK.glob("*.tar.gz")
+        cls.prefix.mkdir()
+        subprocess.run(["tar", "-xzf", tarball, "--strip-components=1", "-C", cls.prefix], check=True)
+
+    def test_licence_is_included(self):
+        self.assertIn("Apache License", (self.prefix / "share/doc/earlybird/LICENSE").read_text())
+
+
+class Debian(PackageChecks, unittest.TestCase):
+    root = WORK / "debian"
+    prefix = root / "usr"
+    installed_prefix = "/usr"
+    unit = root / "lib/systemd/system/earlybird.service"
+    config = root / "etc/earlybird/earlybird.toml"
+    rush = "earlybird-rush"
+    zsh_folder = "vendor-completions"
+
+    @classmethod
+    def setUpClass(cls):
+        (package,) = WORK.glob("*.deb")
+        subprocess.run(["dpkg-deb", "--raw-extract", package, cls.root], check=True)
+
+    def test_control_files_name_the_version_libraries_and_conffile(self):
+        control = (self.root / "DEBIAN/control").read_text()
+        self.assertIn(f"\nVersion: {self.call('earlybird', '--version').split()[1]}\n", control)
+        self.assertRegex(control, r"\nDepends: .*libc6 \(>= ")
+        self.assertEqual((self.root / "DEBIAN/conffiles").read_text(), "/etc/earlybird/earlybird.toml\n")
