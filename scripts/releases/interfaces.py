@@ -45,8 +45,9 @@ def list_commands(programs: Path, words: list[str]) -> Iterator[str]:
         yield from (f"flag {command} {flag}" for flag in (short, long) if flag)
     for variable in re.findall(r"\[env:\s+(\w+)", text):
         yield f"variable {command} {variable}"
-    section = text.partition("\nCommands:\n")[2].partition("\n\n")[0]
-    for subcommand in re.findall(r"^  (\S+)", section, re.MULTILINE):
+    # Commands stand before the options, under one heading or several.
+    section = text.partition("\nUsage:")[2].partition("\n\n")[2].partition("Options:\n")[0]
+    for subcommand in re.findall(r"^  ([a-z]\S*)", section, re.MULTILINE):
         if subcommand != "help":
             yield from list_commands(programs, [*words, subcommand])
 

@@ -1,15 +1,21 @@
 //! The command line.
 
+mod box_office;
+
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::error::ErrorKind;
-use clap::{Args, CommandFactory as _, Parser, Subcommand, ValueHint};
+use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
 use earlybird_proto::v1::Seat;
 
+pub(crate) use self::box_office::{
+    CampaignTerms, CouponsCommand, JobsCommand, OrderFilter, Recipients, RefundTerms, RowLimit, Waiting,
+};
 use crate::failure::EXIT_CODES;
+use crate::help::group_commands;
 use crate::kafka::{AccessFlags, Partitioner};
 use crate::member_list::MemberList;
 use crate::names;
@@ -31,7 +37,8 @@ pub(crate) struct Cli {
 impl Cli {
     /// Reads the command line. If it is wrong, says so and ends the program.
     pub(crate) fn read() -> Self {
-        Self::try_parse().unwrap_or_else(|error| {
+        let matches = group_commands(Self::command()).try_get_matches();
+        matches.and_then(|matches| Self::from_arg_matches(&matches)).unwrap_or_else(|error| {
             if [ErrorKind::MissingRequiredArgument, ErrorKind::ArgumentConflict].contains(&error.kind()) {
                 // The usage would name options that only the environment has, as if they had to be given.
                 let given = Self::command().mut_args(|option| option.env(None::<&str>));
@@ -92,6 +99,30 @@ pub(crate) struct Manner {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
+    /// Lists performances by date, with their name and the seats sold and left
+    List {
+        /// Performances or shows, such as swan-lake [default: all upcoming]
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        targets: Vec<String>,
+        /// Includes performances that started more than a day ago
+        #[arg(long)]
+        all: bool,
+    },
+    /// Lists and searches orders, newest first
+    Orders(OrderFilter),
+    /// Refunds an order or some of its seats; shows the amount first
+    Refund(RefundTerms),
+    /// Creates coupon campaigns, and issues and lists coupons
+    #[command(subcommand)]
+    Coupons(CouponsCommand),
+    /// Lists, follows and stops background jobs, such as the refunds of a cancellation
+    #[command(args_conflicts_with_subcommands = true)]
+    Jobs {
+        #[command(subcommand)]
+        action: Option<JobsCommand>,
+        #[command(flatten)]
+        rows: RowLimit,
+    },
     /// Writes a sample hall and a sale file to start from; never overwrites a file
     Init {
         /// Folder for hall.csv and sale.toml; it is created if needed [default: the current folder]
@@ -117,9 +148,9 @@ pub(crate) enum Command {
     },
     /// Pauses a sale: buyers cannot hold seats or join a waitlist, but can pay for existing holds
     Pause {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
+        /// Performance or show, such as swan-lake
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        target: String,
         /// Reason shown to buyers
         #[arg(long)]
         reason: String,
@@ -129,34 +160,36 @@ pub(crate) enum Command {
     },
     /// Resumes a paused sale
     Resume {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
+        /// Performance or show, such as swan-lake
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        target: String,
     },
     /// Takes free seats off sale
     Block {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
+        /// Performance or show, such as swan-lake
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        target: String,
         #[command(flatten)]
         seats: SeatChoice,
     },
     /// Puts blocked seats back on sale
     Unblock {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
+        /// Performance or show, such as swan-lake
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        target: String,
         #[command(flatten)]
         seats: SeatChoice,
     },
-    /// Cancels a performance: ends its sale and refunds its buyers
+    /// Cancels a performance, or the future dates of a show: ends the sale and refunds the buyers
     Cancel {
-        /// Performance, such as swan-lake
-        #[arg(value_parser = names::performance)]
-        performance: String,
+        /// Performance or show, such as swan-lake
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        target: String,
         /// Reason shown with the performance
         #[arg(long)]
         reason: String,
+        #[command(flatten)]
+        waiting: Waiting,
     },
     /// Finds an order, or the orders of a buyer
     Find {
@@ -175,9 +208,9 @@ pub(crate) enum Command {
     },
     /// Reports sales, refunds and net revenue, and checks them against the journals and the payment provider
     Report {
-        /// Performance, such as swan-lake [default: all]
-        #[arg(value_parser = names::performance)]
-        performance: Option<String>,
+        /// Performance or show, such as swan-lake [default: all]
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        target: Option<String>,
         #[command(flatten)]
         period: Period,
         /// Skips the checks against the journals and the payment provider
@@ -199,13 +232,17 @@ pub(crate) enum Command {
         #[arg(long)]
         all: bool,
     },
-    /// Imports members
+    /// Lists, shows and imports members
     #[command(subcommand)]
     Members(MembersCommand),
     /// Prints the change feed, one JSON line per change
     Changes {
-        #[command(flatten)]
-        choice: ChangeChoice,
+        /// Performances or shows, such as swan-lake [default: all]
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        targets: Vec<String>,
+        /// Includes only changes of this type, such as paid; may be repeated
+        #[arg(long = "type", value_name = "TYPE", value_parser = names::change_type)]
+        types: Vec<i32>,
         /// Starts after this cursor from an earlier output line; "now" prints only new changes [default: the first change]
         #[arg(long, default_value = "", hide_default_value = true)]
         cursor: String,
@@ -228,9 +265,9 @@ pub(crate) enum Command {
     },
     /// Replays the journals of performances and checks their invariants, without interrupting sales
     Audit {
-        /// Performances, such as swan-lake [default: all]
-        #[arg(value_parser = names::performance)]
-        performances: Vec<String>,
+        /// Performances or shows, such as swan-lake [default: all]
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        targets: Vec<String>,
     },
     /// Lists the nodes with their state, lease and load
     Status,
@@ -294,8 +331,55 @@ pub(crate) enum Command {
     },
 }
 
+impl Command {
+    /// The performances, shows, orders, campaigns and nodes that the arguments name.
+    pub(crate) fn typed_names(&self) -> Vec<String> {
+        match self {
+            Self::List { targets: names, .. }
+            | Self::Audit { targets: names }
+            | Self::Changes { targets: names, .. }
+            | Self::Kafka { choice: ChangeChoice { performances: names, .. }, .. }
+            | Self::Coupons(CouponsCommand::Create(CampaignTerms { targets: names, .. })) => names.clone(),
+            Self::Pause { target: name, .. }
+            | Self::Resume { target: name }
+            | Self::Block { target: name, .. }
+            | Self::Unblock { target: name, .. }
+            | Self::Cancel { target: name, .. }
+            | Self::Report { target: Some(name), .. }
+            | Self::Orders(OrderFilter { target: Some(name), .. })
+            | Self::Refund(RefundTerms { order: name, .. })
+            | Self::Coupons(CouponsCommand::Issue(Recipients { campaign: name, .. }))
+            | Self::Performances { node: Some(name) }
+            | Self::Drain { node: name, .. }
+            | Self::Undrain { node: name }
+            | Self::Pin { performance: name, node: None }
+            | Self::Unpin { performance: name } => vec![name.clone()],
+            Self::Pin { performance, node: Some(node) } | Self::Move { performance, node } => {
+                vec![performance.clone(), node.clone()]
+            }
+            Self::Find { what, .. } | Self::History { what, .. } => {
+                Vec::from_iter(names::order(what).or_else(|| names::performance(what).ok()))
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
 #[derive(Debug, Subcommand)]
 pub(crate) enum MembersCommand {
+    /// Lists members by id
+    List {
+        /// Only members of this grade, such as vip
+        #[arg(long)]
+        grade: Option<String>,
+        #[command(flatten)]
+        rows: RowLimit,
+    },
+    /// Shows a member's grade and birth date
+    Show {
+        /// Member id, which is the buyer id
+        member: String,
+    },
     /// Adds members from a CSV or xlsx file, or replaces their grade and birth date; reports and skips invalid rows
     Import(MemberList),
 }
@@ -337,7 +421,7 @@ pub(crate) enum Rebalance {
 pub(crate) struct SeatChoice {
     /// Zone, such as Stalls
     #[arg(long)]
-    zone: Option<String>,
+    pub(crate) zone: Option<String>,
     /// Row, such as B; may be repeated
     #[arg(long = "row", value_name = "ROW")]
     rows: Vec<String>,

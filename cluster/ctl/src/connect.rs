@@ -7,9 +7,12 @@ use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::changes_client::ChangesClient;
 use earlybird_proto::v1::cluster_client::ClusterClient;
+use earlybird_proto::v1::coupons_client::CouponsClient;
+use earlybird_proto::v1::jobs_client::JobsClient;
 use earlybird_proto::v1::members_client::MembersClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::payments_client::PaymentsClient;
+use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
 use tonic::Request;
 use tonic::metadata::{Ascii, MetadataValue};
@@ -80,6 +83,21 @@ impl Node {
     /// The service of members.
     pub(crate) fn members(&self) -> MembersClient<Channel> {
         MembersClient::new(self.channel.clone())
+    }
+
+    /// The service of seat maps.
+    pub(crate) fn seating(&self) -> SeatingClient<Channel> {
+        SeatingClient::new(self.channel.clone())
+    }
+
+    /// The service of campaigns and coupons.
+    pub(crate) fn coupons(&self) -> CouponsClient<Channel> {
+        CouponsClient::new(self.channel.clone())
+    }
+
+    /// The service of background jobs.
+    pub(crate) fn jobs(&self) -> JobsClient<Channel> {
+        JobsClient::new(self.channel.clone())
     }
 
     /// The service of operators.

@@ -5,8 +5,9 @@ use std::error::Error;
 use std::fmt::{Display, Formatter};
 use std::process::ExitCode;
 
+use earlybird_proto::Reason;
 use earlybird_tables::escape_controls;
-use tonic::Status;
+use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 /// What `--help` says of exit codes.
@@ -22,6 +23,12 @@ Exit codes:
 pub(crate) enum Failure {
     /// The cluster refused, or did not manage.
     Failed(String),
+    /// A node refused the call for this reason.
+    Refused(Reason, String),
+    /// A node knows nothing of that name.
+    NotFound(Reason, String),
+    /// The answer lacks the reason that every error of a node has, so another server may have sent it.
+    Foreign(String),
     /// The command line cannot be followed.
     Usage(String),
     /// Nobody answered.
@@ -41,7 +48,7 @@ impl Failure {
     pub(crate) fn report(&self) -> ExitCode {
         eprintln!("earlybirdctl: {self}");
         ExitCode::from(match self {
-            Self::Failed(_) => 1,
+            Self::Failed(_) | Self::Refused(..) | Self::NotFound(..) | Self::Foreign(_) => 1,
             Self::Usage(_) => 2,
             Self::Unreachable(_) => 3,
         })
@@ -50,7 +57,12 @@ impl Failure {
 
 impl Display for Failure {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
-        let (Self::Failed(text) | Self::Usage(text) | Self::Unreachable(text)) = self;
+        let (Self::Failed(text)
+        | Self::Refused(_, text)
+        | Self::NotFound(_, text)
+        | Self::Foreign(text)
+        | Self::Usage(text)
+        | Self::Unreachable(text)) = self;
         f.write_str(&text.split('\n').map(escape_controls).collect::<Vec<String>>().join("\n"))
     }
 }
@@ -78,17 +90,24 @@ impl From<Status> for Failure {
             return Self::Unreachable(told);
         }
         let Some(info) = status.get_details_error_info() else {
-            return Self::Failed(format!("{} ({:?})", status.message(), status.code()));
+            let text = format!("{} ({:?})", status.message(), status.code());
+            let is_foreign = matches!(status.code(), Code::Unimplemented | Code::Unknown | Code::Internal);
+            return if is_foreign { Self::Foreign(text) } else { Self::Failed(text) };
         };
         let more: BTreeMap<String, String> = info.metadata.into_iter().collect();
         let more: String = more.iter().map(|(name, value)| format!(", {name} {value}")).collect();
-        Self::Failed(format!("{} ({}{more})", status.message(), info.reason))
+        let text = format!("{} ({}{more})", status.message(), info.reason);
+        match Reason::from_str_name(&info.reason) {
+            Some(reason) if status.code() == Code::NotFound => Self::NotFound(reason, text),
+            Some(reason) => Self::Refused(reason, text),
+            None => Self::Failed(text),
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use earlybird_proto::{ERROR_DOMAIN, Reason};
+    use earlybird_proto::ERROR_DOMAIN;
     use tonic_types::{ErrorDetails, StatusExt};
 
     use super::*;
@@ -99,9 +118,10 @@ mod tests {
         let metadata = [("node".to_owned(), "nodes/a".to_owned()), ("age".to_owned(), "3".to_owned())];
         let details = ErrorDetails::with_error_info(reason.as_str_name(), ERROR_DOMAIN, metadata);
         let status = Status::with_error_details(reason.code(), "pinned elsewhere", details);
-        let expected = Failure::failed("pinned elsewhere (PIN_CONFLICT, age 3, node nodes/a)");
+        let expected =
+            Failure::Refused(reason, "pinned elsewhere (PIN_CONFLICT, age 3, node nodes/a)".to_owned());
         assert_eq!(Failure::from(status), expected);
-        assert_eq!(Failure::from(Status::unimplemented("")), Failure::failed(" (Unimplemented)"));
+        assert_eq!(Failure::from(Status::unimplemented("")), Failure::Foreign(" (Unimplemented)".to_owned()));
     }
 
     #[test]

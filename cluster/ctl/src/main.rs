@@ -12,6 +12,7 @@ mod commands;
 mod confirm;
 mod connect;
 mod failure;
+mod help;
 mod kafka;
 mod member_list;
 mod names;
@@ -20,6 +21,8 @@ mod period;
 mod plan_picture;
 mod rows;
 mod sale_file;
+mod spelling;
+mod wrong_port;
 
 use std::process::ExitCode;
 
@@ -32,8 +35,9 @@ fn main() -> ExitCode {
         Ok(runtime) => runtime,
         Err(error) => return Failure::failed(error).report(),
     };
+    let connection = cli.connection.clone();
     match runtime.block_on(commands::run(cli)) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => failure.report(),
+        Err(failure) => runtime.block_on(wrong_port::explain(&connection, failure)).report(),
     }
 }

@@ -2,9 +2,11 @@
 
 use earlybird_proto::names::{of_order, of_performance};
 use earlybird_proto::v1::change::Type;
+use earlybird_proto::v1::order::State;
 
 const NODES: &str = "nodes/";
 const PERFORMANCES: &str = "performances/";
+pub(crate) const SHOWS: &str = "shows/";
 
 /// A node's name for the API.
 pub(crate) fn node(text: &str) -> Result<String, String> {
@@ -14,6 +16,31 @@ pub(crate) fn node(text: &str) -> Result<String, String> {
 /// A performance's name for the API.
 pub(crate) fn performance(text: &str) -> Result<String, String> {
     resource(PERFORMANCES, text)
+}
+
+/// A performance or a show. An id without its collection stays as it is, because only a node knows which it is.
+pub(crate) fn performance_or_show(text: &str) -> Result<String, String> {
+    let checked = if text.starts_with(SHOWS) { resource(SHOWS, text) } else { performance(text) };
+    checked.map(|_| text.to_owned()).map_err(|_| "expected performances/x, shows/x or x alone".to_owned())
+}
+
+/// A campaign's name for the API.
+pub(crate) fn campaign(text: &str) -> Result<String, String> {
+    resource("campaigns/", text)
+}
+
+/// A job's name for the API.
+pub(crate) fn job(text: &str) -> Result<String, String> {
+    resource("jobs/", text)
+}
+
+/// The number of an order's state, from its name in small or capital letters.
+pub(crate) fn order_state(text: &str) -> Result<i32, String> {
+    let found = State::from_str_name(&text.to_uppercase().replace('-', "_"));
+    found.filter(|found| *found != State::Unspecified).map(Into::into).ok_or_else(|| {
+        "expected paying, awaiting-deposit, paid, declined, refunding, partially-refunded or refunded"
+            .to_owned()
+    })
 }
 
 /// The number of a type of changes, from its name in small or capital letters.
@@ -29,6 +56,27 @@ pub(crate) fn order(text: &str) -> Option<String> {
     let (performance, order) = text.split_once("/orders/").or_else(|| text.split_once('/'))?;
     let is_number = !order.is_empty() && order.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then(|| of_order(&of_performance(performance), order))
+}
+
+/// As [`order`], for an argument that can be nothing else.
+pub(crate) fn required_order(text: &str) -> Result<String, String> {
+    order(text)
+        .ok_or_else(|| "expected an order such as swan-lake/7; `earlybirdctl orders` lists them".to_owned())
+}
+
+/// `carmen/7` for `performances/carmen/orders/7`.
+pub(crate) fn short_order(name: &str) -> String {
+    short(name).replace("/orders/", "/")
+}
+
+/// `performances/carmen` for `performances/carmen/orders/7`.
+pub(crate) fn performance_of_order(name: &str) -> &str {
+    name.rsplit_once("/orders/").map_or(name, |(performance, _)| performance)
+}
+
+/// `spring` for `campaigns/spring`.
+pub(crate) fn id_of(name: &str) -> String {
+    name.split_once('/').map_or(name, |(_, id)| id).to_owned()
 }
 
 /// A name of the API as people have it. What is not of this form stays as it is.

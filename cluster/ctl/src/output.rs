@@ -70,6 +70,28 @@ pub(crate) trait Row {
     fn cells(&self) -> Vec<String>;
 }
 
+/// Rows that are printed as a table, or as a JSON array.
+#[derive(Serialize)]
+#[serde(transparent)]
+pub(crate) struct Listing<R> {
+    rows: Vec<R>,
+    /// Printed instead of an empty table.
+    #[serde(skip)]
+    none: &'static str,
+}
+
+impl<R> Listing<R> {
+    pub(crate) fn new(rows: Vec<R>, none: &'static str) -> Self {
+        Self { rows, none }
+    }
+}
+
+impl<R: Row + Serialize> Shown for Listing<R> {
+    fn text(&self) -> String {
+        table(&self.rows, self.none)
+    }
+}
+
 /// A table of rows; a line that says that there are none.
 pub(crate) fn table<R: Row>(rows: &[R], none: &str) -> String {
     if rows.is_empty() {

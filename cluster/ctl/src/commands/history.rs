@@ -2,7 +2,7 @@
 
 use earlybird_proto::v1::{GetPerformanceRequest, ListHistoryRequest, Seat};
 
-use super::seats::read_seats;
+use super::seats::{explain_no_seat, read_seats};
 use crate::cli::HistorySubject;
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -62,7 +62,7 @@ fn find_seat(performance: &str, seats: &[Seat], subject: &HistorySubject) -> Res
     let found: Vec<Seat> = seats.iter().filter(|seat| choice.includes(seat)).cloned().collect();
     match &found[..] {
         [seat] => Ok(seat.seat),
-        [] => Err(Failure::failed(format!("{} has no such seat", names::short(performance)))),
+        [] => Err(explain_no_seat(performance, seats, &choice)),
         several => {
             let labels = label_seats(several).join("; ");
             Err(Failure::failed(format!("--zone is needed, since several seats match: {labels}")))

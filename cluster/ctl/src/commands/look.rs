@@ -2,10 +2,9 @@
 
 use std::collections::HashSet;
 
-use earlybird_proto::v1::{
-    GetClusterRequest, ListAdminCallsRequest, ListPerformancesRequest, ListPlacementsRequest, Placement,
-};
+use earlybird_proto::v1::{GetClusterRequest, ListAdminCallsRequest, ListPlacementsRequest, Placement};
 
+use super::catalog::read_performances;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::Output;
@@ -25,17 +24,8 @@ pub(crate) async fn performances(on: &Node, output: Output, node: Option<String>
 
 /// The names of the performances whose sale is paused.
 async fn read_paused(on: &Node) -> Result<HashSet<String>, Failure> {
-    let mut request = ListPerformancesRequest { page_size: PAGE_SIZE, page_token: String::new() };
-    let mut paused = HashSet::new();
-    loop {
-        let page = on.catalog().list_performances(on.quick(request.clone())).await?.into_inner();
-        let found = page.performances.into_iter().filter(|performance| performance.pause.is_some());
-        paused.extend(found.map(|performance| performance.name));
-        if page.next_page_token.is_empty() {
-            return Ok(paused);
-        }
-        request.page_token = page.next_page_token;
-    }
+    let paused = read_performances(on).await?.into_iter().filter(|performance| performance.pause.is_some());
+    Ok(paused.map(|performance| performance.name).collect())
 }
 
 pub(crate) async fn calls(on: &Node, output: Output, limit: u32) -> Result<(), Failure> {

@@ -2,29 +2,41 @@
 
 mod apply;
 mod audit;
+mod catalog;
 mod changes;
 mod check_plan;
+mod coupons;
 mod differences;
 mod find;
 mod history;
 mod init;
+mod jobs;
 mod kafka;
+mod list;
 mod look;
+mod member_lookup;
 mod members;
+mod orders;
+mod pages;
 mod place;
+mod refund;
 mod report;
 mod sale;
 mod seats;
+mod suggestions;
+mod target;
 mod transfer;
 mod watch;
 
 use std::io::{IsTerminal as _, stdout};
 
 use clap::CommandFactory as _;
-use earlybird_proto::v1::{PauseSaleRequest, ReadChangesRequest};
-use uuid::Uuid;
+use earlybird_proto::v1::ReadChangesRequest;
 
-use crate::cli::{ChangeChoice, Cli, Command, DifferencesCommand, MembersCommand, Rebalance};
+use crate::cli::{
+    Cli, Command, CouponsCommand, DifferencesCommand, JobsCommand, Manner, MembersCommand, Rebalance,
+    RefundTerms,
+};
 use crate::confirm::can_ask;
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -61,52 +73,75 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         return members::import(&connection, manner.output, list).await;
     }
     let on = Node::connect(&connection).await?;
+    let typed = command.typed_names();
+    match run_on_node(&on, manner, command).await {
+        Ok(()) => Ok(()),
+        Err(failure) => Err(suggestions::add_suggestion(&on, &typed, failure).await),
+    }
+}
+
+async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), Failure> {
     match command {
-        Command::Status => look::status(&on, manner.output).await,
-        Command::Performances { node } => look::performances(&on, manner.output, node).await,
-        Command::Rebalance(Rebalance::Plan { limit }) => transfer::plan(&on, manner.output, limit).await,
+        Command::List { targets, all } => list::list(on, manner.output, &targets, all).await,
+        Command::Orders(filter) => orders::orders(on, manner.output, filter).await,
+        Command::Refund(terms) => refund::refund(on, manner, terms).await,
+        Command::Coupons(command) => coupons::coupons(on, manner, command).await,
+        Command::Jobs { action, rows } => {
+            jobs::jobs(on, manner, action.unwrap_or(JobsCommand::List(rows))).await
+        }
+        Command::Members(MembersCommand::List { grade, rows }) => {
+            member_lookup::list(on, manner.output, grade.unwrap_or_default(), rows).await
+        }
+        Command::Members(MembersCommand::Show { member }) => {
+            member_lookup::show(on, manner.output, member).await
+        }
+        Command::Status => look::status(on, manner.output).await,
+        Command::Performances { node } => look::performances(on, manner.output, node).await,
+        Command::Rebalance(Rebalance::Plan { limit }) => transfer::plan(on, manner.output, limit).await,
         Command::Rebalance(Rebalance::Apply { limit, dry_run: true, .. }) => {
-            transfer::plan(&on, manner.output, limit).await
+            transfer::plan(on, manner.output, limit).await
         }
         Command::Rebalance(Rebalance::Apply { limit, pace, .. }) => {
-            transfer::apply(&on, manner, limit, pace).await
+            transfer::apply(on, manner, limit, pace).await
         }
-        Command::Drain { node, pace } => transfer::drain(&on, manner, node, pace).await,
-        Command::Undrain { node } => place::undrain(&on, manner.output, node).await,
-        Command::Pin { performance, node } => place::pin(&on, manner, performance, node).await,
-        Command::Unpin { performance } => place::unpin(&on, manner.output, performance).await,
-        Command::Move { performance, node } => place::relocate(&on, manner, performance, node).await,
-        Command::Pause { performance, reason, holds_wait } => {
-            let request_id = Uuid::new_v4().to_string();
-            let request = PauseSaleRequest { performance, reason, request_id, holds_wait };
-            sale::pause(&on, manner, request).await
+        Command::Drain { node, pace } => transfer::drain(on, manner, node, pace).await,
+        Command::Undrain { node } => place::undrain(on, manner.output, node).await,
+        Command::Pin { performance, node } => place::pin(on, manner, performance, node).await,
+        Command::Unpin { performance } => place::unpin(on, manner.output, performance).await,
+        Command::Move { performance, node } => place::relocate(on, manner, performance, node).await,
+        Command::Pause { target, reason, holds_wait } => {
+            sale::pause(on, manner, &target, reason, holds_wait).await
         }
-        Command::Resume { performance } => sale::resume(&on, manner.output, performance).await,
-        Command::Block { performance, seats } => seats::block(&on, manner, &performance, &seats).await,
-        Command::Unblock { performance, seats } => {
-            seats::unblock(&on, manner.output, &performance, &seats).await
+        Command::Resume { target } => sale::resume(on, manner.output, &target).await,
+        Command::Block { target, seats } => seats::block(on, manner, &target, &seats).await,
+        Command::Unblock { target, seats } => seats::unblock(on, manner.output, &target, &seats).await,
+        Command::Cancel { target, reason, waiting } => {
+            sale::cancel(on, manner, &target, reason, waiting).await
         }
-        Command::Cancel { performance, reason } => sale::cancel(&on, manner, &performance, reason).await,
-        Command::Find { what, limit } => find::find(&on, manner.output, &what, limit).await,
-        Command::History { what, subject } => history::history(&on, manner.output, &what, &subject).await,
-        Command::Changes { choice: ChangeChoice { performances, types }, cursor, follow } => {
-            changes::changes(&on, ReadChangesRequest { cursor, types, performances, follow }).await
+        Command::Find { what, limit } => find::find(on, manner.output, &what, limit).await,
+        Command::History { what, subject } => history::history(on, manner.output, &what, &subject).await,
+        Command::Changes { targets, types, cursor, follow } => {
+            let performances = target::expand(on, &targets).await?;
+            changes::changes(on, ReadChangesRequest { cursor, types, performances, follow }).await
         }
-        Command::Kafka { choice, target } => kafka::kafka(&on, choice, target).await,
-        Command::Watch { interval } => watch::watch(&on, interval).await,
-        Command::Audit { performances } => audit::audit(&on, manner.output, performances).await,
-        Command::Calls { limit } => look::calls(&on, manner.output, limit).await,
-        Command::Report { performance, period, quick, csv, minor_units } => {
-            let scope = report::ReportScope { performance: performance.unwrap_or_default(), period };
+        Command::Kafka { choice, target } => kafka::kafka(on, choice, target).await,
+        Command::Watch { interval } => watch::watch(on, interval).await,
+        Command::Audit { targets } => {
+            audit::audit(on, manner.output, target::expand(on, &targets).await?).await
+        }
+        Command::Calls { limit } => look::calls(on, manner.output, limit).await,
+        Command::Report { target, period, quick, csv, minor_units } => {
+            let scope =
+                report::ReportScope { performances: target::expand(on, target.as_slice()).await?, period };
             let units = if minor_units { Units::Minor } else { Units::Major };
-            report::report(&on, manner.output, scope, quick, csv, units).await
+            report::report(on, manner.output, scope, quick, csv, units).await
         }
-        Command::Differences { action: None, all } => differences::list(&on, manner.output, all).await,
+        Command::Differences { action: None, all } => differences::list(on, manner.output, all).await,
         Command::Differences { action: Some(DifferencesCommand::Close { payment_key, reason }), .. } => {
-            differences::close(&on, manner.output, payment_key, reason).await
+            differences::close(on, manner.output, payment_key, reason).await
         }
         // Done above: it checks its file before it connects.
-        Command::Apply { .. } | Command::Members(_) => Ok(()),
+        Command::Apply { .. } | Command::Members(MembersCommand::Import(_)) => Ok(()),
         // Done above, without a node.
         Command::Completions { .. } | Command::CheckPlan { .. } | Command::Init { .. } => Ok(()),
     }
@@ -123,5 +158,7 @@ fn disrupts(command: &Command) -> bool {
             | Command::Pause { .. }
             | Command::Block { .. }
             | Command::Cancel { .. }
-    )
+            | Command::Refund(RefundTerms { dry_run: false, .. })
+            | Command::Jobs { action: Some(JobsCommand::Cancel { .. }), .. }
+    ) || matches!(command, Command::Coupons(CouponsCommand::Issue(to)) if to.members.len() != 1)
 }

@@ -4,23 +4,21 @@ use std::collections::BTreeSet;
 use std::io::{IsTerminal as _, Write as _, stdout};
 use std::time::Duration;
 
-use earlybird_proto::v1::{
-    GetPerformanceRequest, GetReportRequest, GetVenueRequest, ListVenuesRequest, Venue,
-};
+use earlybird_proto::v1::{self, GetReportRequest, ListVenuesRequest};
+use prost_types::Timestamp;
 
+use super::catalog::{FALLBACK_ZONE, VenueZones, read_performance};
+use super::pages::read_all;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::{Output, escape_lines, progress};
 use crate::period::Period;
 use crate::rows::{Report, Units};
 
-/// The time zone of a venue that has none, and of venues that have several.
-const FALLBACK_ZONE: &str = "Asia/Seoul";
-
 /// What the report is of.
 pub(crate) struct ReportScope {
     /// Empty for all.
-    pub(crate) performance: String,
+    pub(crate) performances: Vec<String>,
     pub(crate) period: Period,
 }
 
@@ -34,20 +32,16 @@ pub(crate) async fn report(
     as_csv: bool,
     units: Units,
 ) -> Result<(), Failure> {
-    let zone = if scope.period.needs_venue_zone() {
-        find_venue_zone(on, &scope.performance).await?
-    } else {
-        FALLBACK_ZONE.to_owned()
-    };
-    let (from_time, to_time) = scope.period.bounds(&zone)?.unzip();
-    let (performance, compare) = (scope.performance, !is_quick);
-    let request = GetReportRequest { performance, from_time, to_time, compare, compare_journals: compare };
+    let (from_time, to_time) = read_bounds(on, &scope.period, &scope.performances).await?.unzip();
+    let compare = !is_quick;
+    let request =
+        GetReportRequest { from_time, to_time, compare, compare_journals: compare, ..Default::default() };
     let work = if compare { "asking the provider and replaying journals" } else { "adding up" };
     let spinner = progress(0, "{spinner} {msg}  {elapsed}").with_message(work);
     spinner.enable_steady_tick(Duration::from_millis(100));
-    let answer = on.payments().get_report(on.patient(request)).await;
+    let answer = read_report(on, request, scope.performances).await;
     spinner.finish_and_clear();
-    let report = Report::from(answer?.into_inner()).in_units(units);
+    let report = Report::from(answer?).in_units(units);
     if as_csv {
         let csv = if stdout().is_terminal() { escape_lines(&report.csv()) } else { report.csv() };
         write!(stdout(), "{csv}").map_err(Failure::failed)?;
@@ -59,30 +53,76 @@ pub(crate) async fn report(
     if report.agrees() { Ok(()) } else { Err(Failure::failed("reconciliation failed")) }
 }
 
-/// The time zone of a performance's venue, or without a performance the one that all venues share.
-async fn find_venue_zone(on: &Node, performance: &str) -> Result<String, Failure> {
-    let zone_of =
-        |venue: Venue| if venue.time_zone.is_empty() { FALLBACK_ZONE.to_owned() } else { venue.time_zone };
-    // Venues come with their drawings, which can exceed the default limit of a response.
-    let mut catalog = on.catalog().max_decoding_message_size(usize::MAX);
-    if !performance.is_empty() {
-        let request = GetPerformanceRequest { name: performance.to_owned() };
-        let name = catalog.get_performance(on.quick(request)).await?.into_inner().venue;
-        return Ok(zone_of(catalog.get_venue(on.quick(GetVenueRequest { name })).await?.into_inner()));
+/// The API reports on one performance or on all, so the report of a show is the sum of several.
+async fn read_report(
+    on: &Node,
+    request: GetReportRequest,
+    performances: Vec<String>,
+) -> Result<v1::Report, Failure> {
+    let mut sum = v1::Report::default();
+    for performance in if performances.is_empty() { vec![String::new()] } else { performances } {
+        let request = GetReportRequest { performance, ..request.clone() };
+        add_report(&mut sum, on.payments().get_report(on.patient(request)).await?.into_inner());
     }
-    let (mut zones, mut request) = (BTreeSet::new(), ListVenuesRequest::default());
-    loop {
-        let page = catalog.list_venues(on.quick(request.clone())).await?.into_inner();
-        zones.extend(page.venues.into_iter().map(zone_of));
-        if zones.len() > 1 {
-            eprintln!(
-                "The venues have several time zones, so days begin in {FALLBACK_ZONE}; --time-zone chooses another."
-            );
-            return Ok(FALLBACK_ZONE.to_owned());
-        }
-        if page.next_page_token.is_empty() {
-            return Ok(zones.pop_first().unwrap_or_else(|| FALLBACK_ZONE.to_owned()));
-        }
-        request.page_token = page.next_page_token;
+    Ok(sum)
+}
+
+fn add_report(sum: &mut v1::Report, part: v1::Report) {
+    sum.lines.extend(part.lines);
+    sum.damaged_orders.extend(part.damaged_orders);
+    if let Some(part) = part.journals {
+        let sum = sum.journals.get_or_insert_default();
+        sum.performances += part.performances;
+        sum.differing.extend(part.differing);
     }
+    if let Some(mut part) = part.comparison {
+        let sum = sum.comparison.get_or_insert_default();
+        sum.payments += part.payments;
+        sum.differing += part.differing;
+        sum.other_sums += part.other_sums;
+        sum.payment_keys.extend(part.payment_keys);
+        part.gaps.retain(|gap| !sum.gaps.contains(gap));
+        sum.gaps.extend(part.gaps);
+    }
+}
+
+/// The bounds of a period, in the time zone that the venues of these performances share, or else all venues.
+pub(super) async fn read_bounds(
+    on: &Node,
+    period: &Period,
+    performances: &[String],
+) -> Result<Option<(Timestamp, Timestamp)>, Failure> {
+    if !period.needs_venue_zone() {
+        return period.bounds(FALLBACK_ZONE);
+    }
+    let zones = read_zones(on, performances).await?;
+    if zones.len() > 1 {
+        eprintln!(
+            "The venues have several time zones, so days begin in {FALLBACK_ZONE}; --time-zone chooses another."
+        );
+    }
+    period.bounds(zones.first().filter(|_| zones.len() == 1).map_or(FALLBACK_ZONE, String::as_str))
+}
+
+async fn read_zones(on: &Node, performances: &[String]) -> Result<BTreeSet<String>, Failure> {
+    let (mut venues, mut zones) = (VenueZones::default(), BTreeSet::new());
+    for name in performances {
+        let zone = venues.read(on, &read_performance(on, name).await?.venue).await?;
+        zones.extend(zone.iana_name().map(str::to_owned));
+    }
+    if performances.is_empty() {
+        let all = read_all(async |_, page_token| {
+            // Venues come with their drawings, which can exceed the default limit of a response.
+            let mut catalog = on.catalog().max_decoding_message_size(usize::MAX);
+            let page = catalog
+                .list_venues(on.quick(ListVenuesRequest { page_size: 0, page_token }))
+                .await?
+                .into_inner();
+            Ok((page.venues.into_iter().map(|venue| venue.time_zone).collect(), page.next_page_token))
+        });
+        zones.extend(
+            all.await?.into_iter().map(|zone| if zone.is_empty() { FALLBACK_ZONE.to_owned() } else { zone }),
+        );
+    }
+    Ok(zones)
 }

@@ -1,14 +1,15 @@
 //! `block` and `unblock`: seats by what is written on them.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
-use earlybird_proto::v1::{
-    BlockSeatsRequest, GetPerformanceRequest, ListSeatsRequest, Seat, UnblockSeatsRequest,
-};
+use earlybird_proto::Reason;
+use earlybird_proto::v1::{BlockSeatsRequest, ListSeatsRequest, Seat, UnblockSeatsRequest};
 use tonic::Status;
 use tonic_types::StatusExt as _;
 use uuid::Uuid;
 
+use super::catalog::read_performance;
+use super::target::Target;
 use crate::cli::{Manner, SeatChoice};
 use crate::confirm::confirm;
 use crate::connect::Node;
@@ -16,6 +17,7 @@ use crate::failure::Failure;
 use crate::names::short;
 use crate::output::Output;
 use crate::rows::{ChosenSeats, label_seats};
+use crate::spelling::suggest;
 
 /// The most that a page may have.
 const PAGE_SIZE: i32 = 10_000;
@@ -23,53 +25,80 @@ const PAGE_SIZE: i32 = 10_000;
 pub(crate) async fn block(
     on: &Node,
     manner: Manner,
-    performance: &str,
+    typed: &str,
     choice: &SeatChoice,
 ) -> Result<(), Failure> {
-    let seats = choose_seats(on, performance, choice).await?;
-    let labels = label_seats(&seats);
-    confirm(manner, &format!("Take {} out of the sale of {}?", labels.join("; "), short(performance)))?;
-    let request = BlockSeatsRequest {
-        performance: performance.to_owned(),
-        seats: seats.iter().map(|seat| seat.seat).collect(),
-        request_id: Uuid::new_v4().to_string(),
+    let target = Target::find(on, typed).await?;
+    let chosen = choose_seats(on, &target, choice).await?;
+    let labels = label_seats(&chosen[&target.performances()[0]]);
+    confirm(manner, &format!("Take {} out of the sale of {}?", labels.join("; "), target.describe()))?;
+    let block = async |performance: &str| {
+        let seats = &chosen[performance];
+        let request = BlockSeatsRequest {
+            performance: performance.to_owned(),
+            seats: seats.iter().map(|seat| seat.seat).collect(),
+            request_id: Uuid::new_v4().to_string(),
+        };
+        let blocked = on.admin().block_seats(on.quick(request)).await;
+        blocked.map_err(|status| name_seats(status, seats))?;
+        Ok(ChosenSeats::blocked(performance, seats))
     };
-    let blocked = on.admin().block_seats(on.quick(request)).await;
-    blocked.map_err(|status| name_seats(status, &seats))?;
-    manner.output.print(&ChosenSeats::blocked(performance, &seats))
+    target.change_each(manner.output, &[Reason::PerformanceCancelled], block).await.map(drop)
 }
 
 pub(crate) async fn unblock(
     on: &Node,
     output: Output,
-    performance: &str,
+    typed: &str,
     choice: &SeatChoice,
 ) -> Result<(), Failure> {
-    let seats = choose_seats(on, performance, choice).await?;
-    let request = UnblockSeatsRequest {
-        performance: performance.to_owned(),
-        seats: seats.iter().map(|seat| seat.seat).collect(),
-        request_id: Uuid::new_v4().to_string(),
+    let target = Target::find(on, typed).await?;
+    let chosen = choose_seats(on, &target, choice).await?;
+    let unblock = async |performance: &str| {
+        let seats = &chosen[performance];
+        let request = UnblockSeatsRequest {
+            performance: performance.to_owned(),
+            seats: seats.iter().map(|seat| seat.seat).collect(),
+            request_id: Uuid::new_v4().to_string(),
+        };
+        let unblocked = on.admin().unblock_seats(on.quick(request)).await;
+        unblocked.map_err(|status| name_seats(status, seats))?;
+        Ok(ChosenSeats::unblocked(performance, seats))
     };
-    let unblocked = on.admin().unblock_seats(on.quick(request)).await;
-    unblocked.map_err(|status| name_seats(status, &seats))?;
-    output.print(&ChosenSeats::unblocked(performance, &seats))
+    target.change_each(output, &[Reason::PerformanceCancelled], unblock).await.map(drop)
 }
 
-/// The seats of the performance's venue that fit the choice.
-pub(super) async fn choose_seats(
+/// For each performance, the seats of its venue that fit the choice.
+async fn choose_seats(
     on: &Node,
-    performance: &str,
+    target: &Target,
     choice: &SeatChoice,
-) -> Result<Vec<Seat>, Failure> {
-    let request = GetPerformanceRequest { name: performance.to_owned() };
-    let venue = on.catalog().get_performance(on.quick(request)).await?.into_inner().venue;
-    let mut seats = read_seats(on, venue).await?;
-    seats.retain(|seat| choice.includes(seat));
-    if seats.is_empty() {
-        return Err(Failure::failed(format!("{} has no such seat", short(performance))));
+) -> Result<HashMap<String, Vec<Seat>>, Failure> {
+    let (mut venues, mut chosen) = (HashMap::new(), HashMap::new());
+    for performance in target.performances() {
+        let venue = read_performance(on, performance).await?.venue;
+        if !venues.contains_key(&venue) {
+            venues.insert(venue.clone(), read_seats(on, venue.clone()).await?);
+        }
+        let seats: Vec<Seat> = venues[&venue].iter().filter(|seat| choice.includes(seat)).cloned().collect();
+        if seats.is_empty() {
+            return Err(explain_no_seat(performance, &venues[&venue], choice));
+        }
+        chosen.insert(performance.clone(), seats);
     }
-    Ok(seats)
+    Ok(chosen)
+}
+
+/// The error for a choice that fits none of the venue's seats.
+pub(super) fn explain_no_seat(performance: &str, all: &[Seat], choice: &SeatChoice) -> Failure {
+    let text = format!("{} has no such seat", short(performance));
+    let zones: BTreeSet<&str> = all.iter().map(|seat| seat.zone.as_str()).collect();
+    let Some(zone) = choice.zone.as_deref().filter(|zone| !zones.contains(zone)) else {
+        return Failure::failed(text);
+    };
+    let hint = suggest(zone, zones.iter().copied())
+        .unwrap_or_else(|| format!("the zones are {}", Vec::from_iter(zones).join(", ")));
+    Failure::failed(format!("{text}: there is no zone {zone}; {hint}"))
 }
 
 /// All seats of a venue.
@@ -101,7 +130,7 @@ fn name_seats(status: Status, seats: &[Seat]) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use earlybird_proto::{ERROR_DOMAIN, Reason};
+    use earlybird_proto::ERROR_DOMAIN;
     use tonic_types::ErrorDetails;
 
     use super::*;

@@ -5,31 +5,44 @@ use earlybird_proto::time::duration_ms;
 mod audit;
 mod calls;
 mod changes;
+mod coupons;
 mod differences;
 mod history;
+mod jobs;
+mod labelled_orders;
+mod member_records;
 mod members;
 mod nodes;
 mod orders;
+mod performances;
 mod placements;
+mod refunds;
 mod report;
 mod sale;
 mod seats;
+mod times;
 mod transfers;
 
 pub(crate) use audit::Audit;
 pub(crate) use calls::Calls;
 pub(crate) use changes::Changes;
+pub(crate) use coupons::{CampaignRow, CouponRow};
 pub(crate) use differences::Differences;
 pub(crate) use history::History;
+pub(crate) use jobs::{JobRow, describe_progress};
+pub(crate) use labelled_orders::LabelledOrder;
+pub(crate) use member_records::MemberRow;
 pub(crate) use members::MemberImport;
 #[cfg(test)]
 pub(crate) use nodes::tests::view as sample_view;
 pub(crate) use nodes::{NodeRow, Status};
 pub(crate) use orders::Orders;
+pub(crate) use performances::PerformanceRow;
 pub(crate) use placements::{Placements, Route};
+pub(crate) use refunds::RefundSummary;
 pub(crate) use report::{Report, Units};
 pub(crate) use sale::{Cancellation, Sale};
-pub(crate) use seats::{ChosenSeats, label_seats};
+pub(crate) use seats::{ChosenSeats, label_seats, pick_seats};
 pub(crate) use transfers::{MoveRow, Plan, Transfer};
 
 /// Milliseconds of a duration of the API; what is not given is none.

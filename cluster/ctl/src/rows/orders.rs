@@ -4,6 +4,7 @@ use earlybird_proto::v1::Order;
 use earlybird_text::money::format_amount;
 use serde::Serialize;
 
+use crate::names::short_order;
 use crate::output::{Row, Shown, table};
 
 /// Orders, the latest first.
@@ -12,7 +13,7 @@ use crate::output::{Row, Shown, table};
 pub(crate) struct Orders(Vec<OrderRow>);
 
 #[derive(Debug, Serialize)]
-struct OrderRow {
+pub(super) struct OrderRow {
     /// `performances/{performance}/orders/{order}`.
     name: String,
     buyer_id: String,
@@ -29,9 +30,9 @@ struct OrderRow {
     payment_key: String,
 }
 
-impl FromIterator<Order> for Orders {
-    fn from_iter<I: IntoIterator<Item = Order>>(orders: I) -> Self {
-        let row = |order: Order| OrderRow {
+impl From<Order> for OrderRow {
+    fn from(order: Order) -> Self {
+        Self {
             state: order.state().as_str_name().to_owned(),
             create_time: order.create_time.map(|time| time.to_string()).unwrap_or_default(),
             name: order.name,
@@ -42,8 +43,13 @@ impl FromIterator<Order> for Orders {
             refunded_minor: order.refunded_minor,
             currency_code: order.currency_code,
             payment_key: order.payment_key,
-        };
-        Self(orders.into_iter().map(row).collect())
+        }
+    }
+}
+
+impl FromIterator<Order> for Orders {
+    fn from_iter<I: IntoIterator<Item = Order>>(orders: I) -> Self {
+        Self(orders.into_iter().map(OrderRow::from).collect())
     }
 }
 
@@ -52,9 +58,8 @@ impl Row for OrderRow {
         &["order", "buyer", "state", " seats", " paid", " back", "currency", "time"];
 
     fn cells(&self) -> Vec<String> {
-        let name = self.name.trim_start_matches("performances/").replace("/orders/", "/");
         vec![
-            name,
+            short_order(&self.name),
             self.buyer_id.clone(),
             self.state.clone(),
             self.seats.len().to_string(),

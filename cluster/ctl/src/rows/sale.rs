@@ -55,6 +55,10 @@ impl Cancellation {
         let cancel_time = cancel_time.map(|time| time.to_string()).unwrap_or_default();
         Self { performance: short(performance), cancel_time, job }
     }
+
+    pub(crate) fn job(&self) -> &str {
+        &self.job
+    }
 }
 
 impl Shown for Cancellation {

@@ -41,6 +41,14 @@ impl Shown for ChosenSeats {
     }
 }
 
+/// The seats with these indexes, from all seats of a venue, in the order of the plan.
+pub(crate) fn pick_seats(all: &[Seat], indexes: &[u32]) -> Vec<Seat> {
+    let mut picked: Vec<Seat> =
+        indexes.iter().filter_map(|index| all.get(*index as usize)).cloned().collect();
+    picked.sort_by_key(|seat| seat.seat);
+    picked
+}
+
 /// One text for each row.
 pub(crate) fn label_seats(seats: &[Seat]) -> Vec<String> {
     let rows = seats.chunk_by(|one, next| (&one.zone, &one.row) == (&next.zone, &next.row));

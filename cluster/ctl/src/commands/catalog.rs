@@ -1,0 +1,48 @@
+//! Reads performances and venues for the commands that show them.
+
+use std::collections::HashMap;
+
+use earlybird_proto::v1::{GetPerformanceRequest, GetVenueRequest, ListPerformancesRequest, Performance};
+use jiff::tz::TimeZone;
+
+use super::pages::read_all;
+use crate::connect::Node;
+use crate::failure::Failure;
+
+/// The time zone of a venue that has none, and of venues that have several.
+pub(super) const FALLBACK_ZONE: &str = "Asia/Seoul";
+
+pub(super) async fn read_performance(on: &Node, name: &str) -> Result<Performance, Failure> {
+    let request = GetPerformanceRequest { name: name.to_owned() };
+    Ok(on.catalog().get_performance(on.quick(request)).await?.into_inner())
+}
+
+pub(super) async fn read_performances(on: &Node) -> Result<Vec<Performance>, Failure> {
+    read_all(async |page_size, page_token| {
+        let request = on.quick(ListPerformancesRequest { page_size, page_token });
+        let page =
+            on.catalog().max_decoding_message_size(usize::MAX).list_performances(request).await?.into_inner();
+        Ok((page.performances, page.next_page_token))
+    })
+    .await
+}
+
+/// The time zones of venues. Each venue is read once.
+#[derive(Default)]
+pub(super) struct VenueZones(HashMap<String, TimeZone>);
+
+impl VenueZones {
+    pub(super) async fn read(&mut self, on: &Node, venue: &str) -> Result<TimeZone, Failure> {
+        if let Some(zone) = self.0.get(venue) {
+            return Ok(zone.clone());
+        }
+        // Venues come with their drawings, which can exceed the default limit of a response.
+        let mut catalog = on.catalog().max_decoding_message_size(usize::MAX);
+        let found =
+            catalog.get_venue(on.quick(GetVenueRequest { name: venue.to_owned() })).await?.into_inner();
+        let name = if found.time_zone.is_empty() { FALLBACK_ZONE } else { &found.time_zone };
+        let zone = TimeZone::get(name).map_err(Failure::failed)?;
+        self.0.insert(venue.to_owned(), zone.clone());
+        Ok(zone)
+    }
+}

@@ -1,0 +1,101 @@
+//! `coupons`: campaigns and their coupons.
+
+use earlybird_proto::v1::campaign::Discount;
+use earlybird_proto::v1::issue_coupons_request::Audience;
+use earlybird_proto::v1::{
+    Campaign, CreateCampaignRequest, GetCampaignRequest, IssueCouponRequest, IssueCouponsRequest,
+    ListCampaignsRequest, ListCouponsRequest, MemberList,
+};
+use earlybird_text::money::parse_amount;
+use uuid::Uuid;
+
+use super::jobs::{print_when_ended, should_wait};
+use super::pages::read_first;
+use super::target::Target;
+use crate::cli::{CampaignTerms, CouponsCommand, Manner, Recipients};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::id_of;
+use crate::output::{Listing, Output};
+use crate::rows::{CampaignRow, CouponRow, JobRow};
+
+pub(super) async fn coupons(on: &Node, manner: Manner, command: CouponsCommand) -> Result<(), Failure> {
+    match command {
+        CouponsCommand::Campaigns(rows) => {
+            let rows = read_first(rows, async |page_size, page_token| {
+                let request = on.quick(ListCampaignsRequest { page_size, page_token });
+                let page = on.coupons().list_campaigns(request).await?.into_inner();
+                Ok((page.campaigns.into_iter().map(CampaignRow::from).collect(), page.next_page_token))
+            });
+            manner.output.print(&Listing::new(rows.await?, "no campaigns"))
+        }
+        CouponsCommand::List { member, rows } => {
+            let rows = read_first(rows, async |page_size, page_token| {
+                let request =
+                    on.quick(ListCouponsRequest { member_id: member.clone(), page_size, page_token });
+                let page = on.coupons().list_coupons(request).await?.into_inner();
+                Ok((page.coupons.into_iter().map(CouponRow::from).collect(), page.next_page_token))
+            });
+            manner.output.print(&Listing::new(rows.await?, "no coupons"))
+        }
+        CouponsCommand::Create(terms) => create(on, manner.output, terms).await,
+        CouponsCommand::Issue(recipients) => issue(on, manner, recipients).await,
+    }
+}
+
+async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), Failure> {
+    let currency_code = terms.currency.unwrap_or_default().to_ascii_uppercase();
+    let amount = terms.amount.map(|amount| parse_amount(&amount, &currency_code)).transpose();
+    let amount = amount.map_err(|error| Failure::usage(format!("--amount: {error}")))?;
+    let mut performances = Vec::new();
+    for typed in &terms.targets {
+        performances.extend_from_slice(Target::find(on, typed).await?.performances());
+    }
+    performances.sort_unstable();
+    performances.dedup();
+    let campaign_id = id_of(&terms.campaign);
+    let campaign = Campaign {
+        display_name: terms.name.unwrap_or_else(|| campaign_id.clone()),
+        discount: amount.map(Discount::AmountMinor).or(terms.basis_points.map(Discount::PercentBasisPoints)),
+        currency_code,
+        valid_days: terms.valid_days,
+        stock: terms.stock,
+        per_member_max: terms.per_member,
+        performances,
+        claimable: terms.claimable,
+        ..Default::default()
+    };
+    let request = CreateCampaignRequest {
+        campaign_id,
+        campaign: Some(campaign),
+        request_id: Uuid::new_v4().to_string(),
+    };
+    output.print(&CampaignRow::from(on.coupons().create_campaign(on.quick(request)).await?.into_inner()))
+}
+
+async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), Failure> {
+    let Recipients { campaign, mut members, grade, waiting, .. } = recipients;
+    let request_id = Uuid::new_v4().to_string();
+    if let [member] = members.as_slice() {
+        let request = IssueCouponRequest { campaign, member_id: member.clone(), request_id };
+        let coupon = on.coupons().issue_coupon(on.quick(request)).await?.into_inner();
+        return manner.output.print(&CouponRow::from(coupon));
+    }
+    members.sort_unstable();
+    members.dedup();
+    let (described, audience) = match grade {
+        Some(grade) => (format!("every member of the grade {grade}"), Audience::Grade(grade)),
+        None if members.is_empty() => ("every member".to_owned(), Audience::Everyone(true)),
+        None => (format!("{} members", members.len()), Audience::Members(MemberList { member_ids: members })),
+    };
+    let found = on.coupons().get_campaign(on.quick(GetCampaignRequest { name: campaign.clone() })).await?;
+    let discount = CampaignRow::from(found.into_inner()).describe_discount();
+    confirm(manner, &format!("Issue a coupon of {} ({discount} off) to {described}?", id_of(&campaign)))?;
+    let request = IssueCouponsRequest { campaign, audience: Some(audience), request_id };
+    let job = on.coupons().issue_coupons(on.quick(request)).await?.into_inner();
+    if should_wait(manner, waiting) {
+        return print_when_ended(on, manner.output, &job.name).await;
+    }
+    manner.output.print(&JobRow::from(job))
+}

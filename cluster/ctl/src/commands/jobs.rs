@@ -1,0 +1,89 @@
+//! `jobs`, and the progress of a job that another command has started.
+
+use std::time::Duration;
+
+use earlybird_proto::v1::job::State;
+use earlybird_proto::v1::{CancelJobRequest, GetJobRequest, Job, ListJobsRequest};
+use earlybird_tables::escape_controls;
+
+use super::pages::read_first;
+use crate::cli::{JobsCommand, Manner, Waiting};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::output::{Listing, Output, progress};
+use crate::rows::{JobRow, describe_progress};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+pub(super) async fn jobs(on: &Node, manner: Manner, command: JobsCommand) -> Result<(), Failure> {
+    match command {
+        JobsCommand::List(rows) => {
+            let jobs = read_first(rows, async |page_size, page_token| {
+                let page = on
+                    .jobs()
+                    .list_jobs(on.quick(ListJobsRequest { page_size, page_token }))
+                    .await?
+                    .into_inner();
+                Ok((page.jobs, page.next_page_token))
+            });
+            manner.output.print(&Listing::new(jobs.await?.into_iter().map(JobRow::from).collect(), "no jobs"))
+        }
+        JobsCommand::Show { job } => manner.output.print(&JobRow::from(read_job(on, &job).await?)),
+        JobsCommand::Wait { job } => print_when_ended(on, manner.output, &job).await,
+        JobsCommand::Cancel { job } => {
+            let found = read_job(on, &job).await?;
+            confirm(manner, &format!("Stop {job} ({})?", describe_progress(&found)))?;
+            let stopped = on.jobs().cancel_job(on.quick(CancelJobRequest { name: job })).await?;
+            manner.output.print(&JobRow::from(stopped.into_inner()))
+        }
+    }
+}
+
+/// A person at the prompt sees the progress. A script passes `--yes`, and waits only if it asks to.
+pub(super) fn should_wait(manner: Manner, waiting: Waiting) -> bool {
+    waiting.wait || !manner.yes
+}
+
+pub(super) async fn print_when_ended(on: &Node, output: Output, name: &str) -> Result<(), Failure> {
+    let job = follow(on, name).await?;
+    output.print(&JobRow::from(job.clone()))?;
+    require_success(&job)
+}
+
+/// Shows a job's progress on the error stream until it ends: as a bar in a terminal, and otherwise as lines.
+pub(super) async fn follow(on: &Node, name: &str) -> Result<Job, Failure> {
+    let bar = progress(0, "{spinner} {msg} {wide_bar} {elapsed}  (Ctrl-C leaves the job running)");
+    let mut shown = String::new();
+    loop {
+        let job = read_job(on, name).await.inspect_err(|_| bar.finish_and_clear())?;
+        let line = escape_controls(&describe_progress(&job));
+        let has_ended = !matches!(job.state(), State::Pending | State::Running);
+        if has_ended {
+            bar.finish_and_clear();
+        }
+        if (has_ended || bar.is_hidden()) && line != shown {
+            eprintln!("{name}: {line}");
+        }
+        if has_ended {
+            return Ok(job);
+        }
+        bar.set_length(job.total.unwrap_or(u64::MAX));
+        bar.set_position(job.done);
+        bar.set_message(line.clone());
+        shown = line;
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+pub(super) fn require_success(job: &Job) -> Result<(), Failure> {
+    match job.state() {
+        State::Succeeded => Ok(()),
+        State::Cancelled => Err(Failure::failed(format!("{} was stopped", job.name))),
+        _ => Err(Failure::failed(format!("{} failed: {}", job.name, job.error))),
+    }
+}
+
+async fn read_job(on: &Node, name: &str) -> Result<Job, Failure> {
+    Ok(on.jobs().get_job(on.quick(GetJobRequest { name: name.to_owned() })).await?.into_inner())
+}

@@ -1,0 +1,65 @@
+//! `orders`: lists and searches orders.
+
+use std::collections::HashMap;
+
+use earlybird_proto::v1::ListOrdersRequest;
+
+use super::catalog::{VenueZones, read_performance};
+use super::pages::read_first;
+use super::report::read_bounds;
+use super::seats::read_seats;
+use super::target::Target;
+use crate::cli::OrderFilter;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::performance_of_order;
+use crate::output::{Listing, Output};
+use crate::rows::LabelledOrder;
+
+pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Result<(), Failure> {
+    let target = match &filter.target {
+        Some(typed) => Some(Target::find(on, typed).await?),
+        None => None,
+    };
+    let performances = target.as_ref().map(Target::performances).unwrap_or_default();
+    let (from_time, to_time) = read_bounds(on, &filter.period, performances).await?.unzip();
+    let mut request = ListOrdersRequest {
+        parent: "performances/-".to_owned(),
+        buyer_id: filter.buyer.unwrap_or_default(),
+        reference: filter.reference.unwrap_or_default(),
+        text: filter.search.unwrap_or_default(),
+        states: filter.states,
+        oldest_first: filter.oldest_first,
+        from_time,
+        to_time,
+        ..Default::default()
+    };
+    match target {
+        Some(Target::Performance(name)) => request.parent = name,
+        Some(Target::Show { name, .. }) => request.show = name,
+        None => {}
+    }
+    let mut orders = read_first(filter.rows, async |page_size, page_token| {
+        let request = on.quick(ListOrdersRequest { page_size, page_token, ..request.clone() });
+        let page = on.orders().max_decoding_message_size(usize::MAX).list_orders(request).await?.into_inner();
+        Ok((page.orders, page.next_page_token))
+    })
+    .await?;
+    // A node of an older release ignores the filter.
+    orders.retain(|order| request.reference.is_empty() || order.reference == request.reference);
+
+    let (mut venues, mut seats, mut zones) = (HashMap::new(), HashMap::new(), VenueZones::default());
+    let mut rows = Vec::new();
+    for order in orders {
+        let performance = performance_of_order(&order.name);
+        if !venues.contains_key(performance) {
+            venues.insert(performance.to_owned(), read_performance(on, performance).await?.venue);
+        }
+        let venue = &venues[performance];
+        if !seats.contains_key(venue) {
+            seats.insert(venue.clone(), read_seats(on, venue.clone()).await?);
+        }
+        rows.push(LabelledOrder::new(order, &seats[venue], &zones.read(on, venue).await?));
+    }
+    output.print(&Listing::new(rows, "no orders"))
+}

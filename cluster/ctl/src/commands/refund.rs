@@ -1,0 +1,143 @@
+//! `refund`: quotes a refund, asks for confirmation and makes it.
+
+use earlybird_proto::v1::refund::State;
+use earlybird_proto::v1::{
+    GetOrderRequest, Order, QuoteRefundRequest, QuoteRefundResponse, RefundAccount, RefundOrderRequest, Seat,
+};
+use earlybird_text::money::parse_amount;
+use earlybird_text::names::{Matching, comparison_key};
+use uuid::Uuid;
+
+use super::catalog::read_performance;
+use super::seats::read_seats;
+use crate::cli::{Manner, RefundTerms};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::performance_of_order;
+use crate::output::Shown as _;
+use crate::rows::{RefundSummary, pick_seats};
+
+pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Result<(), Failure> {
+    let venue = read_performance(on, performance_of_order(&terms.order)).await?.venue;
+    let order =
+        on.orders().get_order(on.quick(GetOrderRequest { name: terms.order.clone() })).await?.into_inner();
+    let seats = read_seats(on, venue).await?;
+    let request = write_request(&terms, &order, &seats)?;
+    let quote = read_quote(on, &order, &request).await?;
+    let summary = RefundSummary::quoted(&order, &quote, &seats);
+    let moves_money = !terms.paid_outside && !terms.paid_by_provider;
+    if terms.dry_run {
+        return manner.output.print(&summary);
+    }
+    if quote.refund_account_required && moves_money && request.refund_account.is_none() {
+        return Err(Failure::failed(
+            "this order was paid by bank transfer: give --bank, --account and --holder",
+        ));
+    }
+    let question = if moves_money { "Refund it?" } else { "Record it as already paid back?" };
+    confirm(manner, &format!("{}\n{question}", summary.text()))?;
+    let order = on.orders().refund_order(on.patient(request)).await?.into_inner();
+    manner.output.print(&RefundSummary::made(&order, &seats))
+}
+
+fn write_request(terms: &RefundTerms, order: &Order, seats: &[Seat]) -> Result<RefundOrderRequest, Failure> {
+    let left = pick_seats(seats, &order.seats_left);
+    let mut chosen =
+        terms.seats.iter().map(|label| find_seat(label, &left)).collect::<Result<Vec<_>, _>>()?;
+    chosen.sort_unstable();
+    chosen.dedup();
+    let fee = terms.fee.as_ref().map(|fee| parse_amount(fee, &order.currency_code)).transpose();
+    let refund_account = terms.bank.clone().map(|bank_code| RefundAccount {
+        bank_code,
+        account_number: terms.account.clone().unwrap_or_default(),
+        holder_name: terms.holder.clone().unwrap_or_default(),
+    });
+    Ok(RefundOrderRequest {
+        name: order.name.clone(),
+        buyer_id: if terms.apply_policy { order.buyer_id.clone() } else { String::new() },
+        seats: chosen,
+        reason: terms.reason.clone(),
+        request_id: Uuid::new_v4().to_string(),
+        fee_minor: fee.map_err(|error| Failure::usage(format!("--fee: {error}")))?,
+        refund_account,
+        paid_outside: terms.paid_outside,
+        paid_by_provider: terms.paid_by_provider,
+    })
+}
+
+async fn read_quote(
+    on: &Node,
+    order: &Order,
+    request: &RefundOrderRequest,
+) -> Result<QuoteRefundResponse, Failure> {
+    // A refund that waits for an account has its amounts already.
+    let waiting = order.refunds.last().filter(|refund| refund.state() == State::AwaitingAccount);
+    if let Some(refund) = waiting.filter(|_| request.seats.is_empty() && request.fee_minor.is_none()) {
+        return Ok(QuoteRefundResponse {
+            seats: refund.seats.clone(),
+            paid_minor: refund.amount_minor + refund.fee_minor,
+            fee_minor: refund.fee_minor,
+            amount_minor: refund.amount_minor,
+            currency_code: order.currency_code.clone(),
+            refund_account_required: true,
+        });
+    }
+    let RefundOrderRequest { name, buyer_id, seats, fee_minor, .. } = request.clone();
+    let request = QuoteRefundRequest { name, buyer_id, seats, fee_minor };
+    Ok(on.orders().quote_refund(on.quick(request)).await?.into_inner())
+}
+
+/// The one seat among `left` that has this label.
+fn find_seat(label: &str, left: &[Seat]) -> Result<u32, Failure> {
+    let key = comparison_key(label, Matching::Name);
+    let has_label = |Seat { zone, row, number, .. }: &&Seat| {
+        let labels = [
+            format!("{zone}/{row}/{number}"),
+            format!("{zone}, row {row}, seat {number}"),
+            format!("{row}/{number}"),
+            number.clone(),
+        ];
+        labels.iter().any(|label| comparison_key(label, Matching::Name) == key)
+    };
+    let name_all = |seats: &[&Seat]| {
+        let labels = seats.iter().map(|Seat { zone, row, number, .. }| format!("{zone}/{row}/{number}"));
+        labels.collect::<Vec<_>>().join(", ")
+    };
+    match left.iter().filter(has_label).collect::<Vec<_>>().as_slice() {
+        [seat] => Ok(seat.seat),
+        [] if left.is_empty() => Err(Failure::failed("the order has no seats left to refund")),
+        [] => Err(Failure::failed(format!(
+            "the order has no seat {label} to refund; it has {}",
+            name_all(&left.iter().collect::<Vec<_>>())
+        ))),
+        several => {
+            Err(Failure::failed(format!("--seat {label} matches several seats: {}", name_all(several))))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_must_match_exactly_one_seat_of_the_order() {
+        let left = [(4, "Stalls", "A", "3"), (5, "Stalls", "A", "4"), (30, "Circle", "A", "3")].map(
+            |(seat, zone, row, number)| Seat {
+                seat,
+                zone: zone.into(),
+                row: row.into(),
+                number: number.into(),
+                ..Default::default()
+            },
+        );
+        for (label, seat) in [("circle/a/3", 30), ("Stalls, row A, seat 3", 4), ("A/4", 5), ("4", 5)] {
+            assert_eq!(find_seat(label, &left), Ok(seat), "{label}");
+        }
+        let several = "--seat A/3 matches several seats: Stalls/A/3, Circle/A/3";
+        assert_eq!(find_seat("A/3", &left), Err(Failure::failed(several)));
+        let none = "the order has no seat B/3 to refund; it has Stalls/A/3, Stalls/A/4, Circle/A/3";
+        assert_eq!(find_seat("B/3", &left), Err(Failure::failed(none)));
+    }
+}

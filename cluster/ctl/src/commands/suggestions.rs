@@ -1,0 +1,80 @@
+//! Adds a suggestion to the error about a performance, show, campaign or node that does not exist.
+
+use earlybird_proto::Reason;
+use earlybird_proto::v1::{GetClusterRequest, ListCampaignsRequest, SearchShowsRequest};
+use prost_types::Timestamp;
+
+use super::catalog::read_performances;
+use super::pages::read_all;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::spelling::suggest;
+
+/// `typed` has the names on the command line, such as `nodes/a`. A name without a collection is a performance or a show.
+pub(super) async fn add_suggestion(on: &Node, typed: &[String], failure: Failure) -> Failure {
+    let Failure::NotFound(reason, text) = &failure else { return failure };
+    let collections: &[&str] = match reason {
+        Reason::PerformanceNotFound | Reason::ShowNotFound => &["performances", "shows"],
+        Reason::CampaignNotFound => &["campaigns"],
+        Reason::NodeNotFound => &["nodes"],
+        _ => &[],
+    };
+    let mut known = Vec::new();
+    for collection in collections {
+        // Without the list, the error is still correct.
+        let ids = read_ids(on, collection).await.unwrap_or_default();
+        known.extend(ids.into_iter().map(|id| (*collection, id)));
+    }
+    let suggestion = typed.iter().find_map(|name| {
+        let mut parts = name.split('/');
+        let (collection, id) = match (parts.next()?, parts.next()) {
+            (collection, Some(id)) => (Some(collection), id),
+            (id, None) => (None, id),
+        };
+        let fits = |known: &str| collection.map_or(collections.contains(&"shows"), |typed| typed == known);
+        let ids = known.iter().filter(|(collection, _)| fits(collection)).map(|(_, id)| id.as_str());
+        if ids.clone().any(|known| known == id) {
+            return None;
+        }
+        if collection == Some("performances") && known.contains(&("shows", id.to_owned())) {
+            return Some(format!("{id} is a show, and `earlybirdctl list {id}` lists its performances"));
+        }
+        suggest(id, ids)
+    });
+    match suggestion {
+        Some(suggestion) => Failure::NotFound(*reason, format!("{text}; {suggestion}")),
+        None => failure,
+    }
+}
+
+async fn read_ids(on: &Node, collection: &str) -> Result<Vec<String>, Failure> {
+    let names: Vec<String> = match collection {
+        "performances" => read_performances(on).await?.into_iter().map(|found| found.name).collect(),
+        // A search without a period omits past shows, and one with a period omits those without a date.
+        "shows" => {
+            [search_shows(on, None).await?, search_shows(on, Some(Timestamp::default())).await?].concat()
+        }
+        "campaigns" => {
+            read_all(async |page_size, page_token| {
+                let request = on.quick(ListCampaignsRequest { page_size, page_token });
+                let page = on.coupons().list_campaigns(request).await?.into_inner();
+                Ok((page.campaigns.into_iter().map(|found| found.name).collect(), page.next_page_token))
+            })
+            .await?
+        }
+        _ => {
+            let cluster = on.cluster().get_cluster(on.quick(GetClusterRequest {})).await?.into_inner();
+            cluster.nodes.into_iter().map(|node| node.name).collect()
+        }
+    };
+    Ok(names.iter().filter_map(|name| Some(name.split_once('/')?.1.to_owned())).collect())
+}
+
+async fn search_shows(on: &Node, from_time: Option<Timestamp>) -> Result<Vec<String>, Failure> {
+    read_all(async |_, page_token| {
+        let request = SearchShowsRequest { from_time, page_size: 100, page_token, ..Default::default() };
+        let page = on.shows().search_shows(on.quick(request)).await?.into_inner();
+        Ok((page.shows.into_iter().map(|show| show.name).collect(), page.next_page_token))
+    })
+    .await
+}

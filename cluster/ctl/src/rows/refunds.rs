@@ -1,0 +1,83 @@
+//! A refund, as quoted or as made.
+
+use earlybird_proto::v1::refund::State;
+use earlybird_proto::v1::{Order, QuoteRefundResponse, Seat};
+use earlybird_tables::escape_controls;
+use earlybird_text::money::format_amount;
+use serde::Serialize;
+
+use super::seats::{label_seats, pick_seats};
+use crate::names::short_order;
+use crate::output::Shown;
+
+#[derive(Debug, Serialize)]
+pub(crate) struct RefundSummary {
+    order: String,
+    buyer_id: String,
+    /// `QUOTED`, or the refund's state in the API.
+    state: &'static str,
+    seats: Vec<u32>,
+    labels: Vec<String>,
+    paid_minor: i64,
+    fee_minor: i64,
+    amount_minor: i64,
+    currency_code: String,
+    #[serde(skip)]
+    outcome: String,
+}
+
+impl RefundSummary {
+    /// `seats` are all seats of the venue.
+    pub(crate) fn quoted(order: &Order, quote: &QuoteRefundResponse, seats: &[Seat]) -> Self {
+        Self {
+            order: order.name.clone(),
+            buyer_id: order.buyer_id.clone(),
+            state: "QUOTED",
+            seats: quote.seats.clone(),
+            labels: label_seats(&pick_seats(seats, &quote.seats)),
+            paid_minor: quote.paid_minor,
+            fee_minor: quote.fee_minor,
+            amount_minor: quote.amount_minor,
+            currency_code: order.currency_code.clone(),
+            outcome: String::new(),
+        }
+    }
+
+    /// The latest refund of the order.
+    pub(crate) fn made(order: &Order, seats: &[Seat]) -> Self {
+        let refund = order.refunds.last().cloned().unwrap_or_default();
+        let state = refund.state();
+        let outcome = match state {
+            State::Completed => "The refund is complete.".to_owned(),
+            State::Failed => format!("The provider refused the refund: {}", refund.failure),
+            State::AwaitingAccount => "The refund waits for an account: give --bank, --account and --holder.".to_owned(),
+            _ if order.settle_deadline.is_some() => {
+                "The refund is pending: your shop took this payment, so it must pay back and call SettleRefund.".to_owned()
+            }
+            _ => "The refund is pending: the node retries until the provider answers.".to_owned(),
+        };
+        let amounts = QuoteRefundResponse {
+            seats: refund.seats,
+            paid_minor: refund.amount_minor + refund.fee_minor,
+            fee_minor: refund.fee_minor,
+            amount_minor: refund.amount_minor,
+            ..Default::default()
+        };
+        Self { state: state.as_str_name(), outcome, ..Self::quoted(order, &amounts, seats) }
+    }
+}
+
+impl Shown for RefundSummary {
+    fn text(&self) -> String {
+        let money = |minor| format!("{} {}", format_amount(minor, &self.currency_code), self.currency_code);
+        let lines = [
+            format!("order   {} of {}", short_order(&self.order), self.buyer_id),
+            format!("seats   {}", self.labels.join("; ")),
+            format!("paid    {}", money(self.paid_minor)),
+            format!("fee     {}", money(self.fee_minor)),
+            format!("refund  {}", money(self.amount_minor)),
+            self.outcome.clone(),
+        ];
+        lines.map(|line| escape_controls(&line)).join("\n").trim_end().to_owned()
+    }
+}
