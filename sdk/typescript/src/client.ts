@@ -1,0 +1,64 @@
+import { Caller, type ClientOptions } from "./caller.js";
+import { Admin } from "./generated/earlybird/v1/admin_pb.js";
+import { Browsers } from "./generated/earlybird/v1/browsers_pb.js";
+import { Catalog } from "./generated/earlybird/v1/catalog_pb.js";
+import { Changes } from "./generated/earlybird/v1/changes_pb.js";
+import { Cluster } from "./generated/earlybird/v1/cluster_pb.js";
+import { Coupons } from "./generated/earlybird/v1/coupons_pb.js";
+import { Jobs } from "./generated/earlybird/v1/jobs_pb.js";
+import { Members } from "./generated/earlybird/v1/members_pb.js";
+import { Orders } from "./generated/earlybird/v1/orders_pb.js";
+import { Payments } from "./generated/earlybird/v1/payments_pb.js";
+import { Seating } from "./generated/earlybird/v1/seating_pb.js";
+import { Shows } from "./generated/earlybird/v1/shows_pb.js";
+import { Waitlist } from "./generated/earlybird/v1/waitlist_pb.js";
+import { Webhooks } from "./generated/earlybird/v1/webhooks_pb.js";
+import { createService, type ServiceClient } from "./service.js";
+import { createSession, type Session } from "./session.js";
+
+/** A client with one property for each service of the API. Create one, and share it within the process. */
+export class Earlybird {
+  readonly admin: ServiceClient<typeof Admin>;
+  readonly browsers: ServiceClient<typeof Browsers>;
+  readonly catalog: ServiceClient<typeof Catalog>;
+  readonly changes: ServiceClient<typeof Changes>;
+  readonly cluster: ServiceClient<typeof Cluster>;
+  readonly coupons: ServiceClient<typeof Coupons>;
+  readonly jobs: ServiceClient<typeof Jobs>;
+  readonly members: ServiceClient<typeof Members>;
+  readonly orders: ServiceClient<typeof Orders>;
+  readonly payments: ServiceClient<typeof Payments>;
+  readonly seating: ServiceClient<typeof Seating>;
+  readonly shows: ServiceClient<typeof Shows>;
+  readonly waitlist: ServiceClient<typeof Waitlist>;
+  readonly webhooks: ServiceClient<typeof Webhooks>;
+  /** Holds, payments, refunds and waitlist commands over one shared stream, which is faster than unary calls. */
+  readonly session: Session;
+  readonly #caller: Caller;
+
+  /** `endpoints` are the URLs of gRPC ports in one cluster, such as `http://127.0.0.1:50051`. The first call connects. */
+  constructor(endpoints: string | readonly string[], options: ClientOptions = {}) {
+    const caller = new Caller([endpoints].flat(), options);
+    this.#caller = caller;
+    this.admin = createService(Admin, caller);
+    this.browsers = createService(Browsers, caller);
+    this.catalog = createService(Catalog, caller);
+    this.changes = createService(Changes, caller);
+    this.cluster = createService(Cluster, caller);
+    this.coupons = createService(Coupons, caller);
+    this.jobs = createService(Jobs, caller);
+    this.members = createService(Members, caller);
+    this.orders = createService(Orders, caller);
+    this.payments = createService(Payments, caller);
+    this.seating = createService(Seating, caller);
+    this.shows = createService(Shows, caller);
+    this.waitlist = createService(Waitlist, caller);
+    this.webhooks = createService(Webhooks, caller);
+    this.session = createSession(caller);
+  }
+
+  /** Closes the connections. Running calls and streams fail with the code `Canceled`. */
+  close(): void {
+    this.#caller.close();
+  }
+}

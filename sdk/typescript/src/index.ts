@@ -1,0 +1,42 @@
+export { create, fromJson, toJson } from "@bufbuild/protobuf";
+export { durationFromMs, durationMs, timestampDate, timestampFromDate } from "@bufbuild/protobuf/wkt";
+export { Code } from "@connectrpc/connect";
+export type { CallOptions, ClientOptions } from "./caller.js";
+export { Earlybird } from "./client.js";
+export type { TlsOptions } from "./endpoints.js";
+export {
+  AmountMismatch,
+  EarlybirdError,
+  HoldExpired,
+  HoldNotFound,
+  LimitReached,
+  NotEnoughSeats,
+  PaymentDeclined,
+  PaymentInProgress,
+  PaymentUnknown,
+  PresaleOnly,
+  type ReasonName,
+  RefundFailed,
+  SaleNotOpen,
+  SalePaused,
+  SeatGivenBack,
+  SeatTaken,
+} from "./errors.js";
+export * from "./generated/earlybird/v1/admin_pb.js";
+export * from "./generated/earlybird/v1/browsers_pb.js";
+export * from "./generated/earlybird/v1/catalog_pb.js";
+export * from "./generated/earlybird/v1/changes_pb.js";
+export * from "./generated/earlybird/v1/cluster_pb.js";
+export * from "./generated/earlybird/v1/coupons_pb.js";
+export * from "./generated/earlybird/v1/jobs_pb.js";
+export * from "./generated/earlybird/v1/members_pb.js";
+export * from "./generated/earlybird/v1/orders_pb.js";
+export * from "./generated/earlybird/v1/payments_pb.js";
+export * from "./generated/earlybird/v1/seating_pb.js";
+export * from "./generated/earlybird/v1/shows_pb.js";
+export * from "./generated/earlybird/v1/waitlist_pb.js";
+export * from "./generated/earlybird/v1/webhooks_pb.js";
+export type { Items, ServiceClient } from "./service.js";
+export type { Session } from "./session.js";
+export type { TokenSource } from "./tokens.js";
+export { verifyWebhook, type WebhookEvent, WebhookVerificationError } from "./webhooks.js";

@@ -1,0 +1,50 @@
+// The rules of docs/api/errors-and-retries.md.
+
+import { type DescMethod, getOption } from "@bufbuild/protobuf";
+import { Code } from "@connectrpc/connect";
+import type { EarlybirdError, ReasonName } from "./errors.js";
+import { rules } from "./generated/earlybird/v1/options_pb.js";
+import { Reason } from "./generated/earlybird/v1/reason_pb.js";
+
+/**
+ * - `final`: a retry would fail in the same way.
+ * - `unchanged`: the attempt had no effect, so every method can be retried.
+ * - `unknown`: the attempt may have had an effect, so only an idempotent method can be retried.
+ */
+export type Outcome = "final" | "unchanged" | "unknown";
+
+const OUTCOMES: Partial<Record<ReasonName, Outcome>> = {
+  NOT_OWNER: "unchanged",
+  DRAINING: "unchanged",
+  DEADLINE_EXCEEDED: "unchanged",
+  OVERLOADED: "unchanged",
+  OWNER_LOST: "unknown",
+  OWNER_SILENT: "unknown",
+  STORE_UNAVAILABLE: "unknown",
+  SHARD_RESTARTED: "unknown",
+  PAYMENT_UNKNOWN: "unknown",
+};
+const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_TLS_|^UNABLE_TO_/;
+const BACKOFF_MIN_MS = 50;
+const BACKOFF_MAX_MS = 2_000;
+
+export function classify(error: EarlybirdError): Outcome {
+  if (error.reason && error.reason in Reason) return OUTCOMES[error.reason] ?? "final";
+  for (let cause = error.cause; cause instanceof Error; cause = cause.cause) {
+    // A host name with several addresses fails with one error for each.
+    const { code, syscall }: NodeJS.ErrnoException = cause instanceof AggregateError ? cause.errors[0] : cause;
+    if (TLS_FAILURE.test(String(code))) return "final";
+    if (syscall === "connect" || syscall === "getaddrinfo") return "unchanged";
+  }
+  return error.code === Code.Unavailable || error.code === Code.DeadlineExceeded ? "unknown" : "final";
+}
+
+export const isReadOnly = (method: DescMethod): boolean => getOption(method, rules).readOnly;
+
+export const hasRequestId = (method: DescMethod): boolean => "requestId" in method.input.field;
+
+/** The pause after a number of failed attempts: the node's delay, or else exponential backoff. Both have jitter. */
+export function chooseDelayMs(error: EarlybirdError, failures: number): number {
+  if (error.retryDelayMs > 0) return error.retryDelayMs + Math.random() * BACKOFF_MIN_MS;
+  return Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** (failures - 1)) * (0.5 + Math.random() / 2);
+}

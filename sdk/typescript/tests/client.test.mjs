@@ -1,0 +1,175 @@
+// Retries, sessions and streams, beyond the scenarios that both SDKs share.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { readdir, readFile } from "node:fs/promises";
+import { createServer } from "node:http2";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { ConnectError, createClient } from "@connectrpc/connect";
+import { connectNodeAdapter, createGrpcTransport } from "@connectrpc/connect-node";
+import { Code, Earlybird, Members, Order_State, PaymentDeclined, PaymentUnknown, Seating } from "@earlybird/sdk";
+import { openNode, PRICE, ROOT, range } from "./node.mjs";
+
+let node;
+let client;
+before(async () => {
+  node = await openNode();
+  client = node.client;
+});
+after(() => node?.close());
+
+/** Serves routes in place of a node, for failures that a real one cannot be made to show on demand. */
+async function serve(t, routes) {
+  const server = createServer(connectNodeAdapter({ routes })).listen(0, "127.0.0.1");
+  server.on("session", session => t.after(() => session.destroy()));
+  t.after(() => server.close());
+  await once(server, "listening");
+  return { server, url: `http://127.0.0.1:${server.address().port}` };
+}
+
+async function findClosedUrl(t) {
+  const { server, url } = await serve(t, () => {});
+  await once(server.close(), "close");
+  return url;
+}
+
+test("every method of the API is reachable", async () => {
+  const folder = join(ROOT, "proto/earlybird/v1");
+  const lower = name => name[0].toLowerCase() + name.slice(1);
+  let count = 0;
+  for (const file of await readdir(folder)) {
+    let service;
+    for (const [, kind, name] of (await readFile(join(folder, file), "utf8")).matchAll(/^\s*(service|rpc) (\w+)/gm)) {
+      if (kind === "service") service = lower(name);
+      else assert.equal(typeof client[service]?.[lower(name)], "function", `${service}.${name}`);
+      count++;
+    }
+  }
+  assert.ok(count > 80);
+});
+
+test("a request id of the caller is kept, and a reused request object gets a new one", async () => {
+  const request = { performance: await node.sell("ids"), buyerId: "ann", count: 1 };
+  const own = { ...request, requestId: randomUUID() };
+  assert.equal((await client.seating.holdBestAvailable(own)).name, (await client.session.holdBestAvailable(own)).name);
+  assert.notEqual((await client.seating.holdBestAvailable(request)).name, (await client.seating.holdBestAvailable(request)).name);
+});
+
+test("calls move to the next endpoint, also those without a request id", async t => {
+  const performance = await node.sell("endpoints");
+  const endpoints = [await findClosedUrl(t), node.url];
+  await new Earlybird(endpoints).members.deleteMember({ name: "members/ann" });
+  assert.deepEqual((await new Earlybird(endpoints).session.holdSeats({ performance, buyerId: "ann", seats: [1] })).seats, [1]);
+});
+
+test("an unreachable node is named, and the outcome is known", async t => {
+  const url = await findClosedUrl(t);
+  const away = new Earlybird(url, { timeoutMs: 1000 });
+  const expected = { code: Code.Unavailable, message: new RegExp(url), outcomeUnknown: false };
+  await assert.rejects(away.seating.holdSeats({}), expected);
+  await assert.rejects(away.changes.readChanges({ follow: true }).next(), expected);
+});
+
+test("a change without a request id is not repeated after an unknown outcome", async t => {
+  let calls = 0;
+  const { url } = await serve(t, router =>
+    router.rpc(Members.method.deleteMember, () => {
+      if (++calls <= 2) throw new ConnectError("lost", Code.Unavailable);
+      return {};
+    }),
+  );
+  const { members } = new Earlybird(url);
+  await assert.rejects(members.deleteMember({ name: "members/ann" }), { outcomeUnknown: true });
+  assert.equal(calls, 1);
+  await members.deleteMember({ name: "members/ann" }, { idempotent: true });
+  assert.equal(calls, 3);
+});
+
+test("a node without BatchSession gets the commands by Session", async t => {
+  const performance = await node.sell("fallback");
+  const real = createClient(Seating, createGrpcTransport({ baseUrl: node.url }));
+  const { url } = await serve(t, router => router.service(Seating, { session: commands => real.session(commands) }));
+  const old = new Earlybird(url);
+  t.after(() => old.close());
+  const holds = await Promise.all(range(20).map(seat => old.session.holdSeats({ performance, buyerId: `b${seat}`, seats: [seat] })));
+  assert.deepEqual(holds.flatMap(hold => hold.seats), range(20));
+});
+
+test("a bad command fails alone, and large commands are split over messages", async () => {
+  const performance = await node.sell("bad");
+  node.retries.length = 0;
+  const hold = seats => client.session.holdSeats({ performance, buyerId: "ann", seats }).then(({ seats }) => seats, error => error.code);
+  const results = await Promise.all([[-1], range(50_000), range(20_000), range(20_000), [3]].map(hold));
+  assert.deepEqual(results, [...Array(4).fill(Code.InvalidArgument), [3]]);
+  await assert.rejects(client.seating.holdSeats({ performance, seats: [-1] }), { code: Code.InvalidArgument, message: /seats/ });
+  assert.deepEqual(node.retries, []);
+});
+
+test("a session pays with a coupon", async () => {
+  const performance = await node.sell("coupon");
+  const campaign = { displayName: "Half", discount: { case: "percentBasisPoints", value: 5000 }, currencyCode: "KRW", perMemberMax: 1, validDays: 1, claimable: true, stock: 5n };
+  const { name } = await client.coupons.createCampaign({ campaignId: "half", campaign });
+  const coupon = await client.coupons.claimCoupon({ campaign: name, memberId: "ann" });
+  const hold = await client.session.holdSeats({ performance, buyerId: "ann", seats: [0] });
+  const order = await client.session.payHold({ hold: hold.name, buyerId: "ann", amountMinor: PRICE / 2n, paymentKey: "half", coupon: coupon.name });
+  assert.equal(order.state, Order_State.PAID);
+});
+
+test("a declined payment is final, and an unanswered one has an unknown outcome", async () => {
+  const hold = await client.seating.holdSeats({ performance: await node.sell("declined"), buyerId: "ann", seats: [0] });
+  const pay = (paymentKey, options) => client.orders.payHold({ hold: hold.name, buyerId: "ann", amountMinor: PRICE, paymentKey }, options).catch(error => error);
+  const declined = await pay("sim.REJECT_CARD_PAYMENT.1");
+  assert.ok(declined instanceof PaymentDeclined);
+  assert.deepEqual([declined.providerReason, declined.outcomeUnknown], ["REJECT_CARD_PAYMENT", false]);
+  const unknown = await pay("sim.silent-done.1", { timeoutMs: 1000 });
+  assert.ok(unknown instanceof PaymentUnknown || unknown.code === Code.DeadlineExceeded, unknown.stack);
+  assert.ok(unknown.outcomeUnknown && unknown.requestId);
+});
+
+test("watches continue after a crash, and end when they are aborted", async () => {
+  const performance = await node.sell("watch");
+  const { name } = await client.seating.holdSeats({ performance, buyerId: "ann", seats: [0, 1] });
+  await client.session.joinWaitlist({ performance, buyerId: "bob", seat: 0 });
+  await client.session.releaseHold({ name, buyerId: "ann" });
+  const second = await client.seating.holdSeats({ performance, buyerId: "cem", seats: [2] });
+  await client.session.joinWaitlist({ performance, buyerId: "bob", seat: 2 });
+  const controller = new AbortController();
+  const offers = client.waitlist.watchOffers({ performance, buyerId: "bob" }, { signal: controller.signal });
+  const maps = client.seating.watchSeatMap({ performance });
+  assert.equal((await offers.next()).value.news.value.seat, 0);
+  const before = (await maps.next()).value.update.value;
+  assert.equal(JSON.parse(JSON.stringify(before)).generation, String(before.generation));
+
+  await node.crash();
+  await client.session.releaseHold({ name: second.name, buyerId: "cem" });
+  assert.equal((await offers.next()).value.news.value.seat, 2);
+  for await (const { update } of maps) if (update.case === "snapshot" && update.value.generation !== before.generation) break;
+  const waiting = offers.next();
+  controller.abort();
+  await assert.rejects(waiting, { code: Code.Canceled });
+});
+
+test("a stream in both directions imports members", async () => {
+  async function* members() {
+    yield { members: [{ name: "members/zoe", grade: "vip" }] };
+  }
+  for await (const reply of client.members.importMembers(members())) assert.ok(JSON.stringify(reply));
+  assert.equal((await client.members.getMember({ name: "members/zoe" })).grade, "vip");
+});
+
+test("closing the client ends its streams and refuses new calls", async () => {
+  const own = new Earlybird(node.url);
+  const maps = own.seating.watchSeatMap({ performance: await node.sell("closed") });
+  await maps.next();
+  own.close();
+  await assert.rejects(maps.next(), { code: Code.Canceled, message: "the client is closed" });
+  await assert.rejects(own.session.holdSeats({}), { code: Code.Canceled });
+});
+
+test("an endpoint that is no URL is refused", () => {
+  assert.throws(() => new Earlybird("127.0.0.1:50051"), /must be a URL/);
+  assert.throws(() => new Earlybird([]), /at least one/);
+  assert.throws(() => new Earlybird(node.url, { tls: {} }), /https/);
+});
