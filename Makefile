@@ -82,7 +82,7 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 
 .PHONY: test
-test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web ## Everything that must pass before a change lands
+test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web test-sdk-typescript ## Everything that must pass before a change lands
 
 # What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
 # then the features of all crates are those of the tests, and no other crate is built twice.
@@ -113,6 +113,16 @@ test-web: ## Seat map, shop, console and demo in a browser, against the programs
 test-packages: ## Pack the programs that test-rust has built, and use both packages outside the checkout
 	@scripts/ensure-dpkg.sh
 	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" scripts/in-memory.sh $(PYTHON) -m unittest discover -v -s packaging/tests
+
+.PHONY: sdk-typescript
+sdk-typescript: ## Pack the TypeScript SDK into target/packages/
+	PATH="$$(scripts/ensure-node.sh):$$PATH"; mkdir -p "$(TARGET)/packages"; packages=$$(cd "$(TARGET)/packages" && pwd); \
+	cd sdk/typescript && npm ci --silent && npm pack --silent --pack-destination "$$packages"
+
+.PHONY: test-sdk-typescript
+test-sdk-typescript: ## The TypeScript SDK against a real node, with the programs that test-rust has built
+	PATH="$$(scripts/ensure-node.sh):$$PATH"; export PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}"; \
+	cd sdk/typescript && npm ci --silent && npm run --silent build && ../../scripts/in-memory.sh npm test
 
 # SOAK_SEEDS are the seeds of chance, each for SOAK_ROUNDS on-sales: make soak SOAK_SEEDS="7 8" SOAK_ROUNDS=3
 SOAK_SEEDS ?= 1 2 3 4 5 6 7 8

@@ -1,4 +1,4 @@
-# Generates api: all of the API, for the console, the shop's backend and tests.
+# Generates api: all of the API, for the console and tests.
 version: v2
 clean: true
 inputs:

@@ -10,6 +10,7 @@ from pathlib import Path
 from checks.files import ROOT, find_checked, is_test, read_exempt
 
 WEB = Path("node/web")
+SDK_SOURCE = Path("sdk/typescript/src")
 # One finding of tsc: a line, and the indented lines that explain it.
 TSC_FINDING = re.compile(r"^\S.*\n?(?:^ .*\n?)*", re.MULTILINE)
 
@@ -23,6 +24,7 @@ def check_javascript() -> bool:
     """Biome on source and tests, and tsc on source."""
     files = find_checked("javascript")
     linted = not files or run("biome", "lint", "--error-on-warnings", *files)
+    # This also builds the SDK, which runs tsc on it with its own strict tsconfig.json.
     if not run("npm", "run", "--silent", "generate", folder=ROOT / WEB):
         return False
     # Exempt files may not form a cycle either.
@@ -30,7 +32,7 @@ def check_javascript() -> bool:
     # tsconfig.json covers all TypeScript in src/, exempt or not, and keeps the API of Node.js out of it.
     browser_typed = run("tsc", "--project", WEB)
     others = [path for path in files if not (path.is_relative_to(WEB / "src") and path.suffix == ".ts")]
-    sources = [path for path in others if not is_test(path)]
+    sources = [path for path in others if not is_test(path) and not path.is_relative_to(SDK_SOURCE)]
     others_typed = not sources or check_javascript_types(sources)
     return linted and acyclic and browser_typed and others_typed
 

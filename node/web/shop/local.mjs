@@ -3,14 +3,11 @@
 //   node shop/local.mjs [seating plan]...
 
 import { spawn } from "node:child_process";
-import { randomUUID } from "node:crypto";
 import { mkdir, readFile, rm } from "node:fs/promises";
 import { basename, extname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { fromJson } from "@bufbuild/protobuf";
-import { RefundPolicySchema } from "../api/earlybird/v1/catalog_pb.js";
-import { connect, reasonOf } from "./api.mjs";
+import { Earlybird, fromJson, RefundPolicySchema } from "@earlybird/sdk";
 import { openShop } from "./server.mjs";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -58,8 +55,8 @@ const nameVenue = plan => basename(plan, extname(plan)).toLowerCase().replace(/[
 /** Imports a venue, if it is not there, and opens the sale of a performance in it. The first category is the dearest. `settings` may depend on the prices. */
 export async function sell({ catalog }, plan, performanceId, displayName, settings = {}) {
   const venueId = nameVenue(plan);
-  const venue = await catalog.importVenue({ venueId, seatingPlan: await readFile(plan), requestId: randomUUID() })
-    .catch(error => (reasonOf(error) === "VENUE_EXISTS" ? catalog.getVenue({ name: `venues/${venueId}` }) : Promise.reject(error)));
+  const venue = await catalog.importVenue({ venueId, seatingPlan: await readFile(plan) })
+    .catch(error => (error.reason === "VENUE_EXISTS" ? catalog.getVenue({ name: `venues/${venueId}` }) : Promise.reject(error)));
   const prices = venue.categories.map((category, index) => ({ category, amountMinor: BigInt(Math.round(198 * 0.8 ** index) * 1000) }));
   const performance = {
     displayName, venue: venue.name, currencyCode: "KRW", startTime: eveningIn(90),
@@ -67,12 +64,12 @@ export async function sell({ catalog }, plan, performanceId, displayName, settin
     phases: [{ kind: 2, openTime: secondsFromNow(-60), closeTime: eveningIn(89), waitlistOpen: true }],
     ...(typeof settings === "function" ? await settings(prices) : settings),
   };
-  return (await catalog.createPerformance({ performanceId, performance, requestId: randomUUID() })).name;
+  return (await catalog.createPerformance({ performanceId, performance })).name;
 }
 
 /** A campaign of which each buyer may take a coupon. */
 export const giveCoupons = ({ coupons }) => coupons.createCampaign({
-  campaignId: "welcome", requestId: randomUUID(),
+  campaignId: "welcome",
   campaign: { displayName: "Welcome: 10% off", discount: { case: "percentBasisPoints", value: 1000 }, currencyCode: "KRW", perMemberMax: 1, validDays: 30, claimable: true, stock: 1000n },
 });
 
@@ -104,7 +101,7 @@ export async function openHouse({ folder, programs, port, tossClientKey, origin 
     console: `http://${node.console}`,
     webhooks: `http://${node.http}/webhooks/toss`,
     provider: provider.url,
-    api: connect(`http://${node.grpc}`),
+    api: new Earlybird(`http://${node.grpc}`),
     async close() {
       shop.close();
       await node.stop();
@@ -124,7 +121,7 @@ async function main(plans) {
     const first = await sell(house.api, arena, "first-light", "Haeun: First Light", drawnConcert);
     const second = await sell(house.api, arena, "second-light", "Haeun: First Light", async prices => ({ ...(await drawnConcert(prices)), startTime: eveningIn(91) }));
     await house.api.shows.createShow({
-      showId: "first-light", requestId: randomUUID(),
+      showId: "first-light",
       show: { title: "First Light", artist: "Haeun", genre: "Concert", runningTime: { seconds: 7_800n, nanos: 0 }, ageMin: 8, dates: [{ performance: first }, { performance: second }] },
     });
     await sell(house.api, join(ROOT, "venues/club.json"), "late-set", "Late set at the club", drawnConcert);

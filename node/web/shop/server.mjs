@@ -1,7 +1,7 @@
 // A small shop, to copy: the backend that knows who buys, and its pages. Your login belongs where `readBuyer` is.
 //
 //   browser ──── pages and forms ────► server.mjs ──► pages.mjs
-//      │                                   └──── api.mjs ────► node
+//      │                                   └──── @earlybird/sdk ────► node
 //      └── <earlybird-seat-map>, with a session that the backend has opened ──► node
 
 import { createHash, randomBytes } from "node:crypto";
@@ -9,13 +9,8 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { Code, ConnectError } from "@connectrpc/connect";
-import { SalePhase_Kind } from "../api/earlybird/v1/catalog_pb.js";
-import { Coupon_State } from "../api/earlybird/v1/coupons_pb.js";
-import { Order_State } from "../api/earlybird/v1/orders_pb.js";
-import { Hold_State } from "../api/earlybird/v1/seating_pb.js";
+import { Code, Coupon_State, Earlybird, EarlybirdError, Hold_State, HoldNotFound, Order_State, PaymentInProgress, SalePhase_Kind } from "@earlybird/sdk";
 import { parseAmount } from "../src/money.mjs";
-import { connect, readPages, reasonOf, send } from "./api.mjs";
 import * as pages from "./pages.mjs";
 import { SimulatedBank } from "./simulated-bank.mjs";
 import { WORDS } from "./words.mjs";
@@ -37,6 +32,8 @@ const COUNTED_MAX = 50;
 const VISITED_MAX = 20;
 /** Buyers wait no longer for their bank. The payment goes on, and its order tells the end. */
 const PAYMENT_MS_MAX = 3_000;
+/** A page waits this long for a call, with its retries. */
+const CALL_MS_MAX = 10_000;
 /** The currencies that Toss Payments takes. Others are paid by `BeginPayment` and `SettlePayment`. */
 const TOSS_CURRENCIES = ["KRW", "USD", "JPY"];
 /** What the pages may load. The provider's window needs its own hosts, and styles in its markup. */
@@ -70,7 +67,7 @@ const ROUTES = [
  * with a space between them. Times are those of `timeZone` where a venue has no time zone of its own.
  */
 export async function openShop({ node, browsers, token, tossClientKey, pictures = "", timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, host = "127.0.0.1", port, url = `http://127.0.0.1:${port}` }) {
-  const api = connect(node, token);
+  const api = new Earlybird(node, { token, timeoutMs: CALL_MS_MAX });
   // A shop that takes real money must not give seats for simulated money.
   const bank = tossClientKey ? null : new SimulatedBank(api.orders);
   const shop = { api, bank, browsers, tossClientKey, pictures, timeZone, url, seats: new Map() };
@@ -93,6 +90,7 @@ export async function openShop({ node, browsers, token, tossClientKey, pictures 
     url,
     close() {
       bank?.close();
+      api.close();
       server.closeAllConnections();
       server.close();
     },
@@ -116,7 +114,7 @@ async function answer(shop, request, url) {
     const cookies = [cookie, `language=${words.language}; Path=/; SameSite=Lax; Max-Age=31536000`, ...(page.cookies ?? [])];
     return { ...page, headers: { "set-cookie": cookies, ...page.headers } };
   }
-  throw new ConnectError("no such page", Code.NotFound);
+  throw new EarlybirdError("no such page", { code: Code.NotFound });
 }
 
 const goTo = location => ({ status: 303, headers: { location } });
@@ -125,11 +123,11 @@ const refuseForeign = words => ({ status: 403, body: pages.message({ words }, wo
 
 function fail(shop, request, url, error) {
   const words = readWords(shop, request, url);
-  const isOthers = reasonOf(error) === "NOT_HOLDER";
-  const isNoName = request.method === "GET" && reasonOf(error) === "INVALID_FIELD";
-  if (ConnectError.from(error).code === Code.NotFound || isOthers || isNoName) return { status: 404, body: pages.message({ words }, words.notFound) };
+  const isOthers = error.reason === "NOT_HOLDER";
+  const isNoName = request.method === "GET" && error.reason === "INVALID_FIELD";
+  if (error.code === Code.NotFound || isOthers || isNoName) return { status: 404, body: pages.message({ words }, words.notFound) };
   console.error(`${request.method} ${url.pathname}: ${error.message}`);
-  return { status: 503, body: pages.message({ words }, words.failures[reasonOf(error)] ?? words.failed) };
+  return { status: 503, body: pages.message({ words }, words.failures[error.reason] ?? words.failed) };
 }
 
 /**
@@ -160,14 +158,14 @@ async function readBody(request) {
   let body = "";
   for await (const part of request) {
     body += part;
-    if (body.length > FORM_BYTES_MAX) throw new ConnectError("the form is too large", Code.InvalidArgument);
+    if (body.length > FORM_BYTES_MAX) throw new EarlybirdError("the form is too large", { code: Code.InvalidArgument });
   }
   return body;
 }
 
 /** The seats of a venue, by index. */
 async function readSeats({ catalog }, parent) {
-  const seats = await readPages(pageToken => catalog.listSeats({ parent, pageSize: 10_000, pageToken }), page => page.seats);
+  const seats = await catalog.listSeats.all({ parent, pageSize: 10_000 }).toArray();
   // "Lower 106" is "106" on a ticket, if no other block is.
   const blocks = [...new Set(seats.map(seat => seat.zone))];
   const short = blocks.map(block => block.match(/ (\S*\d\S*|[A-Z]{1,2})$/)?.[1] ?? block);
@@ -209,7 +207,7 @@ function findLowestPrice({ prices, seatPrices }, seats) {
 
 /** The shows that have dates to come, by the names of their performances. */
 async function readShows({ api }) {
-  const shows = await readPages(pageToken => api.shows.searchShows({ pageSize: 100, pageToken }), page => page.shows);
+  const shows = await api.shows.searchShows.all({ pageSize: 100 }).toArray();
   return new Map(shows.flatMap(show => show.dates.map(({ performance }) => [performance, show])));
 }
 
@@ -227,7 +225,7 @@ function matchesSearch(search, texts) {
 /** What is sold now or later, the next one first. Those without a date come last. The dates of a show stand together, where the first one is. */
 async function listPerformances({ shop, words, form }) {
   const { catalog, seating } = shop.api;
-  const performances = await readPages(pageToken => catalog.listPerformances({ pageSize: 1000, pageToken }), page => page.performances);
+  const performances = await catalog.listPerformances.all({ pageSize: 1000 }).toArray();
   const now = BigInt(Math.floor(Date.now() / 1000));
   /** The phase that is open, or else the next one. */
   const findPhase = ({ cancellation, phases }) =>
@@ -237,7 +235,7 @@ async function listPerformances({ shop, words, form }) {
   // What cannot be read at the moment is left out, and the others are shown all the same.
   const [shows, venues] = await Promise.all([
     readShows(shop).catch(() => new Map()),
-    readPages(pageToken => catalog.listVenues({ pageSize: 1000, pageToken }), page => page.venues).catch(() => []),
+    catalog.listVenues.all({ pageSize: 1000 }).toArray().catch(() => []),
   ]);
   const venueOf = new Map(venues.map(venue => [venue.name, venue]));
   const search = form.get("q")?.trim() ?? "";
@@ -281,7 +279,7 @@ async function createToken({ shop, buyer }, performance) {
 async function showPayment({ shop, words, buyer, seal, form }, name) {
   const { api } = shop;
   const hold = await api.seating.getHold({ name, buyerId: buyer }).catch(error => {
-    if (reasonOf(error) !== "HOLD_NOT_FOUND") throw error;
+    if (!(error instanceof HoldNotFound)) throw error;
   });
   const performance = name.replace(/\/holds.*/, "");
   if (!hold?.seats.length) return { body: pages.message({ words }, words.failures.HOLD_NOT_FOUND, `/${performance}`) };
@@ -290,7 +288,7 @@ async function showPayment({ shop, words, buyer, seal, form }, name) {
   let failure = form.get("failure") ?? readProviderCode(form.get("code"));
   const quote = await api.coupons.quotePrice({ hold: name, buyerId: buyer, coupon, tickets }).catch(error => {
     // What can no longer be chosen is left out.
-    [coupon, failure] = ["", reasonOf(error)];
+    [coupon, failure] = ["", error.reason];
     return api.coupons.quotePrice({ hold: name, buyerId: buyer });
   });
   const isTossCurrency = TOSS_CURRENCIES.includes(show.performance.currencyCode);
@@ -339,10 +337,10 @@ async function choose({ shop, buyer, form }, hold) {
   try {
     // Only for somebody who is about to pay: the stock is limited.
     await shop.api.seating.getHold({ name: hold, buyerId: buyer });
-    const claimed = await send(requestId => shop.api.coupons.claimCoupon({ campaign: coupon, memberId: buyer, requestId }));
+    const claimed = await shop.api.coupons.claimCoupon({ campaign: coupon, memberId: buyer });
     return payPage(hold, { coupon: claimed.name, tickets });
   } catch (error) {
-    return payPage(hold, { coupon: "", tickets }, { failure: reasonOf(error) });
+    return payPage(hold, { coupon: "", tickets }, { failure: error.reason });
   }
 }
 
@@ -361,15 +359,13 @@ async function pay({ shop, buyer, seal, words, form }, hold) {
   const begin = TOSS_CURRENCIES.includes(currencyCode) ? shop.api.orders.payHold : shop.api.orders.beginPayment;
   try {
     // A page that is sent twice pays once.
-    const begun = await send(requestId => begin({ ...request, requestId }, { timeoutMs: PAYMENT_MS_MAX }), createUuid(buyer + hold + paymentKey));
+    const begun = await begin({ ...request, requestId: createUuid(buyer + hold + paymentKey) }, { timeoutMs: PAYMENT_MS_MAX });
     const order = (await shop.bank?.settle(begun)) ?? begun;
     return order.state === Order_State.DECLINED ? payPage(hold, choice, { failure: "PAYMENT_DECLINED" }) : goTo(`/${order.name}`);
   } catch (error) {
-    const reason = reasonOf(error);
     // Nobody knows yet whether it was paid. The order is there, and says so.
-    const isUnknown = ConnectError.from(error).code === Code.DeadlineExceeded || ["PAYMENT_UNKNOWN", "PAYMENT_IN_PROGRESS"].includes(reason);
-    if (isUnknown) return goTo("/orders");
-    return payPage(hold, choice, { failure: reason });
+    if (error.outcomeUnknown || error instanceof PaymentInProgress) return goTo("/orders");
+    return payPage(hold, choice, { failure: error.reason });
   }
 }
 
@@ -391,7 +387,7 @@ async function listOrders({ shop, words, buyer, visited }) {
 async function readOrder({ shop, buyer }, name) {
   const order = await shop.api.orders.getOrder({ name });
   // The node trusts its caller to say who buys, so it is for the shop to look.
-  if (order.buyerId !== buyer) throw new ConnectError("the order is of somebody else", Code.NotFound);
+  if (order.buyerId !== buyer) throw new EarlybirdError("the order is of somebody else", { code: Code.NotFound });
   return { order, ...(await readPerformance(shop, name.replace(/\/orders.*/, ""))) };
 }
 
@@ -414,7 +410,7 @@ async function refund(visit, name) {
   const holder = form.get("holder");
   const refundAccount = holder ? { bankCode: form.get("bank"), accountNumber: form.get("account"), holderName: holder } : undefined;
   const request = { name, buyerId: buyer, seats, reason: "by the buyer", refundAccount };
-  const order = await send(requestId => shop.api.orders.refundOrder({ ...request, requestId }), createUuid(buyer + name + form.get("request")));
+  const order = await shop.api.orders.refundOrder({ ...request, requestId: createUuid(buyer + name + form.get("request")) });
   await shop.bank?.settle(order);
   return goTo(`/${name}`);
 }
@@ -425,9 +421,9 @@ async function askToCancel(visit, name) {
 }
 
 async function cancelDeposit({ shop, buyer }, name) {
-  await send(requestId => shop.api.orders.cancelDeposit({ name, buyerId: buyer, reason: "by the buyer", requestId })).catch(error => {
+  await shop.api.orders.cancelDeposit({ name, buyerId: buyer, reason: "by the buyer" }).catch(error => {
     // The deposit came first, or the form was sent twice. The order's page says which.
-    if (reasonOf(error) !== "ORDER_STATE") throw error;
+    if (error.reason !== "ORDER_STATE") throw error;
   });
   return goTo(`/${name}`);
 }

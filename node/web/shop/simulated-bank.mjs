@@ -3,11 +3,10 @@
 // `BeginPayment` leaves an order `PAYING`, and `RefundOrder` leaves it `REFUNDING`, until a caller with the role `cashier` reports
 // the outcome. A real service moves the money first, and then makes the same two calls.
 
-import { MoneyOutcome, Order_State, Refund_State } from "../api/earlybird/v1/orders_pb.js";
-import { readPages, send } from "./api.mjs";
+import { MoneyOutcome, Order_State, Refund_State } from "@earlybird/sdk";
 
-/** @typedef {import("../api/earlybird/v1/orders_pb.js").Order} Order */
-/** @typedef {import("@connectrpc/connect").Client<typeof import("../api/earlybird/v1/orders_pb.js").Orders>} OrdersClient */
+/** @typedef {import("@earlybird/sdk").Order} Order */
+/** @typedef {import("@earlybird/sdk").Earlybird["orders"]} OrdersClient */
 
 const POLL_MS = 2_000;
 /** Payment keys choose their outcome as at the provider's simulator. */
@@ -57,9 +56,7 @@ export class SimulatedBank {
       // Left out meanwhile, so that a slow poll is not overtaken by the next one.
       this.#performances.delete(parent);
       try {
-        /** @type {(pageToken: string) => ReturnType<OrdersClient["listOrders"]>} */
-        const read = pageToken => this.#orders.listOrders({ parent, states, pageSize: 1000, pageToken });
-        for (const order of await readPages(read, (/** @type {{ orders: Order[] }} */ page) => page.orders)) await this.#report(order);
+        for (const order of await this.#orders.listOrders.all({ parent, states, pageSize: 1000 }).toArray()) await this.#report(order);
         this.watch(parent);
       } catch (error) {
         // Polling resumes when a page of this performance is opened again.
@@ -78,9 +75,9 @@ export class SimulatedBank {
     if (!settleDeadline || !paymentKey.startsWith("sim.")) return order;
     if (state === Order_State.PAYING) {
       const outcome = paymentKey.includes(DECLINED) ? { outcome: MoneyOutcome.REFUSED, reason: DECLINED } : { outcome: MoneyOutcome.MOVED };
-      return send(() => this.#orders.settlePayment({ name, ...outcome }));
+      return this.#orders.settlePayment({ name, ...outcome }, { idempotent: true });
     }
     const refund = refunds.find(each => each.state === Refund_State.PENDING);
-    return refund ? send(() => this.#orders.settleRefund({ name, refund: refund.number, outcome: MoneyOutcome.MOVED })) : order;
+    return refund ? this.#orders.settleRefund({ name, refund: refund.number, outcome: MoneyOutcome.MOVED }, { idempotent: true }) : order;
   }
 }

@@ -6,7 +6,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { connect } from "../shop/api.mjs";
+import { Earlybird } from "@earlybird/sdk";
 import { concert, payThrough, sell, start } from "../shop/local.mjs";
 import { findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 
@@ -38,7 +38,7 @@ export async function openCluster() {
       EARLYBIRD_CONSOLE__LISTEN: "127.0.0.1:0",
       ...payThrough(provider),
     });
-    return { ...node, api: connect(`http://${address}`) };
+    return { ...node, api: new Earlybird(`http://${address}`) };
   };
   const nodes = [await startNode("node-1"), await startNode("node-2")];
   await sell(nodes[0].api, join(PLANS, "club.json"), "late-set", "Late set at the club", concert);

@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import axe from "axe-core";
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
+import { Earlybird } from "@earlybird/sdk";
 import { Admin } from "../api/earlybird/v1/admin_pb.js";
 import { Browsers } from "../api/earlybird/v1/browsers_pb.js";
 import { Catalog } from "../api/earlybird/v1/catalog_pb.js";
@@ -103,7 +104,8 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
   let node = await startNode();
   const transport = createGrpcWebTransport({ baseUrl: `http://${node.grpc}` });
   const client = service => createClient(service, transport);
-  const performance = await sell({ catalog: client(Catalog) }, planFile, "tonight", "Haeun: First Light", { limits, returnPolicy });
+  const sdk = new Earlybird(`http://${node.grpc}`);
+  const performance = await sell(sdk, planFile, "tonight", "Haeun: First Light", { limits, returnPolicy });
   shop.node = `http://${node.browsers}`;
   shop.openSession = async (buyerId, wanted) => (await client(Browsers).createBrowserSession({ performance: wanted === MATINEE ? wanted : performance, buyerId, origin: shop.url })).token;
   return {
@@ -114,7 +116,7 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
     catalog: client(Catalog),
     orders: client(Orders),
     /** Sells a second performance, in the club. Returns its name. */
-    sellMatinee: () => sell({ catalog: client(Catalog) }, join(PLANS, "club.json"), "matinee", "Matinee", {}),
+    sellMatinee: () => sell(sdk, join(PLANS, "club.json"), "matinee", "Matinee", {}),
     readMetrics: async () => (await fetch(`http://${node.http}/metrics`)).text(),
     /** With `hasToken` the page comes with its first token, as that of the shop does. */
     page: ({ hasToken, ...attributes } = {}) => `${shop.url}/${hasToken ? "with-token" : ""}?${new URLSearchParams({ performance, buyer: "ann", server: shop.node, ...attributes })}`,

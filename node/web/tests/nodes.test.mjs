@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
-import { send } from "../shop/api.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { openCluster } from "./cluster.mjs";
 import { checkPage } from "./house.mjs";
@@ -28,10 +27,10 @@ after(async () => {
 async function buyAndReturn(round) {
   const buyerId = `buyer-${round}`;
   const [{ seating, orders }, other] = round % 2 ? cluster.apis : cluster.apis.toReversed();
-  const { name: hold, amountMinor } = await send(requestId => seating.holdSeats({ performance: "performances/late-set", buyerId, seats: [0], requestId }));
+  const { name: hold, amountMinor } = await seating.holdSeats({ performance: "performances/late-set", buyerId, seats: [0] });
   const paymentKey = randomUUID();
-  const { name } = await send(requestId => other.orders.payHold({ hold, buyerId, amountMinor, paymentKey, requestId }));
-  await send(requestId => orders.refundOrder({ name, requestId }));
+  const { name } = await other.orders.payHold({ hold, buyerId, amountMinor, paymentKey });
+  await orders.refundOrder({ name });
 }
 
 test("an operator moves a performance, empties a node and shares the work out anew, while tickets are sold", { skip }, async () => {

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { connect } from "../shop/api.mjs";
+import { Earlybird } from "@earlybird/sdk";
 import { concert, payThrough, sell, start } from "../shop/local.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { findFreePort, PLANS, PROGRAMS } from "./house.mjs";
@@ -68,7 +68,7 @@ test("the shop sells what a node of one's own has", async () => {
   const port = await findFreePort();
   const url = `http://127.0.0.1:${port}`;
   const node = await openNode(url);
-  const { catalog } = connect(`http://${node.grpc}`, sign("ops", "admin"));
+  const { catalog } = new Earlybird(`http://${node.grpc}`, { token: sign("ops", "admin") });
   const name = await sell({ catalog }, join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
   await openShop({
     NODE: `http://${node.grpc}`, BROWSERS: `http://${node.browsers}`, TOKEN: sign("web", "bff"), SHOP_URL: url,
@@ -100,7 +100,7 @@ test("the shop sells what a node of one's own has", async () => {
 
 test("the console asks who is there, and tells who did what", async () => {
   const node = await openNode("http://127.0.0.1:1");
-  await sell(connect(`http://${node.grpc}`, sign("kim", "admin")), join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
+  await sell(new Earlybird(`http://${node.grpc}`, { token: sign("kim", "admin") }), join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
   const browser = await openBrowser();
   opened.push(() => browser.close());
   const page = await openPage(browser, `http://${node.console}`);

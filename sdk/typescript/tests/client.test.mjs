@@ -60,7 +60,7 @@ test("a request id of the caller is kept, and a reused request object gets a new
 test("calls move to the next endpoint, also those without a request id", async t => {
   const performance = await node.sell("endpoints");
   const endpoints = [await findClosedUrl(t), node.url];
-  await new Earlybird(endpoints).members.deleteMember({ name: "members/ann" });
+  await new Earlybird(endpoints).members.deleteMember({ memberId: "ann" });
   assert.deepEqual((await new Earlybird(endpoints).session.holdSeats({ performance, buyerId: "ann", seats: [1] })).seats, [1]);
 });
 
@@ -81,9 +81,9 @@ test("a change without a request id is not repeated after an unknown outcome", a
     }),
   );
   const { members } = new Earlybird(url);
-  await assert.rejects(members.deleteMember({ name: "members/ann" }), { outcomeUnknown: true });
+  await assert.rejects(members.deleteMember({ memberId: "ann" }), { outcomeUnknown: true });
   assert.equal(calls, 1);
-  await members.deleteMember({ name: "members/ann" }, { idempotent: true });
+  await members.deleteMember({ memberId: "ann" }, { idempotent: true });
   assert.equal(calls, 3);
 });
 
@@ -153,10 +153,10 @@ test("watches continue after a crash, and end when they are aborted", async () =
 
 test("a stream in both directions imports members", async () => {
   async function* members() {
-    yield { members: [{ name: "members/zoe", grade: "vip" }] };
+    yield { members: [{ memberId: "zoe", grade: "vip" }] };
   }
   for await (const reply of client.members.importMembers(members())) assert.ok(JSON.stringify(reply));
-  assert.equal((await client.members.getMember({ name: "members/zoe" })).grade, "vip");
+  assert.equal((await client.members.getMember({ memberId: "zoe" })).grade, "vip");
 });
 
 test("closing the client ends its streams and refuses new calls", async () => {

@@ -44,7 +44,7 @@ test("purchase", async () => {
   for (const [seat, order] of orders.entries()) {
     assert.deepEqual([order.state, order.seats, order.amountMinor], [Order_State.PAID, [seat], PRICE]);
     assert.equal(JSON.parse(JSON.stringify({ order })).order.amountMinor, String(PRICE));
-    assert.equal((await node.readPayments()).find(payment => payment.paymentKey === order.paymentKey).capturedAmount, Number(PRICE));
+    assert.equal((await node.readPayments()).find(payment => payment.payment_key === order.paymentKey).captured_amount, Number(PRICE));
   }
 });
 
@@ -63,8 +63,8 @@ test("seat_taken_names_its_seats", async () => {
 test("paging", async () => {
   const { venue: parent } = await client.catalog.getPerformance({ name: await node.sell("paging") });
   const whole = await client.catalog.listSeats({ parent, pageSize: 10_000 });
-  assert.ok(whole.seats.length > 100 && !whole.nextPageToken);
-  const paged = await client.catalog.listSeats.all({ parent, pageSize: 37 }).toArray();
+  assert.ok(whole.seats.length > 50 && !whole.nextPageToken);
+  const paged = await client.catalog.listSeats.all({ parent, pageSize: 7 }).toArray();
   assert.deepEqual(paged, whole.seats);
 });
 
@@ -92,15 +92,15 @@ test("webhook_signature", async t => {
 });
 
 test("killed_during_unary_purchases", async () => {
-  const performance = await node.sell("unary");
+  const performance = await node.sell("unary", "arena");
   const orders = await runWithCrash(90, 12, seat => buy(client, performance, seat));
   assert.deepEqual(orders.map(order => [order.state, order.seats]), range(90).map(seat => [Order_State.PAID, [seat]]));
   const listed = () => client.orders.listOrders.all({ parent: performance }).toArray();
   await eventually("list of paid orders", async () => (await listed()).filter(order => order.state === Order_State.PAID).length >= 90);
   assert.deepEqual(sortedNames(await listed()), sortedNames(orders));
-  const payments = (await node.readPayments()).filter(payment => payment.paymentKey.startsWith("unary-"));
+  const payments = (await node.readPayments()).filter(payment => payment.payment_key.startsWith("unary-"));
   assert.deepEqual(
-    payments.map(payment => [payment.paymentKey, payment.capturedAmount, payment.refundedAmount]).sort(),
+    payments.map(payment => [payment.payment_key, payment.captured_amount, payment.refunded_amount]).sort(),
     orders.map(order => [order.paymentKey, Number(PRICE), 0]).sort(),
   );
 });
