@@ -85,7 +85,7 @@ pub use journal::names::new_alias;
 pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};
 pub use open::{check_postgres_address, open, open_with};
 pub use orders::details::{ChargeDetails, OrderDetails, RefundDetails};
-pub use orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore};
+pub use orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
 pub use payments::{DepositAccountRow, PaymentStore, RefundAccount, WebhookRow};
 pub use postgres::PostgresStore;
 pub use receivers::{DELIVERIES_MAX, DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};

@@ -36,7 +36,7 @@ combine!(BillingStore: PaymentStore + DifferenceStore + OrderStore + CatalogStor
 combine!(BuyerErasureStore: SaleStore + DifferenceStore, "For the job that erases a buyer.");
 combine!(CatalogCacheStore: CatalogStore + AdminChangeStore, "For the cache of venues and performances.");
 combine!(CouponExpiryStore: CouponStore + JobStore, "For the job that expires coupons and prunes old jobs.");
-combine!(FeedStore: CommitStore + JournalStore, "For the change feed.");
+combine!(FeedStore: CommitStore + JournalStore + OrderStore, "For the change feed.");
 combine!(JobRunnerStore: JobStore + ClusterStore, "For running jobs.");
 combine!(ListingStore: ShowStore + CatalogCacheStore, "For the index of shows.");
 combine!(MemberCouponStore: CouponStore + MemberStore, "For issuing and using coupons.");

@@ -74,9 +74,10 @@ mod tests {
         let expected = concat!(
             r#"{"amount_minor":-7,"buyer_id":$,"caused_by":$,"change_time":"2027-01-15T08:00:00.005Z","#,
             r#""charges":[{"discount_minor":-7,"fee_minor":-7,"price_minor":-7,"ticket_type":$}],"coupon":$,"#,
+            r#""currency_code":$,"#,
             r#""expire_time":"2027-01-15T08:00:00.005Z","hold":$,"hold_over":true,"hold_shift":"1800000000.005s","#,
             r#""holds_wait":true,"id":$,"order":$,"performance":$,"reason":$,"refund":18446744073709551615,"#,
-            r#""seats":[3],"type":"PAID","waited_for":3}"#,
+            r#""seat_labels":[$],"seats":[3],"type":"PAID","waited_for":3}"#,
         );
         let write = |change: Vec<u8>| write_change_json(&change).expect("JSON").to_string();
         assert_eq!(write(full.encode_to_vec()), expected.replace('$', r#""text \"quoted\"""#));

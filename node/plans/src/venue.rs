@@ -146,3 +146,13 @@ pub struct SeatView<'venue> {
     pub category: &'venue str,
     pub is_for_wheelchair: bool,
 }
+
+impl SeatView<'_> {
+    /// Zone, row and number in one text, such as "Stalls, row A, seat 3". Empty names are left out.
+    #[must_use]
+    pub fn full_label(&self) -> String {
+        let parts = [("", self.zone), ("row ", self.row), ("seat ", &*self.label.number)];
+        let named = parts.into_iter().filter(|(_, name)| !name.is_empty());
+        named.map(|(keyword, name)| format!("{keyword}{name}")).collect::<Vec<_>>().join(", ")
+    }
+}

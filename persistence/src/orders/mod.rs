@@ -6,13 +6,14 @@ pub(crate) mod queries;
 mod rows;
 
 use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
 use async_trait::async_trait;
 
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, HoldId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
-use crate::orders::details::OrderDetails;
+use crate::orders::details::{OrderDetails, RefundDetails};
 
 /// The latest state of an order.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -48,6 +49,19 @@ pub struct OrderRow {
     pub decline_reason: Option<Box<str>>,
     /// What else is known of its money.
     pub details: OrderDetails,
+}
+
+/// The fields of an order that the change feed reports.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OrderSummary {
+    pub buyer: BuyerId,
+    /// The total, in minor units of the currency.
+    pub amount_minor: i64,
+    /// ISO 4217 code.
+    pub currency: Box<str>,
+    /// All of its seats, including refunded ones.
+    pub seats: Vec<Seat>,
+    pub refunds: Vec<RefundDetails>,
 }
 
 /// Which orders to list. Without a field, orders of every value of it.
@@ -127,6 +141,15 @@ pub trait OrderStore: Debug + Send + Sync {
         performance: &PerformanceId,
         order: OrderId,
     ) -> Result<Option<OrderRow>, StoreError>;
+
+    /// Reads several orders with one query. Missing and damaged orders are left out.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn order_summaries(
+        &self,
+        orders: &BTreeSet<(PerformanceId, OrderId)>,
+    ) -> Result<BTreeMap<(PerformanceId, OrderId), OrderSummary>, StoreError>;
 
     /// Up to `limit` orders, those behind the cursor. Where they are in a list never changes: pages have every order once that there was
     /// when the first of them was read.

@@ -1,5 +1,8 @@
 //! Statements that read orders, for both databases.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
 use sqlx::{FromRow as _, Row as _};
 
 use super::rows;
@@ -7,7 +10,7 @@ use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, store_error};
 use crate::base::error::StoreError;
 use crate::base::ids::{HoldId, OrderId, PerformanceId, UnixMillis};
 use crate::orders::list::{OrderList, SEARCHED_MAX, TEXT_COLUMNS};
-use crate::orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow};
+use crate::orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderSummary};
 
 /// Binds the parameters of a list of orders to one of its statements: its two places, a number, and texts.
 macro_rules! bind_order_list {
@@ -28,7 +31,7 @@ macro_rules! bind_order_list {
 }
 
 macro_rules! order_queries {
-    ($connection:ty, $row:ty) => {
+    ($connection:ty, $row:ty, $dialect:literal) => {
         pub(crate) async fn order(
             connection: &mut $connection,
             performance: &PerformanceId,
@@ -38,6 +41,21 @@ macro_rules! order_queries {
                 .bind(performance.as_str())
                 .bind(saturating(order.0));
             query.fetch_optional(connection).await.map_err(store_error)?.map(rows::order).transpose()
+        }
+
+        pub(crate) async fn order_summaries(
+            connection: &mut $connection,
+            orders: &BTreeSet<(PerformanceId, OrderId)>,
+        ) -> Result<BTreeMap<(PerformanceId, OrderId), OrderSummary>, StoreError> {
+            let asked: Value = orders
+                .iter()
+                .map(|(performance, id)| json!([performance.as_str(), saturating(id.0)]))
+                .collect();
+            let sql = include_str!(concat!("../../sql/", $dialect, "/order_summaries.sql"));
+            let query = sqlx::query(sql).bind(asked.to_string());
+            let found = query.fetch_all(connection).await.map_err(store_error)?;
+            let read = |row| rows::order_summary(rows::OrderSummaryColumns::from_row(row).ok()?).ok();
+            Ok(found.iter().filter_map(read).collect())
         }
 
         /// An order of a list. Only its key must be readable.
@@ -126,11 +144,11 @@ macro_rules! order_queries {
 pub(crate) mod postgres {
     use super::*;
 
-    order_queries!(sqlx::PgConnection, sqlx::postgres::PgRow);
+    order_queries!(sqlx::PgConnection, sqlx::postgres::PgRow, "postgres");
 }
 
 pub(crate) mod sqlite {
     use super::*;
 
-    order_queries!(sqlx::SqliteConnection, sqlx::sqlite::SqliteRow);
+    order_queries!(sqlx::SqliteConnection, sqlx::sqlite::SqliteRow, "sqlite");
 }

@@ -2,9 +2,9 @@
 
 use crate::base::columns::{corrupt, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::{HoldId, OrderId, Seat, Sequence, UnixMillis};
+use crate::base::ids::{HoldId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
 use crate::orders::details::OrderDetails;
-use crate::orders::{OrderCursor, OrderRow};
+use crate::orders::{OrderCursor, OrderRow, OrderSummary};
 
 pub(crate) type OrderColumns = (
     String,
@@ -58,6 +58,22 @@ pub(crate) fn order(columns: OrderColumns) -> Result<OrderRow, StoreError> {
         details: self::details(&details, &performance)?,
         performance: performance.into(),
     })
+}
+
+pub(crate) type OrderSummaryColumns = (String, i64, String, i64, String, String, String);
+
+pub(crate) fn order_summary(
+    (performance, order, buyer, amount_minor, currency, seats, details): OrderSummaryColumns,
+) -> Result<((PerformanceId, OrderId), OrderSummary), StoreError> {
+    let order = OrderId(unsigned(order, &performance)?);
+    let summary = OrderSummary {
+        buyer: buyer.into(),
+        amount_minor,
+        currency: currency.into(),
+        seats: self::seats(&seats, &performance)?,
+        refunds: self::details(&details, &performance)?.refunds,
+    };
+    Ok(((performance.into(), order), summary))
 }
 
 pub(crate) fn order_cursor(

@@ -1,11 +1,13 @@
 //! Orders.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use async_trait::async_trait;
 
 use crate::base::error::StoreError;
 use crate::base::ids::{OrderId, PerformanceId, UnixMillis};
 use crate::orders::queries;
-use crate::orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore};
+use crate::orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
 
 for_both_stores!(
     #[async_trait]
@@ -16,6 +18,13 @@ for_both_stores!(
             order: OrderId,
         ) -> Result<Option<OrderRow>, StoreError> {
             on!(self.readers, |connection| queries::order(connection, performance, order))
+        }
+
+        async fn order_summaries(
+            &self,
+            orders: &BTreeSet<(PerformanceId, OrderId)>,
+        ) -> Result<BTreeMap<(PerformanceId, OrderId), OrderSummary>, StoreError> {
+            on!(self.readers, |connection| queries::order_summaries(connection, orders))
         }
 
         async fn list_orders(

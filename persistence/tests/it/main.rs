@@ -212,6 +212,7 @@ conformance! {
         order_search_ignores_case_accents_and_width,
         pages_stay_right_while_orders_come,
         a_search_goes_on_where_a_page_found_nothing,
+        summaries_are_read_by_performance_and_order,
         a_damaged_order_hides_no_other,
         orders_need_an_entry_of_their_performance,
     },

@@ -2,7 +2,7 @@
 
 use earlybird_persistence::{
     AppendBatch, ChargeDetails, HoldId, OrderCursor, OrderDetails, OrderFilter, OrderId, OrderRow,
-    RefundDetails, Seat, Sequence, UnixMillis,
+    OrderSummary, RefundDetails, Seat, Sequence, UnixMillis,
 };
 
 use crate::support::{Fixture, assert_invalid, order};
@@ -267,6 +267,26 @@ pub(crate) async fn a_search_goes_on_where_a_page_found_nothing(fixture: &Fixtur
     assert_eq!((second.orders.len(), second.next), (2, None));
 }
 
+pub(crate) async fn summaries_are_read_by_performance_and_order(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    for performance in ["a", "b"] {
+        let seats = vec![Seat(7), Seat(0)];
+        let full = OrderRow { seats, details: full_details(), ..order(performance, 2, 200) };
+        let orders = vec![order(performance, 1, 100), full];
+        fixture.store.append(&AppendBatch { orders, ..writer.batch(performance, 1, 1) }).await.unwrap();
+    }
+    let asked = [("a", 1), ("a", 3), ("b", 2), ("c", 1)].map(|(of, id)| (of.into(), OrderId(id)));
+    let mut expected = Vec::new();
+    for (performance, id) in [("a", 1), ("b", 2)] {
+        let OrderRow { buyer, amount_minor, currency, seats, details, .. } =
+            stored(fixture, performance, id).await.unwrap();
+        let (currency, refunds) = (currency.into(), details.refunds);
+        let summary = OrderSummary { buyer, amount_minor, currency, seats, refunds };
+        expected.push(((performance.into(), OrderId(id)), summary));
+    }
+    assert_eq!(Vec::from_iter(fixture.store.order_summaries(&asked.into()).await.unwrap()), expected);
+}
+
 pub(crate) async fn a_damaged_order_hides_no_other(fixture: &Fixture) {
     let writer = fixture.writer(5).await;
     let orders = vec![order("a", 1, 100), order("a", 2, 200), order("a", 3, 300)];
@@ -288,6 +308,9 @@ pub(crate) async fn a_damaged_order_hides_no_other(fixture: &Fixture) {
         assert_eq!((damaged.hold, &damaged.payment_key), (orders[1].hold, &orders[1].payment_key));
     }
     assert!(store.order(&"a".into(), OrderId(2)).await.is_err());
+    let summaries =
+        store.order_summaries(&[1, 2, 3].map(|id| ("a".into(), OrderId(id))).into()).await.unwrap();
+    assert_eq!(summaries.keys().map(|(_, id)| id.0).collect::<Vec<_>>(), [1, 3]);
     store.close().await;
 }
 

@@ -175,7 +175,7 @@ pub struct ListVenuesResponse {
     pub next_page_token: ::prost::alloc::string::String,
 }
 /// Request of `ListSeats`. A seat must match every filter that is not empty; if no seat does, the page is empty. All filters but `guid` ignore
-/// letter case, extra spaces and the Unicode normal form.
+/// letter case, extra spaces and the Unicode normal form, unless some seats match exactly. Each filter may have 1,000 bytes.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSeatsRequest {
     /// `venues/{venue}`.

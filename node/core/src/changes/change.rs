@@ -52,8 +52,12 @@ impl From<CommittedRow> for ChangeRow {
 }
 
 impl EncodedChange {
-    fn encode(place: ChangePlace, change: &Change) -> Self {
+    pub(super) fn encode(place: ChangePlace, change: &Change) -> Self {
         Self { place, kind: change.r#type(), message: change.encode_to_vec().into() }
+    }
+
+    pub(super) fn decode(&self) -> Change {
+        Change::decode(&*self.message).expect("`encode` has written the message")
     }
 }
 

@@ -49,7 +49,8 @@ impl Journals {
     }
 
     fn changes(&self) -> Arc<Changes> {
-        Arc::new(Changes::new(self.store.clone(), RealMachine::shared()))
+        let catalog = Arc::new(Catalog::new(self.store.clone(), RealMachine::shared()));
+        Arc::new(Changes::new(self.store.clone(), catalog, RealMachine::shared()))
     }
 
     /// Commits an entry for each of these events in one go.
@@ -223,7 +224,7 @@ async fn a_reader_hears_of_members() {
     for (first, last, expected) in
         [((1, 0), (2, 0), vec![1, 2]), ((1, 1), (3, 0), vec![2, 3]), ((4, 0), (4, 0), vec![])]
     {
-        let page = changes.read_page(&PEOPLE.into(), first, last).await.unwrap();
+        let page = changes.read_page(&PEOPLE.into(), first, last, &ChangeFilter::default()).await.unwrap();
         let numbers: Vec<u64> = page.changes.iter().map(|((number, _), _)| *number).collect();
         assert_eq!((numbers, page.next), (expected, None));
     }
@@ -393,7 +394,7 @@ async fn the_node_reads_past_a_damaged_row() {
         told.extend(tell(&reader.next().await.unwrap().unwrap()));
     }
     assert_eq!(told, ["a/1-0 TYPE_UNSPECIFIED", "b/1-0 HELD"]);
-    assert!(changes.read_page(&"a".into(), (1, 0), (1, 0)).await.is_err());
+    assert!(changes.read_page(&"a".into(), (1, 0), (1, 0), &ChangeFilter::default()).await.is_err());
 }
 
 #[tokio::test]
@@ -402,7 +403,8 @@ async fn a_page_has_what_is_between_two_places() {
     journals.write("a", (1..=300).map(|hold| held(hold, "ann", &[1]))).await;
     journals.write("a", [released(300), Event::RequestsForgotten]).await;
     let changes = journals.changes();
-    let read = async |first, last| changes.read_page(&"a".into(), first, last).await;
+    let read =
+        async |first, last| changes.read_page(&"a".into(), first, last, &ChangeFilter::default()).await;
     let entries = |page: &ChangePage| page.changes.iter().map(|((entry, _), _)| *entry).collect::<Vec<_>>();
 
     let all: Vec<u64> = (1..=301).collect();

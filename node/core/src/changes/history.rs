@@ -74,6 +74,7 @@ impl Changes {
             let read = move || search.read_page(&page).map(|()| search);
             search = read_in_thread(&self.machine, "earlybird-history", read).await??;
             if is_last || search.found.len() >= limit {
+                self.add_order_fields(search.found.iter_mut().collect()).await?;
                 return Ok(search.found);
             }
         }

@@ -10,11 +10,14 @@
 //! What happens to members and coupons comes among the rows of journals, under the name of a performance that there is not.
 //!
 //! All of it comes from the store: no performance is loaded for a reader, and no sale waits for one. `history.rs` finds what has happened to one
-//! seat, order or buyer; `page.rs` reads the changes of one performance for those who are sent them by webhooks.
+//! seat, order or buyer; `page.rs` reads the changes of one performance for those who are sent them by webhooks. `order_fields.rs` completes
+//! `PAID` and `REFUNDED` for all of them.
 
 mod change;
 mod cursor;
+mod filter;
 mod history;
+mod order_fields;
 mod page;
 mod reader;
 mod recent;
@@ -26,11 +29,13 @@ use earlybird_persistence::{CommitPlace, CommittedRow, FeedStore, StoreError};
 use tokio::sync::Semaphore;
 
 pub use change::{BY_CALLER, ChangePlace, change_id, parse_change_id, parse_place, seat_numbers};
+pub use filter::ChangeFilter;
 pub use history::HistorySubject;
 pub(crate) use reader::ChangeBatch;
-pub use reader::{ChangeFilter, ChangeReader};
+pub use reader::ChangeReader;
 pub(crate) use stall::measure_stalls;
 
+use crate::catalog::Catalog;
 use crate::runtime::machine::Machine;
 use change::ChangeRow;
 use recent::Recent;
@@ -73,6 +78,8 @@ pub enum ChangesError {
 /// The changes of all performances.
 pub struct Changes {
     store: Arc<dyn FeedStore>,
+    /// For the labels of seats.
+    catalog: Arc<Catalog>,
     machine: Arc<dyn Machine>,
     recent: Recent,
     readers: Arc<Semaphore>,
@@ -83,26 +90,34 @@ pub struct Changes {
 
 impl Changes {
     #[must_use]
-    pub fn new(store: Arc<dyn FeedStore>, machine: Arc<dyn Machine>) -> Self {
+    pub fn new(store: Arc<dyn FeedStore>, catalog: Arc<Catalog>, machine: Arc<dyn Machine>) -> Self {
         let [catching_up, joining, histories] =
             [CATCHING_UP_MAX, JOINING_MAX, HISTORIES_MAX].map(Semaphore::new);
         let readers = Arc::new(Semaphore::new(READERS_MAX));
-        Self { store, machine, recent: Recent::default(), readers, catching_up, joining, histories }
+        Self { store, catalog, machine, recent: Recent::default(), readers, catching_up, joining, histories }
     }
 
     /// Reads a page behind a place, of commits below `before`.
-    async fn read_commits(&self, after: &CommitPlace, before: u64) -> Result<Rows, StoreError> {
-        self.encode_rows(self.store.committed_rows(after, before).await?).await
+    async fn read_commits(
+        &self,
+        after: &CommitPlace,
+        before: u64,
+        filter: &ChangeFilter,
+    ) -> Result<Rows, StoreError> {
+        self.encode_rows(self.store.committed_rows(after, before).await?, filter).await
     }
 
-    /// Writes the changes of rows, in a thread of low priority if there are many.
-    async fn encode_rows(&self, rows: Vec<CommittedRow>) -> Result<Rows, StoreError> {
+    /// Writes the changes of rows, in a thread of low priority if there are many. Orders are read only for changes that pass `filter`.
+    async fn encode_rows(&self, rows: Vec<CommittedRow>, filter: &ChangeFilter) -> Result<Rows, StoreError> {
         let entries: usize = rows.iter().map(|row| row.entries.as_ref().map_or(0, Vec::len)).sum();
         let encode = move || rows.into_iter().map(ChangeRow::from).collect();
-        if entries <= ENTRIES_AT_ONCE_MAX {
-            return Ok(encode());
-        }
-        read_in_thread(&self.machine, "earlybird-changes", encode).await
+        let mut rows: Vec<ChangeRow> = if entries <= ENTRIES_AT_ONCE_MAX {
+            encode()
+        } else {
+            read_in_thread(&self.machine, "earlybird-changes", encode).await?
+        };
+        self.add_order_fields_to_rows(&mut rows, filter).await?;
+        Ok(rows.into())
     }
 }
 

@@ -5,7 +5,7 @@ use earlybird_proto::names;
 use earlybird_proto::v1::Change;
 
 use super::change::{ChangePlace, read_entry, write_change, write_person_change};
-use super::{Changes, ChangesError};
+use super::{ChangeFilter, Changes, ChangesError};
 
 /// Entries that are read at a time.
 const PAGE_ENTRIES: usize = 200;
@@ -27,13 +27,13 @@ impl Changes {
         performance: &PerformanceId,
         place: ChangePlace,
     ) -> Result<Option<Change>, ChangesError> {
-        match self.read_page(performance, place, place).await {
+        match self.read_page(performance, place, place, &ChangeFilter::default()).await {
             Err(ChangesError::Lost) => Ok(None),
             page => Ok(page?.changes.pop().map(|(_, change)| change)),
         }
     }
 
-    /// Reads changes of a performance from one place up to another one, both included.
+    /// Reads changes of a performance from one place up to another one, both included. Returns those of the types of `filter`.
     ///
     /// # Errors
     /// The store does not answer, or the journal is damaged, or does not have these places.
@@ -42,8 +42,21 @@ impl Changes {
         performance: &PerformanceId,
         first: ChangePlace,
         last: ChangePlace,
+        filter: &ChangeFilter,
     ) -> Result<ChangePage, ChangesError> {
         let _permit = self.catching_up.acquire().await;
+        let mut page = self.read_journal_page(performance, first, last).await?;
+        page.changes.retain(|(_, change)| filter.wants_type(change.r#type()));
+        self.add_order_fields(page.changes.iter_mut().map(|(_, change)| change).collect()).await?;
+        Ok(page)
+    }
+
+    async fn read_journal_page(
+        &self,
+        performance: &PerformanceId,
+        first: ChangePlace,
+        last: ChangePlace,
+    ) -> Result<ChangePage, ChangesError> {
         if performance.as_str() == PEOPLE {
             // Each has one part, so behind that comes the next number.
             let after = Sequence((first.0 + u64::from(first.1.min(1))).saturating_sub(1));

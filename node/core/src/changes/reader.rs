@@ -1,19 +1,17 @@
 //! One reader of changes: where it is, what it wants, and what comes next.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use earlybird_persistence::{CommitPlace, CommittedRow, PerformanceId, Sequence, StoreError};
-use earlybird_proto::v1::change::Type;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep};
 
 use super::change::{EncodedChange, write_hint};
 use super::cursor::{Cursor, LastRow};
 use super::recent::READ_EVERY;
-use super::{Changes, ChangesError, Rows};
+use super::{ChangeFilter, Changes, ChangesError, Rows};
 
 /// The cursor of who wants only what is new.
 const NOW: &str = "now";
@@ -23,30 +21,6 @@ const MESSAGE_BYTES_MAX: usize = 256 * 1024;
 const CURSOR_EVERY: Duration = Duration::from_secs(1);
 /// How long a reader that does not follow waits for a transaction that began before the last rows.
 const HELD_UP_MAX: Duration = Duration::from_secs(5);
-
-/// What a reader wants.
-#[derive(Clone, Debug, Default)]
-pub struct ChangeFilter {
-    /// Changes of any type if there is none.
-    pub types: Vec<Type>,
-    /// Changes of any performance if there is none.
-    pub performances: BTreeSet<PerformanceId>,
-}
-
-impl ChangeFilter {
-    fn wants_type(&self, kind: Type) -> bool {
-        self.types.is_empty() || self.types.contains(&kind)
-    }
-
-    fn wants_performance(&self, id: &PerformanceId) -> bool {
-        self.performances.is_empty() || self.performances.contains(id)
-    }
-
-    /// This performance or the next one that is wanted.
-    fn next_performance<'f>(&'f self, id: &'f PerformanceId) -> Option<&'f PerformanceId> {
-        if self.performances.is_empty() { Some(id) } else { self.performances.range(id.clone()..).next() }
-    }
-}
 
 /// What one message tells.
 #[derive(Debug, PartialEq, Eq)]
@@ -154,7 +128,7 @@ impl Changes {
                 let row = row.filter(is_same).ok_or(ChangesError::Lost)?;
                 if last.part.is_some() {
                     // The rest of it is next.
-                    rows = self.encode_rows(vec![row]).await?;
+                    rows = self.encode_rows(vec![row], &filter).await?;
                 }
             }
             cursor
@@ -255,7 +229,7 @@ impl ChangeReader {
         }
         let place = self.cursor.place();
         let Some(until) = self.until else {
-            self.rows = self.changes.follow_rows(&place, &mut self.is_behind).await?;
+            self.rows = self.changes.follow_rows(&place, &self.filter, &mut self.is_behind).await?;
             // Others may have been behind this reader.
             self.next_row = self.rows.partition_point(|row| row.place <= place);
             return Ok(true);
@@ -270,7 +244,7 @@ impl ChangeReader {
         loop {
             let permit = self.changes.catching_up.acquire().await;
             let next = self.changes.store.next_commit().await?;
-            let rows = self.changes.read_commits(place, next.min(until)).await?;
+            let rows = self.changes.read_commits(place, next.min(until), &self.filter).await?;
             drop(permit);
             if !rows.is_empty() || next >= until {
                 return Ok(rows);
@@ -291,6 +265,6 @@ impl ChangeReader {
         let after = if next == performance { (performance, first) } else { (next, Sequence::NONE) };
         let _permit = self.changes.catching_up.acquire().await;
         let rows = self.changes.store.past_rows(after, self.cursor.since).await?;
-        Ok(self.changes.encode_rows(rows).await?)
+        Ok(self.changes.encode_rows(rows, &self.filter).await?)
     }
 }

@@ -14,7 +14,7 @@ use earlybird_persistence::{CommitPlace, StoreError};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::{Changes, ChangesError, Rows};
+use super::{ChangeFilter, Changes, ChangesError, Rows};
 
 /// How often the store is asked for more.
 pub(super) const READ_EVERY: Duration = Duration::from_millis(25);
@@ -125,6 +125,7 @@ impl Changes {
     pub(super) async fn follow_rows(
         &self,
         place: &CommitPlace,
+        filter: &ChangeFilter,
         is_behind: &mut bool,
     ) -> Result<Rows, ChangesError> {
         let mut checked_at = Instant::now();
@@ -136,7 +137,7 @@ impl Changes {
                     return Ok(rows);
                 }
                 ReaderPlace::Alone => {
-                    let rows = self.catch_up(place, *is_behind).await?;
+                    let rows = self.catch_up(place, filter, *is_behind).await?;
                     if !rows.is_empty() {
                         *is_behind |= rows.len() >= LONG_PAGE_ROWS;
                         return Ok(rows);
@@ -159,7 +160,8 @@ impl Changes {
             // 3. Read for all.
             let Some((end, read_at)) = self.recent.next_read() else { continue };
             sleep_until(read_at).await;
-            let rows = self.read_commits(&end, self.store.next_commit().await?).await?;
+            let rows =
+                self.read_commits(&end, self.store.next_commit().await?, &ChangeFilter::default()).await?;
             let is_nothing_new = rows.is_empty();
             self.recent.add_rows(&end, rows);
             if is_nothing_new && checked_at.elapsed() >= CHECK_AFTER {
@@ -173,10 +175,15 @@ impl Changes {
     }
 
     /// Reads a page for somebody who is not with the others.
-    async fn catch_up(&self, place: &CommitPlace, is_behind: bool) -> Result<Rows, StoreError> {
+    async fn catch_up(
+        &self,
+        place: &CommitPlace,
+        filter: &ChangeFilter,
+        is_behind: bool,
+    ) -> Result<Rows, StoreError> {
         let permits = if is_behind { &self.catching_up } else { &self.joining };
         let _permit = permits.acquire().await;
-        self.read_commits(place, self.store.next_commit().await?).await
+        self.read_commits(place, self.store.next_commit().await?, filter).await
     }
 
     /// Whether the journals had a row at this place and have it no more.

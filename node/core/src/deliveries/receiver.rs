@@ -9,7 +9,6 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{ReceiverRow, StoreError};
-use earlybird_proto::v1::Change;
 use earlybird_proto::v1::change::Type;
 use serde::{Deserialize, Serialize};
 
@@ -53,10 +52,6 @@ impl Receiver {
 
     pub(super) fn write(&self) -> Bytes {
         serde_json::to_vec(self).expect("texts and numbers are JSON").into()
-    }
-
-    pub(super) fn wants(&self, change: &Change) -> bool {
-        self.types.is_empty() || self.types.contains(&change.r#type)
     }
 
     /// One that this release does not know is unspecified, as no change is.

@@ -197,9 +197,11 @@ impl Worker {
     ) -> Result<SentLine, StoreError> {
         let (until, is_replay) = (Instant::now() + ROUND_MAX, key != line.performance);
         let performance = PerformanceId::from(line.performance.as_str());
+        let types = if is_replay { Vec::new() } else { self.receiver.types() };
+        let filter = ChangeFilter { types, ..ChangeFilter::default() };
         let mut deliveries = Vec::new();
         loop {
-            let page = match self.changes.read_page(&performance, line.next, line.last).await {
+            let page = match self.changes.read_page(&performance, line.next, line.last, &filter).await {
                 Ok(page) => page,
                 Err(ChangesError::Store(error @ StoreError::Unavailable { .. })) => return Err(error),
                 Err(error) => {
@@ -209,9 +211,6 @@ impl Worker {
                 }
             };
             for (place, change) in page.changes {
-                if !is_replay && !self.receiver.wants(&change) {
-                    continue;
-                }
                 line.begin_with(place);
                 let is_turn_over = !deliveries.is_empty() && Instant::now() >= until;
                 if is_turn_over || deliveries.len() == CHANGES_OF_ROUND_MAX {

@@ -143,7 +143,7 @@ impl Node {
         let shows = Shows::new(store.clone(), Arc::clone(&clock));
         tasks.spawn(Arc::clone(&shows).follow_changes());
         tasks.spawn(Arc::clone(&shows).report_sales(Arc::clone(&directory)));
-        let changes = Arc::new(Changes::new(store.clone(), Arc::clone(&machine)));
+        let changes = Arc::new(Changes::new(store.clone(), Arc::clone(&catalog), Arc::clone(&machine)));
         tasks.spawn(measure_stalls(store.clone(), Arc::clone(&clock)));
         let deliveries = Deliveries::new(store.clone(), &clock, &changes, receivers, config.webhooks.clone());
         tasks.spawn(Arc::clone(&deliveries).run(Arc::clone(&directory)));

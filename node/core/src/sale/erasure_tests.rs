@@ -12,6 +12,7 @@ use earlybird_persistence::{Fingerprint, JobRow, JobState, RequestId};
 use tokio::time::timeout;
 
 use super::{ErasureOutcome, erase_suspended, plan_erasure};
+use crate::changes::HistorySubject;
 use crate::config::{Config, NodeConfig, ShardConfig};
 use crate::jobs::{Arguments, StepError};
 use crate::node::Node;
@@ -97,6 +98,9 @@ async fn a_buyer_is_erased_and_the_sale_goes_on() {
         assert_eq!(state.hold(kept).expect("it lives").buyer, &BuyerId::from("ben"));
         assert!(state.order(OrderId(1)).expect("it is paid").buyer.0.starts_with("erased-"));
     });
+    let of_seat = node.changes.history(&id, HistorySubject::Seat(SeatIndex(2)), None, 10).await;
+    let paid = of_seat.expect("a history").pop().expect("the payment");
+    assert!(paid.amount_minor == 1_000 && paid.buyer_id.starts_with("erased-"), "{paid:?}");
     // Another node may have read the state ahead, with the name.
     let completed = complete_state(&*node.store, shard.machine(), shard.performance(), ahead)
         .await

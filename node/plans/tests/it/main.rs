@@ -5,6 +5,7 @@
 mod best_seats;
 mod json_plans;
 mod seat_lists;
+mod seat_search;
 
 use earlybird_engine::SeatIndex;
 use earlybird_plans::{ImportedPlan, SeatingHints, Venue, import_plan, seat_score};

@@ -87,6 +87,47 @@ async fn check_changes(plan: Plan) {
     assert_eq!(ids.len(), 7);
 }
 
+#[tokio::test]
+async fn paid_and_refunded_have_the_fields_for_an_email() {
+    let on_postgres = Options::on_postgres().await.map(|server| Plan { server, ..Plan::default() });
+    for plan in [Some(Plan::default()), on_postgres].into_iter().flatten() {
+        let mut house = House::build(plan).await;
+        let mut live = client(&house).read_changes(follow("")).await.expect("a stream").into_inner();
+        let hold = house.hold("ann", &[0, 10]).await.expect("free seats");
+        let order = house.pay(&hold).await.expect("it is paid");
+        let (mut told, after_payment) = take(&mut live, 3).await;
+        for seat in [10, 0] {
+            house.orders.clone().refund_order(refund(&order, &[seat])).await.expect("it is paid");
+        }
+        told.extend(take(&mut live, 4).await.0);
+
+        let fields = |change: &v1::Change| {
+            let v1::Change { buyer_id, seats, seat_labels, amount_minor, currency_code, .. } = change;
+            format!("{buyer_id} {seats:?} {} {amount_minor} {currency_code}", seat_labels.join("; "))
+        };
+        assert_eq!(
+            [&told[2], &told[4], &told[6]].map(fields),
+            [
+                "ann [0, 10] Main, row 1, seat 0; Main, row 2, seat 0 19000 KRW",
+                "ann [10] Main, row 2, seat 0 7000 KRW",
+                "ann [0] Main, row 1, seat 0 12000 KRW",
+            ]
+        );
+
+        // Later readers get the same changes, although the order has changed and their cursor lies after its first events.
+        house.server.kill9().await;
+        house.server.restart().await;
+        for (cursor, expected) in [("", &told[..]), (after_payment.as_str(), &told[3..])] {
+            let mut stream =
+                client(&house).read_changes(follow(cursor)).await.expect("a stream").into_inner();
+            assert_eq!(take(&mut stream, expected.len()).await.0, expected);
+        }
+        let request = v1::ListHistoryRequest { parent: order.name, ..Default::default() };
+        let history = client(&house).list_history(request).await.expect("a page").into_inner().changes;
+        assert_eq!([&history[2], &history[4], &history[6]], [&told[2], &told[4], &told[6]]);
+    }
+}
+
 /// Reads without following. Returns the types of what was told, and the error that ended it.
 async fn read_all(mut stream: Streaming<v1::ReadChangesResponse>) -> (Vec<Type>, Option<Code>) {
     let mut told = Vec::new();

@@ -169,14 +169,18 @@ async fn check_crash(plan: Plan) {
     let put = client(&house).put_receiver(receiver(MAILS, &url)).await.expect("a receiver").into_inner();
     let hold = house.hold("ann", &[0]).await.expect("a free seat");
     house.pay(&hold).await.expect("it is paid");
-    mails.until_told(&["HELD ann", "PAID "]).await;
+    mails.until_told(&["HELD ann", "PAID ann"]).await;
+    let (_, body) = mails.requests.lock().last().cloned().expect("the payment");
+    let paid = serde_json::from_slice::<Value>(&body).expect("JSON")["data"].take();
+    assert_eq!(paid["seat_labels"], serde_json::json!(["Main, row 1, seat 0"]));
+    assert_eq!((&paid["amount_minor"], &paid["currency_code"]), (&STALLS_MINOR.into(), &"KRW".into()));
     for (seat, buyer) in (1..).zip(["ben", "cid", "dan"]) {
         house.hold(buyer, &[seat]).await.expect("a free seat");
     }
     house.server.kill9().await;
     house.server.restart().await;
     house.hold("eve", &[4]).await.expect("a free seat");
-    mails.until_told(&["HELD ann", "PAID ", "HELD ben", "HELD cid", "HELD dan", "HELD eve"]).await;
+    mails.until_told(&["HELD ann", "PAID ann", "HELD ben", "HELD cid", "HELD dan", "HELD eve"]).await;
     mails.assert_signed(&put.secret);
 
     // It keeps its secret, and tells it to who changes it alone.

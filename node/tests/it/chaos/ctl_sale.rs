@@ -185,6 +185,7 @@ async fn prints_what_happened(any: &str, order: &v1::Order) {
     };
     let paid = changes(&["--type", "paid"]).await;
     assert_eq!((paid.len(), &paid[0]["order"]), (1, &json!(order.name)));
+    assert_eq!(paid[0]["seat_labels"], json!(["Stalls, row A, seat 1", "Stalls, row A, seat 2"]));
     let cursor = paid[0]["cursor"].as_str().expect("the last line has one");
     assert_eq!(changes(&["--cursor", cursor]).await, [] as [Value; 0]);
     assert_eq!(changes(&["--type", "unblocked", "--type", "blocked"]).await.len(), 2);

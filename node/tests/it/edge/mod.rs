@@ -18,6 +18,7 @@ mod organisers;
 mod ports;
 mod process;
 mod roles;
+mod seat_filters;
 mod streams;
 pub(crate) mod tokens;
 pub(crate) mod trace_export;

@@ -1,6 +1,10 @@
 //! Today's node opens the store of each release, answers as the release did, and sells on.
 
 use earlybird_persistence::JobId;
+use earlybird_proto::v1;
+use earlybird_proto::v1::change::Type;
+use earlybird_proto::v1::changes_client::ChangesClient;
+use prost::Message as _;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tonic_types::StatusExt as _;
@@ -86,6 +90,7 @@ async fn check_store(store: &ReleasedStore) {
 
     let mut server = Server::start_with(store.options()).await;
     assert_same_answers(store, &server, &others).await;
+    assert_changes_have_order_fields(&server, &others).await;
     sell_on(&mut server).await;
     server.kill9().await;
     assert_audit_is_clean(store).await;
@@ -118,13 +123,66 @@ async fn assert_same_answers(store: &ReleasedStore, server: &Server, calls: &[Re
     for recorded in calls {
         let Recorded { method, request, answer } = recorded;
         let today = call(server, method, request.clone()).await;
-        for (path, difference) in find_differences(answer, &today, "") {
+        for (path, difference) in find_differences(&add_amounts_of_changes(answer, calls), &today, "") {
             if !recorded.may_differ_in(&path) {
                 differences.push(format!("{method} {request}: {path} {difference}"));
             }
         }
     }
     assert!(differences.is_empty(), "{}:\n{}", store.recording, differences.join("\n"));
+}
+
+/// 7bf3f11 left `amount_minor` of `PAID` and `REFUNDED` unset, which its recorded histories show as 0. Today it must be the amount that the
+/// release recorded for the order or the refund.
+fn add_amounts_of_changes(answer: &Value, calls: &[Recorded]) -> Value {
+    let mut answer = answer.clone();
+    for change in answer.get_mut("changes").and_then(Value::as_array_mut).into_iter().flatten() {
+        if change["type"] == "PAID" || change["type"] == "REFUNDED" {
+            assert_eq!(change["amount_minor"], "0");
+            let order = find_recorded_order(calls, change["order"].as_str().expect("a name"));
+            let mut refunds = order["refunds"].as_array().into_iter().flatten();
+            let source = refunds.find(|refund| refund["number"] == change["refund"]).unwrap_or(order);
+            change["amount_minor"] = source["amount_minor"].clone();
+        }
+    }
+    answer
+}
+
+fn find_recorded_order<'c>(calls: &'c [Recorded], name: &str) -> &'c Value {
+    let found = calls.iter().find(|call| call.method == "Orders/GetOrder" && call.answer["name"] == name);
+    &found.expect("each order is recorded").answer
+}
+
+/// The feed has the buyer, seats and amount of every order and refund that the release stored.
+async fn assert_changes_have_order_fields(server: &Server, calls: &[Recorded]) {
+    let request = v1::ReadChangesRequest {
+        types: vec![Type::Paid.into(), Type::Refunded.into()],
+        ..Default::default()
+    };
+    let mut stream =
+        ChangesClient::new(server.channel()).read_changes(request).await.expect("a stream").into_inner();
+    let mut count = 0;
+    while let Some(message) = stream.message().await.expect("the feed is readable") {
+        for change in message.changes {
+            let change = v1::Change::decode(change).expect("a change");
+            let order = find_recorded_order(calls, &change.order);
+            let sources = if change.r#type() == Type::Paid {
+                std::slice::from_ref(order)
+            } else {
+                order["refunds"].as_array().expect("refunds")
+            };
+            let matches = |source: &Value| {
+                source["seats"] == json!(change.seats)
+                    && number(&source["amount_minor"]) == change.amount_minor
+            };
+            assert!(sources.iter().any(matches), "{change:?} {order}");
+            assert_eq!(order["buyer_id"], change.buyer_id);
+            assert_eq!(order["currency_code"], change.currency_code);
+            assert_eq!(change.seat_labels.len(), change.seats.len(), "{change:?}");
+            count += 1;
+        }
+    }
+    assert!(count > 15, "{count}");
 }
 
 async fn order_of(server: &Server, performance: &str, buyer: &str) -> Value {

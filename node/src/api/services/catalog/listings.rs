@@ -115,6 +115,10 @@ mod tests {
         let listed = |name: &str| catalog.listings.0.lock().listed.get(name).copied();
         assert_eq!(list("ann", Role::Buyer).await, [Ok(capacity), Ok(1)]);
         assert_eq!(listed("ann"), Some(capacity + SEATS_PER_PERFORMANCE));
+        let search =
+            v1::ListSeatsRequest { parent: "venues/club".into(), guid: "none".into(), ..Default::default() };
+        catalog.list_seats(from(&Caller::new("ben", [Role::Buyer]), search)).await.expect("an empty page");
+        assert_eq!(listed("ben"), Some(capacity.div_ceil(100)), "a search counts without a result");
         catalog.listings.add_seats("ann", SEATS_MAX, Instant::now()).unwrap();
         assert_eq!(list("ann", Role::Buyer).await, [Err(Code::ResourceExhausted); 2]);
         assert_eq!(list("shop", Role::Bff).await, [Ok(capacity), Ok(1)]);

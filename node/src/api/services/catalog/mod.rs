@@ -12,6 +12,7 @@ mod refund_steps;
 mod refunds;
 mod returns;
 mod seat_prices;
+mod seats;
 mod shows;
 mod update;
 mod update_venue;
@@ -21,7 +22,6 @@ use std::sync::Arc;
 
 use earlybird_core::catalog::StoredVenue;
 use earlybird_core::node::Node;
-use earlybird_engine::SeatIndex;
 use earlybird_persistence::{PerformanceId, VenueId};
 use earlybird_proto::v1;
 use earlybird_proto::v1::catalog_server::Catalog;
@@ -35,13 +35,13 @@ use crate::api::wire::names;
 use crate::api::wire::page::Listing;
 use listings::Listings;
 use performance::{show_changes, wire_cancellation, wire_performance};
-use venue::{show_venue_changes, wire_seat, wire_venue};
+use seats::SeatQuery;
+use venue::{show_venue_changes, wire_venue};
 
 /// Most seating plans that are imported at once. An import takes up to some hundred megabytes of memory.
 const IMPORTS_MAX: usize = 2;
 
 const VENUES: Listing = Listing { name: "venues", size_default: 50, size_max: 1000 };
-const SEATS: Listing = Listing { name: "seats", size_default: 1000, size_max: 10_000 };
 const PERFORMANCES: Listing = Listing { name: "performances", size_default: 50, size_max: 1000 };
 
 #[derive(Clone)]
@@ -209,22 +209,9 @@ impl Catalog for CatalogService {
         let caller = Caller::of_request(&request);
         let request = request.into_inner();
         let id = see_venue(&caller, "parent", &request.parent)?;
-        let (size, after) = SEATS.check_page(&request.parent, request.page_size, &request.page_token)?;
-        let venue = &self.find_venue(&id).await?.venue;
-        let capacity = venue.capacity();
-        let first =
-            after.and_then(|last| last.parse::<usize>().ok()).map_or(0, |last| last.saturating_add(1));
-        let end = first.saturating_add(size).min(capacity);
-        if let Some(buyer) = caller.buyer() {
-            self.listings.add_seats(buyer, end.saturating_sub(first), Instant::now())?;
-        }
-        let seats = (first..end).filter_map(|seat| wire_seat(SeatIndex(seat as u32), venue)).collect();
-        let next_page_token = if end < capacity {
-            SEATS.page_token(&request.parent, &(end - 1).to_string())
-        } else {
-            String::new()
-        };
-        Ok(Response::new(v1::ListSeatsResponse { seats, next_page_token }))
+        let query = SeatQuery::check(request)?;
+        let venue = self.find_venue(&id).await?;
+        Ok(Response::new(query.read_page(venue, &self.listings, caller.buyer()).await?))
     }
 
     async fn create_performance(
