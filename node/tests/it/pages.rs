@@ -1,7 +1,7 @@
 //! The commands of the pages work, one after the other, as a reader would type them: those in blocks that are marked `sh`.
 //!
 //! ```text
-//!  page ──bash, where programs only write down how they are called──► commands ─┬─ grpcurl: sent to a node
+//!  page ──bash, where programs only write down how they are called──► commands ─┬─ curl, grpcurl: sent to a node
 //!                                                                               ├─ earlybirdctl: run (chaos::ctl)
 //!                                                                               └─ others: do they know these flags?
 //! ```
@@ -13,7 +13,6 @@ use prost::Message;
 use prost_reflect::{DescriptorPool, DynamicMessage};
 use serde_json::Value;
 use tokio::process::Command;
-use tonic::Code;
 
 use crate::support::{Options, Server, provider, workspace_program};
 
@@ -22,13 +21,13 @@ use crate::support::{Options, Server, provider, workspace_program};
 const PRELUDE: &str = r#"
 set -eu
 write_down() { local command; printf -v command '%s\x1f' "$@"; printf '%s\x1e' "$command" >> "$COMMANDS"; }
-for program in earlybird earlybirdctl grpcurl rush toss-sim; do
+for program in earlybird earlybirdctl curl grpcurl rush toss-sim; do
   eval "$program() { write_down $program \"\$@\"; }"
 done
 cargo() { :; }
 "#;
 /// A part of each call that a page says is refused, and how.
-const REFUSED: [(&str, Code); 1] = [(r#""seats": [10], "request_id""#, Code::Aborted)];
+const REFUSED: [(&str, &str); 1] = [(r#""seats": [10], "request_id""#, "SEAT_TAKEN")];
 /// Calls that end when the caller goes.
 const ENDLESS: [&str; 1] = ["earlybird.v1.Waitlist/WatchOffers"];
 /// The pages whose examples share one node, in the order that `docs/start.md` gives.
@@ -145,56 +144,34 @@ async fn run_on_a_new_node(page: &str) {
     for command in &commands {
         let words: Vec<&str> = command.iter().map(String::as_str).collect();
         match words[..] {
-            ["grpcurl", "-plaintext", "-d", json, _, method] => call(&server, method, json).await,
-            ["grpcurl", ..] => panic!("another form of call: {command:?}"),
+            ["curl", "-sS", "--json", json, url] => call(&server, url, json).await,
+            ["grpcurl", "-plaintext", "-d", json, _, method] => open_stream(&server, method, json).await,
+            ["curl" | "grpcurl", ..] => panic!("another form of call: {command:?}"),
             _ => assert_known(command).await,
         }
     }
 }
 
 /// Makes a call, and asserts that it ends as the page says.
-async fn call(server: &Server, method: &str, json: &str) {
+async fn call(server: &Server, url: &str, json: &str) {
+    let method = url.strip_prefix("localhost:50051/earlybird.v1.").expect("the address of a local node");
+    let response = server.post_json(method, json.to_owned()).send().await.expect("a response");
+    let is_refused = !response.status().is_success();
+    let answer: Value = response.json().await.expect("JSON");
+    let expected = REFUSED.iter().find(|(part, _)| json.contains(part)).map(|(_, reason)| *reason);
+    let reason = is_refused.then(|| answer["reason"].as_str().unwrap_or_default());
+    assert_eq!(reason, expected, "{method} {json}: {answer}");
+}
+
+async fn open_stream(server: &Server, method: &str, json: &str) {
     let pool = DescriptorPool::decode(FILE_DESCRIPTOR_SET).expect("the API's description");
     let (service, name) = method.split_once('/').expect("a service and a method");
     let service = pool.get_service_by_name(service).expect("a service of the API");
     let described = service.methods().find(|found| found.name() == name).expect("a method of it");
-    let fields = read_as_grpcurl(json).unwrap_or_else(|error| panic!("{method} {json}: {error}"));
-    let message = DynamicMessage::deserialize(described.input(), fields);
+    let message =
+        DynamicMessage::deserialize(described.input(), &mut serde_json::Deserializer::from_str(json));
     let message = message.unwrap_or_else(|error| panic!("{method} {json}: {error}"));
     let called = server.call(method, &message.encode_to_vec(), None).await;
-    let expected = REFUSED.iter().find(|(part, _)| json.contains(part)).map(|(_, code)| *code);
     let refused = if ENDLESS.contains(&method) { called.refusal() } else { called.messages().await.err() };
-    assert_eq!(refused, expected, "{method} {json}");
-}
-
-/// The fields of a call in the JSON of protobuf, which has a mask as one text. `grpcurl` refuses that: it reads a mask as any other
-/// message, with the names of the fields as the API has them.
-fn read_as_grpcurl(json: &str) -> Result<Value, String> {
-    let mut fields: Value = serde_json::from_str(json).map_err(|error| error.to_string())?;
-    if let Some(mask) = fields.get_mut("update_mask") {
-        let paths = mask.get("paths").and_then(Value::as_array).ok_or("a mask is a message with paths")?;
-        let paths = paths.iter().map(|path| path.as_str().filter(|path| *path == path.to_lowercase()));
-        let paths: Option<Vec<String>> = paths.map(|path| path.map(camel_case)).collect();
-        *mask = Value::String(paths.ok_or("a path has the names of the API")?.join(","));
-    }
-    Ok(fields)
-}
-
-fn camel_case(path: &str) -> String {
-    let mut parts = path.split('_');
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |name, part| {
-        let (initial, others) = part.split_at(part.len().min(1));
-        name + &initial.to_uppercase() + others
-    })
-}
-
-#[test]
-fn masks_are_read_as_grpcurl_reads_them() {
-    let read = |mask: &str| read_as_grpcurl(&format!(r#"{{"update_mask": {mask}}}"#));
-    let mask = read(r#"{"paths": ["time_zone", "stock"]}"#).map(|fields| fields["update_mask"].clone());
-    assert_eq!(mask, Ok(Value::from("timeZone,stock")));
-    for refused in [r#""timeZone""#, r#"{"paths": "time_zone"}"#, r#"{"paths": ["timeZone"]}"#] {
-        assert!(read(refused).is_err(), "{refused}");
-    }
+    assert_eq!(refused, None, "{method} {json}");
 }

@@ -380,6 +380,12 @@ impl Server {
         call_by_web(&self.grpc, method, message, token, None).await
     }
 
+    /// A request with a JSON body for a method such as `Seating/HoldSeats`, on the gRPC port.
+    pub(crate) fn post_json(&self, method: &str, body: impl Into<reqwest::Body>) -> reqwest::RequestBuilder {
+        let request = reqwest::Client::new().post(format!("http://{}/earlybird.v1.{method}", self.grpc));
+        request.header("content-type", "application/json").timeout(PATIENCE).body(body)
+    }
+
     /// `GET path` on the HTTP port: status and body.
     pub(crate) async fn get(&self, path: &str) -> (u16, String) {
         let request = format!("GET {path} HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n\r\n", self.http);

@@ -11,6 +11,7 @@ mod connections;
 mod console;
 mod fronts;
 mod import;
+mod json;
 mod memory;
 mod metrics;
 mod older_clients;
