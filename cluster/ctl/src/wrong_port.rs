@@ -9,7 +9,7 @@ use tonic::transport::Uri;
 use crate::cli::Connection;
 use crate::failure::Failure;
 
-const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// The preface of HTTP/2 and an empty SETTINGS frame.
 const HTTP2_GREETING: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
 /// PostgreSQL's `SSLRequest`, which it answers with `S` or `N`.
@@ -17,6 +17,9 @@ const POSTGRES_GREETING: &[u8] = b"\0\0\0\x08\x04\xd2\x16\x2f";
 const METRICS_REQUEST: &[u8] = b"GET /metrics HTTP/1.0\r\n\r\n";
 /// Parts of the errors of a TLS handshake with a server that has no TLS.
 const NO_TLS_SYMPTOMS: [&str; 3] = ["corrupt message", "handshake eof", "reset by peer"];
+/// The answers of a node, of nginx and of Go's server to plain text on a TLS port.
+const TLS_REFUSALS: [&str; 3] =
+    ["this port speaks TLS", "sent to HTTPS port", "HTTP request to an HTTPS server"];
 const REMEDY: &str = "--endpoint needs a node's gRPC port (grpc.listen, 50051 by default)";
 
 /// The kind of server behind a port.
@@ -52,8 +55,7 @@ async fn find_cause(connection: &Connection, error: &str, has_answered: bool) ->
             ["HTTP/2 was not negotiated", "NoApplicationProtocol"].iter().any(|it| error.contains(it));
         return not_a_node("an HTTPS server without HTTP/2").filter(|_| lacks_http2);
     }
-    let listener = tokio::time::timeout(PROBE_TIMEOUT.min(connection.timeout), identify(&address));
-    match listener.await.ok()?? {
+    match identify(&address, PROBE_TIMEOUT.min(connection.timeout)).await? {
         Listener::Tls if wants_tls => None,
         Listener::Tls => Some(format!("{url} expects TLS; use --endpoint https://{authority}")),
         Listener::Http2 if wants_tls => {
@@ -71,38 +73,38 @@ async fn find_cause(connection: &Connection, error: &str, has_answered: bool) ->
     }
 }
 
-async fn identify(address: &str) -> Option<Listener> {
-    let listener = match exchange(address, HTTP2_GREETING, 5).await?.as_slice() {
-        [0x15, 0x03, ..] => return Some(Listener::Tls),
-        [0, _, _, 0x04, ..] => Listener::Http2,
-        b"HTTP/" | b"<!DOC" | b"<html" => Listener::Http1,
-        [] if matches!(exchange(address, POSTGRES_GREETING, 1).await?[..], [b'S' | b'N']) => {
-            return Some(Listener::Postgres);
-        }
-        // Some HTTP/1 servers close the connection without an answer, but so does a node that is stopping.
-        [] => {
-            let page = exchange(address, METRICS_REQUEST, 4_096).await?;
-            return page
-                .starts_with(b"HTTP/")
-                .then(|| if is_metrics(&page) { Listener::Metrics } else { Listener::Http1 });
-        }
-        _ => return Some(Listener::Other),
-    };
-    let page = exchange(address, METRICS_REQUEST, 4_096).await?;
-    Some(if is_metrics(&page) { Listener::Metrics } else { listener })
-}
-
-fn is_metrics(page: &[u8]) -> bool {
-    String::from_utf8_lossy(page).contains("# TYPE earlybird_")
-}
-
-/// Sends `request` on a new connection, and returns the first bytes of the answer. None if no connection is made.
-async fn exchange(address: &str, request: &[u8], bytes_max: u64) -> Option<Vec<u8>> {
-    let mut stream = TcpStream::connect(address).await.ok()?;
-    let mut answer = Vec::new();
-    // A server that rejects the request may reset the connection. The bytes before the reset still count.
-    if stream.write_all(request).await.is_ok() {
-        drop(stream.take(bytes_max).read_to_end(&mut answer).await);
+/// None if the port is closed or silent.
+async fn identify(address: &str, patience: Duration) -> Option<Listener> {
+    let greeting = exchange(address, HTTP2_GREETING, 5, patience).await?;
+    if greeting.starts_with(&[0x15, 0x03]) {
+        return Some(Listener::Tls);
     }
-    Some(answer)
+    if greeting.is_empty()
+        && matches!(exchange(address, POSTGRES_GREETING, 1, patience).await?[..], [b'S' | b'N'])
+    {
+        return Some(Listener::Postgres);
+    }
+    let page = exchange(address, METRICS_REQUEST, 4_096, patience).await.unwrap_or_default();
+    let page = String::from_utf8_lossy(&page);
+    match greeting[..] {
+        _ if page.contains("# TYPE earlybird_") => Some(Listener::Metrics),
+        _ if TLS_REFUSALS.iter().any(|refusal| page.contains(refusal)) => Some(Listener::Tls),
+        [0, _, _, 0x04, _] => Some(Listener::Http2),
+        _ if page.starts_with("HTTP/") => Some(Listener::Http1),
+        [] => None,
+        _ => Some(Listener::Other),
+    }
+}
+
+/// Sends `request` on a new connection, and returns the first bytes of the answer. None if the port is closed or silent.
+async fn exchange(address: &str, request: &[u8], bytes_max: u64, patience: Duration) -> Option<Vec<u8>> {
+    let mut answer = Vec::new();
+    let ended = tokio::time::timeout(patience, async {
+        let mut stream = TcpStream::connect(address).await.ok()?;
+        // A server that rejects the request may reset the connection. The bytes before the reset still count.
+        drop(stream.write_all(request).await);
+        drop(stream.take(bytes_max).read_to_end(&mut answer).await);
+        Some(())
+    });
+    (matches!(ended.await, Ok(Some(()))) || !answer.is_empty()).then_some(answer)
 }

@@ -14,6 +14,7 @@ mod cluster;
 pub(crate) mod crowd;
 mod ctl;
 mod ctl_apply;
+mod ctl_box_office;
 mod ctl_sale;
 mod drain;
 mod draw;

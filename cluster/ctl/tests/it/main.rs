@@ -2,6 +2,7 @@
 
 mod check_plan;
 mod init;
+mod wrong_port;
 
 use std::net::TcpListener;
 use std::process::{Command, Output, Stdio};
@@ -57,6 +58,17 @@ fn wrong_usage_is_told_and_nothing_is_sent() {
         (&["block", "swan-lake"], "--row"),
         (&["cancel", "swan-lake"], "--reason"),
         (&["find"], "<WHAT>"),
+        (&["list", "venues/club"], "shows/x"),
+        (&["orders", "--state", "sold"], "awaiting-deposit"),
+        (&["orders", "--reference", ""], "--reference"),
+        (&["refund", "swan-lake"], "swan-lake/7"),
+        (&["refund", "swan-lake/7", "--fee", "1", "--apply-policy"], "cannot be used with"),
+        (&["refund", "swan-lake/7", "--bank", "88"], "--holder"),
+        (&["coupons", "issue", "spring"], "--everyone"),
+        (&["coupons", "issue", "spring", "ann", "--everyone"], "cannot be used with"),
+        (&["coupons", "create", "spring", "--valid-days", "9"], "--percent"),
+        (&["coupons", "create", "spring", "--valid-days", "9", "--amount", "5"], "--currency"),
+        (&["refnud"], "'refund'"),
         (&["history", "swan-lake"], "--seat or --buyer"),
         (&["history", "swan-lake", "--seat", "7"], "--row"),
         (&["history", "swan-lake/7", "--buyer", "ann"], "leave out"),
@@ -91,6 +103,10 @@ fn what_disrupts_is_not_done_when_nobody_can_be_asked() {
         &["apply", SALE],
         &["block", "swan-lake", "--row", "B"],
         &["cancel", "swan-lake", "--reason", "the prince is ill"],
+        &["refund", "swan-lake/7"],
+        &["jobs", "cancel", "birthday"],
+        &["coupons", "issue", "spring", "--everyone"],
+        &["coupons", "issue", "spring", "ann", "bob"],
     ] {
         check_unsent(arguments, USAGE, "--yes");
         check_unsent(&[arguments, &["--yes"]].concat(), UNREACHABLE, "cannot reach");
@@ -104,6 +120,8 @@ fn what_disrupts_is_not_done_when_nobody_can_be_asked() {
         &["apply", SALE, "--dry-run"],
         &["unblock", "swan-lake", "--row", "B"],
         &["find", "ann"],
+        &["refund", "swan-lake/7", "--dry-run"],
+        &["coupons", "issue", "spring", "ann"],
         &["history", "swan-lake/7"],
         &["changes", "--type", "paid"],
         &["kafka", "--brokers", "a:1,b:1", "--topic", "changes", "--cursor-file", "cursor"],
@@ -173,6 +191,22 @@ fn shells_can_complete_it() {
         for word in ["earlybirdctl", "rebalance", "undrain", "concurrency"] {
             assert!(script.contains(word), "{shell}: {word}");
         }
+    }
+}
+
+#[test]
+fn help_begins_with_selling_and_lists_each_command_once() {
+    let help = String::from_utf8(run(&["--help"]).stdout).expect("text");
+    let headings: Vec<&str> =
+        help.lines().filter(|line| !line.starts_with(' ') && line.ends_with(':')).collect();
+    assert_eq!(headings[..2], ["Selling:", "Orders and buyers:"], "{help}");
+    let script = String::from_utf8(run(&["completions", "fish"]).stdout).expect("text");
+    let commands =
+        script.lines().filter_map(|line| line.split_once("needs_command\" -f -a \"")?.1.split_once('"'));
+    let commands: Vec<&str> = commands.map(|(name, _)| name).filter(|name| *name != "help").collect();
+    assert!(commands.contains(&"refund") && commands.contains(&"drain"), "{commands:?}");
+    for command in commands {
+        assert_eq!(help.matches(&format!("\n  {command} ")).count(), 1, "{command}: {help}");
     }
 }
 
