@@ -82,7 +82,7 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 
 .PHONY: test
-test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web test-sdk-typescript ## Everything that must pass before a change lands
+test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web test-sdk-typescript test-sdk-python ## Everything that must pass before a change lands
 
 # What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
 # then the features of all crates are those of the tests, and no other crate is built twice.
@@ -123,6 +123,15 @@ sdk-typescript: ## Pack the TypeScript SDK into target/packages/
 test-sdk-typescript: ## The TypeScript SDK against a real node, with the programs that test-rust has built
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; export PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}"; \
 	cd sdk/typescript && npm ci --silent && npm run --silent build && ../../scripts/in-memory.sh npm test
+
+.PHONY: sdk-python
+sdk-python: ## Build the wheel of the Python SDK in target/packages/
+	python=$$(scripts/ensure-sdk-python.sh build); mkdir -p "$(TARGET)/packages"; packages=$$(cd "$(TARGET)/packages" && pwd); \
+	rm -f "$$packages"/earlybird-*.whl; cd sdk/python && "$$python" -B -m hatchling build --target wheel --directory "$$packages"
+
+.PHONY: test-sdk-python
+test-sdk-python: sdk-python ## The installed wheel of the Python SDK, against the programs that test-rust has built
+	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" scripts/in-memory.sh sdk/python/tests/run.sh "$(TARGET)"/packages/earlybird-*.whl
 
 # SOAK_SEEDS are the seeds of chance, each for SOAK_ROUNDS on-sales: make soak SOAK_SEEDS="7 8" SOAK_ROUNDS=3
 SOAK_SEEDS ?= 1 2 3 4 5 6 7 8

@@ -11,6 +11,7 @@ from checks.files import ROOT, find_checked, is_test, read_exempt
 
 WEB = Path("node/web")
 SDK_SOURCE = Path("sdk/typescript/src")
+PYTHON_SDK = Path("sdk/python")
 # One finding of tsc: a line, and the indented lines that explain it.
 TSC_FINDING = re.compile(r"^\S.*\n?(?:^ .*\n?)*", re.MULTILINE)
 
@@ -57,10 +58,25 @@ def check_python() -> bool:
     files = find_checked("python")
     results = [run("ruff", "check", "--quiet", *files), run("ruff", "format", "--quiet", "--diff", *files)]
     sources = [path for path in files if not is_test(path)]
+    results.append(check_python_sdk_types([path for path in sources if path.is_relative_to(PYTHON_SDK)]))
+    sources = [path for path in sources if not path.is_relative_to(PYTHON_SDK)]
     # One run per folder, because mypy refuses two scripts with the same name.
     for folder in sorted({path.parent for path in sources}):
         results.append(run("mypy", *(path for path in sources if path.parent == folder)))
     return all(results)
+
+
+def check_python_sdk_types(files: list[Path]) -> bool:
+    """mypy on the SDK and its generated methods, with the libraries of the SDK's build environment."""
+    if not files:
+        return True
+    command = [str(ROOT / "scripts/ensure-sdk-python.sh"), "build"]
+    installer = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
+    python = installer.stdout.strip()
+    if installer.returncode != 0 or not run(python, "-B", PYTHON_SDK / "codegen/generate.py"):
+        return False
+    options = ["--python-executable", python, "--python-version", "3.10", "--cache-dir", "target/mypy-cache/sdk"]
+    return run("mypy", *options, *files, *(ROOT / PYTHON_SDK).glob("src/earlybird/generated/*_services.py"))
 
 
 def check_shell() -> bool:

@@ -1,0 +1,25 @@
+"""The facts about a method of the API, read from its descriptor."""
+
+from typing import Any, Generic, TypeVar
+
+from google.protobuf.message import Message
+
+from earlybird.generated.options_pb2 import DESCRIPTOR, rules
+
+Request = TypeVar("Request", bound=Message)
+Reply = TypeVar("Reply", bound=Message)
+
+
+class Method(Generic[Request, Reply]):
+    def __init__(self, full_name: str, request: type[Request], reply: type[Reply]) -> None:
+        descriptor = DESCRIPTOR.pool.FindMethodByName(full_name)
+        options: Any = descriptor.GetOptions()
+        self.reply = reply
+        self.read_only: bool = options.Extensions[rules].read_only
+        self.has_request_id = "request_id" in request.DESCRIPTOR.fields_by_name
+        # The arguments of a channel's `unary_unary`, `unary_stream` and `stream_stream`.
+        self.route: tuple[str, Any, Any] = (
+            f"/{descriptor.containing_service.full_name}/{descriptor.name}",
+            request.SerializeToString,
+            reply.FromString,
+        )

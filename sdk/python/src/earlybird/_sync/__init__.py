@@ -1,0 +1,1 @@
+"""Blocking IO. The rules that it shares with `_async` are in the parent package."""

@@ -1,0 +1,3 @@
+"""The messages and enums of the API, such as `Hold` and `Order`."""
+
+from earlybird.generated.messages import *  # noqa: F403
