@@ -173,6 +173,7 @@ impl Lane {
             currency: "KRW".into(),
             seats: vec![Seat(1), Seat(2)],
             payment_key: None,
+            reference: None,
             created_at: UnixMillis(1_700_000_000_000 + order),
             updated_at: UnixMillis(1_700_000_000_000 + order),
             sequence: Sequence(1),

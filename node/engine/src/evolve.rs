@@ -34,7 +34,12 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     for other in others {
         application.apply_event(other, Found::default());
     }
-    state.has_withheld_offers |= entry.extension.as_ref().is_some_and(|extension| extension.withholds_offers);
+    if let Some(extension) = &entry.extension {
+        state.has_withheld_offers |= extension.withholds_offers;
+        if let Event::PaymentBegun { order, .. } = asked_for {
+            state.orders.get_mut(*order).reference = extension.reference.as_deref().map(Into::into);
+        }
+    }
     let limits = &state.terms_in_force.settings.limits;
     // From form 4 on requests are forgotten only at a later request, at the end of the sale, and with orders that their answers may name.
     let forgets_requests = matches!(asked_for, Event::RequestsForgotten | Event::OrdersForgotten { .. });

@@ -9,6 +9,8 @@
 //! tag of its message here; `docs/internals/formats.md` has the steps. An extension must not contain a buyer's id,
 //! because erasure replaces only the ids at the start of a body.
 
+use std::collections::BTreeMap;
+
 use prost::Message;
 
 /// Fields of a journal entry and of its events.
@@ -24,6 +26,9 @@ pub struct EntryExtension {
     /// the change feed reads each entry without the state.
     #[prost(uint64, tag = "3")]
     pub holds_waited_ms: u64,
+    /// The shop's own reference for the order that the entry's first event, `PaymentBegun`, creates.
+    #[prost(string, optional, tag = "4")]
+    pub reference: Option<String>,
 }
 
 /// Fields of a snapshot.
@@ -35,6 +40,9 @@ pub struct SnapshotExtension {
     /// The orders whose deposits were cancelled, ascending.
     #[prost(uint64, repeated, tag = "2")]
     pub cancelled_deposits: Vec<u64>,
+    /// The shop's own references, by order.
+    #[prost(btree_map = "uint64, string", tag = "3")]
+    pub references: BTreeMap<u64, String>,
 }
 
 /// Fields of [`crate::Settings`], in every record that stores them.

@@ -189,9 +189,12 @@ impl State {
 
     fn snapshot_extension(&self) -> Option<Box<SnapshotExtension>> {
         let cancelled = self.orders.iter().filter(|(_, order)| order.is_deposit_cancelled);
+        let references =
+            self.orders.iter().filter_map(|(id, order)| Some((id.0, order.reference.as_deref()?.into())));
         let extension = SnapshotExtension {
             has_withheld_offers: self.has_withheld_offers,
             cancelled_deposits: cancelled.map(|(id, _)| id.0).collect(),
+            references: references.collect(),
         };
         (extension != SnapshotExtension::default()).then(|| Box::new(extension))
     }
@@ -312,6 +315,7 @@ impl Restoration {
                 decline_reason: order.decline_reason,
                 deposit_deadline: order.deposit_deadline,
                 is_deposit_cancelled: false,
+                reference: None,
                 settle_by: order.settle_by,
                 captured_late: order.captured_late,
                 refunds: Vec::new(),
@@ -336,6 +340,10 @@ impl Restoration {
                 self.state.orders.find(id).is_some_and(|order| order.deposit_deadline.is_some());
             ensure(has_deposit, "a cancelled deposit has no order")?;
             self.state.orders.get_mut(id).is_deposit_cancelled = true;
+        }
+        for (&id, reference) in &extension.references {
+            ensure(self.state.orders.find(OrderId(id)).is_some(), "a reference has no order")?;
+            self.state.orders.get_mut(OrderId(id)).reference = Some(reference.as_str().into());
         }
         Ok(())
     }

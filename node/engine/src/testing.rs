@@ -115,6 +115,7 @@ impl Stage {
             amount_minor,
             payment_key: "key".into(),
             coupon: None,
+            reference: None,
         });
         self.state.last_order()
     }

@@ -52,6 +52,8 @@ pub struct OrderView<'s> {
     pub charges: &'s [SeatCharge],
     /// The provider's key for the payment.
     pub payment_key: &'s str,
+    /// The shop's own reference, if it gave one.
+    pub reference: Option<&'s str>,
     /// The coupon that was used for it, if one was.
     pub coupon: Option<&'s CouponUse>,
     /// Why the provider declined, if it did.
@@ -424,6 +426,7 @@ impl State {
             state: order.state,
             charges: &order.charges,
             payment_key: &order.payment_key,
+            reference: order.reference.as_deref(),
             coupon: order.coupon.as_ref(),
             decline_reason: order.decline_reason.as_deref(),
             deposit_deadline: order.deposit_deadline,

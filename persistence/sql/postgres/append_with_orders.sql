@@ -10,6 +10,7 @@
 --            and order afterwards, and until when it is valid at least
 --   $38 $39  what has changed of performances since they were created: performance, body
 --   $40      the names of buyers in each row, if it has any
+--   $41      the references of the orders
 WITH owned AS MATERIALIZED (
     SELECT o.bucket
     FROM UNNEST($1::int[], $2::bigint[]) AS claim (bucket, epoch)
@@ -67,15 +68,15 @@ taken AS (
 ),
 put AS (
     INSERT INTO orders (performance_id, order_id, buyer_id, state, amount_minor, refunded_minor, currency, seats,
-        payment_key, created_at_ms, updated_at_ms, sequence, hold_id, seats_left, decline_reason, details)
+        payment_key, created_at_ms, updated_at_ms, sequence, hold_id, seats_left, decline_reason, details, reference)
     SELECT performance_id, order_id, buyer_id, state, amount_minor, refunded_minor, currency, seats::int[],
         payment_key, created_at_ms, updated_at_ms, sequence, hold_id, seats_left::int[], decline_reason,
-        details::jsonb
+        details::jsonb, reference
     FROM UNNEST($21::text[], $22::bigint[], $23::text[], $24::text[], $25::bigint[], $26::bigint[], $27::text[],
         $28::text[], $29::text[], $30::bigint[], $31::bigint[], $32::bigint[], $33::bigint[], $34::text[],
-        $35::text[], $36::text[])
+        $35::text[], $36::text[], $41::text[])
         AS sent (performance_id, order_id, buyer_id, state, amount_minor, refunded_minor, currency, seats,
-            payment_key, created_at_ms, updated_at_ms, sequence, hold_id, seats_left, decline_reason, details)
+            payment_key, created_at_ms, updated_at_ms, sequence, hold_id, seats_left, decline_reason, details, reference)
     WHERE (SELECT is_good FROM verdict)
     ON CONFLICT (performance_id, order_id) DO UPDATE SET
         buyer_id = excluded.buyer_id,
@@ -90,7 +91,8 @@ put AS (
         hold_id = excluded.hold_id,
         seats_left = excluded.seats_left,
         decline_reason = excluded.decline_reason,
-        details = excluded.details
+        details = excluded.details,
+        reference = excluded.reference
 ),
 changed AS (
     INSERT INTO performance_changes (performance_id, body)

@@ -75,7 +75,8 @@ macro_rules! additions {
             "outbox_at_once",
             "outbox_order",
             "venue_hints",
-            "commit_shift"
+            "commit_shift",
+            "order_references"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -5,7 +5,7 @@
 //!  older ─────────── after ►═══════ page ═══════► until ─────────────► newer       oldest first
 //! ```
 //!
-//! Orders are found by performance, buyer and time with an index. For a state, a text or the beginning of a performance's id they have to be
+//! Orders are found by performance, buyer, reference and time with an index. For a state, a text or the beginning of a performance's id they have to be
 //! looked at, so a page of such a search ends after a number of orders, however few of them it has found.
 
 use std::borrow::Cow;
@@ -22,7 +22,7 @@ pub(crate) const SEARCHED_MAX: usize = 10_000;
 const CANDIDATES_MIN: usize = 500;
 
 /// The columns in which a text is searched.
-pub(crate) const TEXT_COLUMNS: [&str; 3] = ["buyer_id", "performance_id", "payment_key"];
+pub(crate) const TEXT_COLUMNS: [&str; 4] = ["buyer_id", "performance_id", "payment_key", "reference"];
 
 /// Parameters that each statement has before those of the filter.
 const FIXED_PARAMETERS: usize = 7;
@@ -56,13 +56,21 @@ impl<'f> OrderList<'f> {
         let (first, until) = if filter.oldest_first { (oldest, newest) } else { (newest, oldest) };
 
         let mut indexed = Conditions::default();
+        // With a reference, the other columns are compared as expressions, which have no index. Otherwise SQLite can choose
+        // the index of the performance, and read all of its orders.
+        let mut unindexed = "";
+        if let Some(reference) = &filter.reference {
+            let number = indexed.add_text(FIXED_PARAMETERS, &**reference);
+            indexed.sql += &format!(" AND reference = ${number}");
+            unindexed = " || ''";
+        }
         if let Some(performance) = &filter.performance {
             let number = indexed.add_text(FIXED_PARAMETERS, performance.as_str());
-            indexed.sql += &format!(" AND performance_id = ${number}");
+            indexed.sql += &format!(" AND performance_id{unindexed} = ${number}");
         }
         if let Some(buyer) = &filter.buyer {
             let number = indexed.add_text(FIXED_PARAMETERS, buyer.as_str());
-            indexed.sql += &format!(" AND buyer_id = ${number}");
+            indexed.sql += &format!(" AND buyer_id{unindexed} = ${number}");
         }
         let (before, mut searched) = (FIXED_PARAMETERS + indexed.texts.len(), Conditions::default());
         if let Some(prefix) = &filter.performance_prefix {
@@ -81,9 +89,10 @@ impl<'f> OrderList<'f> {
             let is_in =
                 TEXT_COLUMNS.map(|column| format!("lower({column}) LIKE lower(${number}) ESCAPE '\\'"));
             // The databases cannot compute a comparison key. For ASCII text it is the lower case, but for repeated
-            // spaces; any other buyer is a candidate, which `matches_text` decides.
-            let is_candidate = "octet_length(buyer_id) > length(buyer_id) OR buyer_id LIKE '%  %'";
-            searched.sql += &format!(" AND ({} OR {is_candidate})", is_in.join(" OR "));
+            // spaces; any other buyer or reference is a candidate, which `matches_text` decides.
+            let is_candidate = ["buyer_id", "reference"]
+                .map(|column| format!("octet_length({column}) > length({column}) OR {column} LIKE '%  %'"));
+            searched.sql += &format!(" AND ({} OR {})", is_in.join(" OR "), is_candidate.join(" OR "));
         }
         let after = after.cloned().unwrap_or(first);
         Self { after, until, is_oldest_first: filter.oldest_first, indexed, searched, text_key }

@@ -35,6 +35,8 @@ pub struct OrderRow {
     pub seats: Vec<Seat>,
     /// The payment provider's key, once there is one.
     pub payment_key: Option<Box<str>>,
+    /// The shop's own reference, if it gave one.
+    pub reference: Option<Box<str>>,
     /// When it was created; a later row of the same order does not change it.
     pub created_at: UnixMillis,
     /// When it last changed.
@@ -73,13 +75,15 @@ pub struct OrderFilter {
     pub performance_prefix: Option<Box<str>>,
     /// Orders of this buyer alone.
     pub buyer: Option<BuyerId>,
+    /// Orders with exactly this reference.
+    pub reference: Option<Box<str>>,
     /// Orders that were created then or later.
     pub from: Option<UnixMillis>,
     /// Orders that were created before that.
     pub before: Option<UnixMillis>,
     /// Orders in one of these states, in the API's words; none of them for all.
     pub states: Vec<&'static str>,
-    /// Orders that have this text, ignoring case, accents and width, in the name of their buyer or performance, or in the key of their payment.
+    /// Orders that have this text, ignoring case, accents and width, in their buyer, performance, payment key or reference.
     pub text: Option<Box<str>>,
     /// Whether the oldest come first, and not the newest.
     pub oldest_first: bool,

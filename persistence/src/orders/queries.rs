@@ -37,10 +37,15 @@ macro_rules! order_queries {
             performance: &PerformanceId,
             order: OrderId,
         ) -> Result<Option<OrderRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/order.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/order.sql"))
                 .bind(performance.as_str())
                 .bind(saturating(order.0));
-            query.fetch_optional(connection).await.map_err(store_error)?.map(rows::order).transpose()
+            query.fetch_optional(connection).await.map_err(store_error)?.as_ref().map(read_order).transpose()
+        }
+
+        fn read_order(row: &$row) -> Result<OrderRow, StoreError> {
+            let columns = rows::OrderColumns::from_row(row).map_err(store_error)?;
+            rows::order(columns, row.try_get("reference").map_err(store_error)?)
         }
 
         pub(crate) async fn order_summaries(
@@ -60,7 +65,7 @@ macro_rules! order_queries {
 
         /// An order of a list. Only its key must be readable.
         fn listed_order(row: &$row) -> Result<Result<OrderRow, DamagedOrder>, StoreError> {
-            let what = match rows::OrderColumns::from_row(row).map_err(store_error).and_then(rows::order) {
+            let what = match read_order(row) {
                 Ok(order) => return Ok(Ok(order)),
                 Err(StoreError::Corrupt { what }) => what.into(),
                 Err(error) => return Err(error),

@@ -25,7 +25,8 @@ pub(crate) type OrderColumns = (
     String,
 );
 
-pub(crate) fn order(columns: OrderColumns) -> Result<OrderRow, StoreError> {
+/// `reference` is apart, because sqlx reads tuples of at most 16 columns.
+pub(crate) fn order(columns: OrderColumns, reference: Option<String>) -> Result<OrderRow, StoreError> {
     let (performance, order, buyer, state, amount_minor, refunded_minor, ..) = columns;
     let (
         ..,
@@ -49,6 +50,7 @@ pub(crate) fn order(columns: OrderColumns) -> Result<OrderRow, StoreError> {
         currency: currency.into(),
         seats: self::seats(&seats, &performance)?,
         payment_key: payment_key.map(Into::into),
+        reference: reference.map(Into::into),
         created_at: UnixMillis(unsigned(created_at, &performance)?),
         updated_at: UnixMillis(unsigned(updated_at, &performance)?),
         sequence: Sequence(unsigned(sequence, &performance)?),

@@ -13,7 +13,7 @@ use crate::base::ids::{Bucket, OrderId, Sequence};
 use crate::coupons::rows::changes;
 use crate::journal::plan::{Plan, head_conflict};
 
-use super::columns::{bind_journal, bind_names, bind_orders, bind_performances, bind_seats};
+use super::columns::{bind_journal, bind_names, bind_orders, bind_performances, bind_references, bind_seats};
 use super::errors::append_error;
 
 pub(super) async fn append(connection: &mut PgConnection, plan: &Plan<'_>) -> Result<(), AppendError> {
@@ -24,9 +24,12 @@ pub(super) async fn append(connection: &mut PgConnection, plan: &Plan<'_>) -> Re
         let statement = bind_orders(bind_seats(bind_journal(statement, plan), &plan.seats), &plan.orders);
         bind_performances(statement.bind(changes(&plan.coupons)), &plan.performances)
     };
+    let mut statement = bind_names(statement, plan);
+    if !plan.is_journal_only() {
+        statement = bind_references(statement, &plan.orders);
+    }
     // `execute` reads on until the server is ready again. That matters: the row count comes before the commit.
-    let written =
-        bind_names(statement, plan).execute(&mut *connection).await.map_err(append_error)?.rows_affected();
+    let written = statement.execute(&mut *connection).await.map_err(append_error)?.rows_affected();
     if written == plan.rows.len() as u64 {
         return Ok(());
     }

@@ -85,6 +85,11 @@ pub(super) fn bind_orders<'q>(statement: Statement<'q>, orders: &[&'q OrderRow])
         .bind(column(orders, |row| row.details.to_json()))
 }
 
+/// One column: the references of orders.
+pub(super) fn bind_references<'q>(statement: Statement<'q>, orders: &[&'q OrderRow]) -> Statement<'q> {
+    statement.bind(orders.iter().map(|row| row.reference.as_deref()).collect::<Vec<Option<&'q str>>>())
+}
+
 /// Two columns: what has changed of performances.
 pub(super) fn bind_performances<'q>(
     statement: Statement<'q>,

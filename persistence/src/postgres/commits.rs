@@ -1,7 +1,6 @@
 //! The order of commits on PostgreSQL.
 
 use async_trait::async_trait;
-use sqlx::PgConnection;
 
 use super::{PostgresStore, on};
 use crate::base::columns::{store_error, unsigned};
@@ -9,35 +8,6 @@ use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, Sequence};
 use crate::commits::queries::postgres as queries;
 use crate::commits::{CommitPlace, CommitStore, CommittedRow};
-
-/// One node at a time builds the index; the number is this project's choice ("earlybri" in ASCII).
-const INDEX_LOCK: i64 = 0x6561_726c_7962_7269;
-
-/// Whether rows can be found by their commits without reading all of them.
-async fn has_index(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
-    let sql = "SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('journal_by_commit')";
-    let is_valid: Option<bool> = sqlx::query_scalar(sql).fetch_optional(connection).await?;
-    Ok(is_valid == Some(true))
-}
-
-/// Builds the index of the commits, unless it is there or another node builds it.
-pub(super) async fn build_index(connection: &mut PgConnection) -> Result<(), sqlx::Error> {
-    // Nobody waits for this lock: the build waits for all statements that began before its end. The connection's end releases it.
-    let lock = sqlx::query_scalar("SELECT pg_try_advisory_lock($1)").bind(INDEX_LOCK);
-    let has_lock: bool = lock.fetch_one(&mut *connection).await?;
-    if !has_lock || has_index(connection).await? {
-        return Ok(());
-    }
-    for statement in [
-        "SET statement_timeout = 0",
-        // What a build has left that broke off: nobody uses it, and every append adds to it.
-        "DROP INDEX CONCURRENTLY IF EXISTS journal_by_commit",
-        include_str!("../../sql/postgres/index_commits.sql"),
-    ] {
-        sqlx::query(statement).execute(&mut *connection).await?;
-    }
-    Ok(())
-}
 
 impl PostgresStore {
     /// A row with the mark that it has in this era.

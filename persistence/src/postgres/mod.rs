@@ -16,6 +16,7 @@ mod columns;
 mod commits;
 mod erasures;
 mod errors;
+mod indexes;
 mod lanes;
 mod open;
 mod pooler;

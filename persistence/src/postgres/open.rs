@@ -11,7 +11,7 @@ use crate::base::ids::Form;
 use crate::base::options::StoreOptions;
 use crate::base::wait::answer_within;
 
-use super::{commits, pooler};
+use super::{indexes, pooler};
 
 /// Numbered from 1, applied in order, never edited. What came after them is an addition: see `form.rs`.
 const MIGRATIONS: &[&str] = &[
@@ -83,10 +83,14 @@ pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) 
     let era = sqlx::query_scalar("SELECT era FROM commit_era").fetch_one(&mut connection);
     let era = answer_within(options.call_timeout, era).await.map_err(unavailable)?;
     let era: i64 = era.map_err(Cause::Database).map_err(unavailable)?;
-    match answer_within(INDEX_WAIT, commits::build_index(&mut connection)).await {
+    match answer_within(INDEX_WAIT, indexes::build_indexes(&mut connection)).await {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => tracing::warn!(%error, "cannot build an index yet: changes are read slowly"),
-        Err(_) => tracing::info!("the database still builds an index: until then changes are read slowly"),
+        Ok(Err(error)) => {
+            tracing::warn!(%error, "cannot build an index yet: changes or orders are read slowly")
+        }
+        Err(_) => {
+            tracing::info!("the database still builds an index: until then changes or orders are read slowly")
+        }
     }
     // Best effort: the server notices a closed socket as well.
     let _ = answer_within(options.connect_timeout, connection.close()).await;

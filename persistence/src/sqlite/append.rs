@@ -231,6 +231,7 @@ async fn put_orders(connection: &mut SqliteConnection, orders: &[&OrderRow]) -> 
             seats_json(&row.seats_left),
             row.decline_reason,
             row.details.to_json(),
+            row.reference,
         ])
     });
     write_rows(connection, include_str!("../../sql/sqlite/put_orders.sql"), rows.collect()).await

@@ -209,6 +209,7 @@ conformance! {
         a_later_batch_updates_an_order,
         orders_are_listed_newest_first_in_pages,
         orders_are_found_by_time_state_and_text,
+        orders_are_found_by_reference,
         order_search_ignores_case_accents_and_width,
         pages_stay_right_while_orders_come,
         a_search_goes_on_where_a_page_found_nothing,

@@ -57,6 +57,7 @@ pub(crate) async fn an_order_comes_back_as_sent(fixture: &Fixture) {
         refunded_minor: 5,
         seats: vec![Seat(0), Seat(i32::MAX as u32)],
         payment_key: Some("tviva20240101,{}\"\\".into()),
+        reference: Some("주문 \"7\",{}\\".into()),
         updated_at: UnixMillis(222),
         sequence: Sequence(2),
         hold: HoldId(i64::MAX as u64),
@@ -196,6 +197,44 @@ pub(crate) async fn orders_are_found_by_time_state_and_text(fixture: &Fixture) {
         let found = all_pages(fixture, &filter, 2).await;
         assert_eq!(found.iter().map(|row| row.order.0).collect::<Vec<_>>(), expected, "{filter:?}");
     }
+}
+
+pub(crate) async fn orders_are_found_by_reference(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    let mut batch = writer.batch("carmen", 1, 1);
+    batch.entries.extend(writer.batch("aida", 1, 1).entries);
+    for (id, performance, buyer, reference) in [
+        (1, "carmen", "ann", Some("A-1")),
+        (2, "carmen", "ben", Some("A-1")),
+        (3, "aida", "ann", Some("A-1")),
+        (4, "carmen", "ann", Some("A-10")),
+        (5, "carmen", "ann", Some("Réservation")),
+        (6, "carmen", "ann", Some("1042")),
+        (7, "carmen", "ann", None),
+    ] {
+        let (buyer, reference) = (buyer.into(), reference.map(Into::into));
+        batch.orders.push(OrderRow { buyer, reference, ..order(performance, id, 1_000 + id) });
+    }
+    fixture.store.append(&batch).await.unwrap();
+
+    let exactly = |text: &str| OrderFilter { reference: Some(text.into()), ..OrderFilter::default() };
+    let text = |text: &str| OrderFilter { text: Some(text.into()), ..OrderFilter::default() };
+    for (filter, expected) in [
+        (exactly("A-1"), vec![3, 2, 1]),
+        (exactly("a-1"), vec![]),
+        (exactly("A-%"), vec![]),
+        (exactly("1042"), vec![6]),
+        (OrderFilter { performance: Some("carmen".into()), ..exactly("A-1") }, vec![2, 1]),
+        (OrderFilter { buyer: Some("ann".into()), oldest_first: true, ..exactly("A-1") }, vec![1, 3]),
+        (OrderFilter { performance_prefix: Some("ai".into()), ..exactly("A-1") }, vec![3]),
+        (text("a-1"), vec![4, 3, 2, 1]),
+        (text("RESERV"), vec![5]),
+    ] {
+        let found = all_pages(fixture, &filter, 2).await;
+        assert_eq!(found.iter().map(|row| row.order.0).collect::<Vec<_>>(), expected, "{filter:?}");
+    }
+    // Fails if opening the store has not built the index.
+    fixture.run("DROP INDEX orders_by_reference").await;
 }
 
 /// Hundreds of other buyers with names outside ASCII lie between the matches.

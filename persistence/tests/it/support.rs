@@ -228,6 +228,7 @@ pub(crate) fn order(performance: &str, order: u64, created_at: u64) -> OrderRow 
         currency: "KRW".into(),
         seats: vec![Seat(7), Seat(8)],
         payment_key: None,
+        reference: None,
         created_at: UnixMillis(created_at),
         updated_at: UnixMillis(created_at),
         sequence: Sequence(1),

@@ -2332,6 +2332,7 @@ pub struct PayHoldRequest {
     pub tickets: ::prost::alloc::vec::Vec<Ticket>,
     /// The shop's own reference for the order, such as its order number; at most 200 characters without control characters, or empty.
     /// `ListOrders` finds the order by it. It need not be unique. It must not contain personal data, because erasure keeps it.
+    /// Before the cluster writes format version 9, a request with a reference fails with `OLDER_NODES`.
     #[prost(string, tag = "8")]
     pub reference: ::prost::alloc::string::String,
 }
@@ -2445,8 +2446,8 @@ pub struct ListOrdersRequest {
     /// Only orders that are in one of these states; all when empty.
     #[prost(enumeration = "order::State", repeated, tag = "7")]
     pub states: ::prost::alloc::vec::Vec<i32>,
-    /// Only orders with this text in `buyer_id`, `payment_key` or the `{performance}`; at most 200 characters. Letter case, accents and
-    /// character width are ignored.
+    /// Only orders with this text in `buyer_id`, `payment_key`, `reference` or the `{performance}`; at most 200 characters. Letter case,
+    /// accents and character width are ignored.
     #[prost(string, tag = "8")]
     pub text: ::prost::alloc::string::String,
     /// Whether the oldest come first, and not the newest.

@@ -33,7 +33,7 @@ pub(crate) struct OrderFilter {
     /// Only orders with exactly this reference of the shop
     #[arg(long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) reference: Option<String>,
-    /// Only orders with this text in the buyer id, the payment key or the performance id
+    /// Only orders with this text in the buyer id, payment key, reference or performance id
     #[arg(long, value_name = "TEXT")]
     pub(crate) search: Option<String>,
     /// Only orders in this state, such as paid or awaiting-deposit; may be repeated

@@ -89,6 +89,7 @@ fn order_record<'s>(view: &OrderView<'s>) -> OrderRecord<'s> {
         refunded_minor: view.refunded_minor,
         fees_minor: view.fees_minor,
         payment_key: view.payment_key,
+        reference: view.reference,
         coupon: view.coupon,
         decline_reason: view.decline_reason,
         deposit_deadline: view.deposit_deadline,

@@ -68,8 +68,18 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
             let discount_minor = coupon.as_ref().map_or(0, |coupon| coupon.applied.discount_minor);
             let amount_minor = charges.iter().map(SeatCharge::paid_minor).sum::<i64>() - discount_minor;
             let (buyer, hold, payment_key) = (holder, id, "key".into());
+            let (coupon, reference) =
+                (coupon.map(Box::new), id.0.is_multiple_of(2).then(|| format!("A-{id}").into()));
             if random.random_bool(0.8) {
-                return Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon };
+                return Action::BeginPayment {
+                    buyer,
+                    hold,
+                    tickets,
+                    amount_minor,
+                    payment_key,
+                    coupon,
+                    reference,
+                };
             }
             let settle_within = Millis(random.random_range(0..2_000));
             Action::BeginOutsidePayment {
@@ -79,6 +89,7 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
                 amount_minor,
                 payment_key,
                 coupon,
+                reference,
                 settle_within,
             }
         }

@@ -170,6 +170,7 @@ fn is_row(record: &OrderRecord<'_>, row: &OrderRow, currency: &str) -> bool {
         && row.currency == currency
         && row.seats == seats(record.seats)
         && row.payment_key.as_deref() == Some(record.payment_key)
+        && row.reference.as_deref() == record.reference
         && row.created_at.0 == record.began_at.0
         && row.updated_at.0 == record.changed_at.0
         && row.sequence.0 == record.changed_by.0

@@ -86,6 +86,7 @@ impl Sale {
             currency: "KRW".into(),
             seats: order.seats.iter().map(|seat| Seat(seat.0)).collect(),
             payment_key: Some(order.payment_key.into()),
+            reference: order.reference.map(Into::into),
             created_at: UnixMillis(order.began_at.0),
             updated_at: UnixMillis(order.changed_at.0),
             sequence: store::Sequence(order.last_sequence.0),

@@ -187,7 +187,15 @@ pub fn pay(number: u8, buyer: &str, hold: HoldId, key: &str) -> Command {
     let (buyer, tickets, payment_key) = (buyer.into(), Box::default(), key.into());
     command(
         number,
-        Action::BeginPayment { buyer, hold, tickets, amount_minor: 1_000, payment_key, coupon: None },
+        Action::BeginPayment {
+            buyer,
+            hold,
+            tickets,
+            amount_minor: 1_000,
+            payment_key,
+            coupon: None,
+            reference: None,
+        },
     )
 }
 

@@ -47,6 +47,7 @@ async fn what_was_acknowledged_is_there_after_a_restart() {
         amount_minor: 1_000,
         payment_key: "key".into(),
         coupon: None,
+        reference: None,
     };
     assert_eq!(
         shard.submit_and_wait(command(2, payment), None).await,
@@ -77,6 +78,7 @@ async fn a_payment_under_way_is_taken_up_after_a_restart() {
         amount_minor: 1_000,
         payment_key: "key".into(),
         coupon: None,
+        reference: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     node.drain().await;
@@ -263,6 +265,7 @@ async fn orders_of_a_performance_that_another_node_owns_are_left_to_it() {
         // The provider says no, and takes the money all the same.
         payment_key: "sim.done-REJECT_CARD_PAYMENT.1".into(),
         coupon: None,
+        reference: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let settled = old.payments.settle_payment(&shard, OrderId(1)).await;

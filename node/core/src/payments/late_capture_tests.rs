@@ -64,6 +64,7 @@ async fn declined_and_captured(
         amount_minor: if coupon.is_some() { 900 } else { 1_000 },
         payment_key: payment_key.into(),
         coupon: None,
+        reference: None,
     };
     let expires_at = Instant::now() + Duration::from_secs(20);
     let begun = match coupon {

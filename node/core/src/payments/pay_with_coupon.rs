@@ -55,10 +55,10 @@ impl Payments {
         // 2. Have the shard begin the payment for the price less the discount.
         self.clock.machine().pass_failpoint("coupon-reserved");
         let is_reserved = reserved.is_some();
-        *reserved_coupon = Some(reserved.unwrap_or_else(|| ReservedCoupon {
+        *reserved_coupon = Some(Box::new(reserved.unwrap_or_else(|| ReservedCoupon {
             applied: CouponUse { coupon: coupon.to_string().into(), discount_minor: 0 },
             categories: Box::default(),
-        }));
+        })));
         let reply = shard.submit_and_wait(command, Some(expires_at)).await;
         // 3. Give the coupon back if the payment did not begin. Only then is the hold unlocked.
         if is_reserved && is_left_over(shard, coupon, &reply) {

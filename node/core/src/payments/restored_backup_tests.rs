@@ -21,6 +21,7 @@ async fn begin(shard: &Shard, buyer: &str, seat: u32, payment_key: &str) -> (Hol
         amount_minor: 1_000,
         payment_key: payment_key.into(),
         coupon: None,
+        reference: None,
     };
     match shard.submit_and_wait(command(request + 1, payment), None).await {
         Ok(Answer::PaymentBegun { order, .. }) => (id, order),

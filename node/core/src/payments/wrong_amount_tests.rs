@@ -33,6 +33,7 @@ async fn a_wrong_amount_that_was_refused_for_a_day_goes_back_later() {
         amount_minor: 1_000,
         payment_key: key.into(),
         coupon: None,
+        reference: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let state = || shard.read_state(|state| state.order(OrderId(1)).map(|order| order.state));

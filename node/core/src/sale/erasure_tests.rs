@@ -84,6 +84,7 @@ async fn a_buyer_is_erased_and_the_sale_goes_on() {
         amount_minor: 1_000,
         payment_key: "key".into(),
         coupon: None,
+        reference: None,
     };
     shard.submit_and_wait(command(3, payment), None).await.expect("the payment begins");
     assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
@@ -249,6 +250,7 @@ async fn a_buyer_keeps_the_name_where_a_performance_has_no_start_time() {
         amount_minor: 1_000,
         payment_key: "key".into(),
         coupon: None,
+        reference: None,
     };
     shard.submit_and_wait(command(3, payment), None).await.expect("the payment begins");
     assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
@@ -327,6 +329,7 @@ async fn a_buyer_who_is_owed_money_keeps_the_name() {
         amount_minor: 1_000,
         payment_key: "till".into(),
         coupon: None,
+        reference: None,
         settle_within: Millis(60_000),
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");

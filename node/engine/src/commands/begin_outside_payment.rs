@@ -37,6 +37,7 @@ mod tests {
             amount_minor,
             payment_key: "till-1".into(),
             coupon: None,
+            reference: None,
             settle_within: Millis(settle_within_ms),
         }
     }

@@ -8,8 +8,8 @@ use crate::charges::apply_coupon;
 use crate::event::Events;
 use crate::state::holds::Hold;
 use crate::{
-    Action, Answer, BuyerId, Event, HoldId, LimitKind, OrderStateName, Receipt, Rejection, SeatCharge, State,
-    Ticket, Timestamp,
+    Action, Answer, BuyerId, Event, Form, HoldId, LimitKind, OrderStateName, Receipt, Rejection, SeatCharge,
+    State, Ticket, Timestamp,
 };
 
 /// What the caller sends along with the hold.
@@ -22,6 +22,8 @@ pub(super) struct Payment<'c> {
     pub(super) payment_key: &'c str,
     /// The coupon that was reserved for it.
     pub(super) coupon: Option<&'c ReservedCoupon>,
+    /// The shop's own reference. It is stored in the entry's extension, not in the event.
+    pub(super) reference: Option<&'c str>,
 }
 
 /// Where nothing is left to pay, there is nobody to ask: the seats are sold in the same entry.
@@ -32,6 +34,9 @@ pub(super) fn decide(
     id: HoldId,
     payment: &Payment<'_>,
 ) -> Result<Events, Rejection> {
+    if payment.reference.is_some() {
+        state.require_form(Form::V9)?;
+    }
     let hold = usable_hold(state, now, buyer, id)?;
     let (charges, amount_minor) = charge(state, hold, payment)?;
     let max = state.settings().limits.payment_attempts_max;
@@ -89,8 +94,8 @@ mod tests {
     use crate::{
         Action, Form, HoldId, LimitKind, Limits, Millis, OrderId, OrderStateName, Receipt, Rejection,
     };
+    use crate::{Decision, decode_entry, decode_snapshot, encode_entry, encode_snapshot, evolve};
     use crate::{SeatCharge, SeatIndex, SeatStatus, Settings, State, Ticket, TicketType};
-    use crate::{decode_snapshot, encode_snapshot};
 
     fn pay(buyer: &str, hold: HoldId, amount_minor: i64) -> Action {
         Action::BeginPayment {
@@ -100,11 +105,12 @@ mod tests {
             amount_minor,
             payment_key: "key".into(),
             coupon: None,
+            reference: None,
         }
     }
 
     fn pay_with_coupon(hold: HoldId, amount_minor: i64, discount_minor: i64) -> Action {
-        let coupon = Some(coupon("c-1", discount_minor));
+        let coupon = Some(coupon("c-1", discount_minor).into());
         Action::BeginPayment {
             buyer: "ann".into(),
             hold,
@@ -112,6 +118,7 @@ mod tests {
             amount_minor,
             payment_key: "key".into(),
             coupon,
+            reference: None,
         }
     }
 
@@ -126,6 +133,55 @@ mod tests {
         assert_eq!((order.seats, order.seats_left), (&[SeatIndex(1), SeatIndex(2)][..], &[][..]));
         assert_eq!(stage.state.seat_status(SeatIndex(2)), Some(SeatStatus::Paying));
         assert_eq!(stage.act(pay("ann", hold, 200)), Err(Rejection::PaymentInProgress(OrderId(1))));
+    }
+
+    fn pay_with_reference(hold: HoldId, text: &str) -> Action {
+        let mut action = pay("ann", hold, 100);
+        if let Action::BeginPayment { reference, .. } = &mut action {
+            *reference = Some(text.into());
+        }
+        action
+    }
+
+    #[test]
+    fn reference_survives_the_journal_and_a_snapshot() {
+        let mut stage = Stage::new(Limits::default());
+        stage.buy("ben", &[2]);
+        let hold = stage.hold("ann", &[1]);
+        let Ok(Decision::Commit(entry)) = stage.decide(pay_with_reference(hold, "주문-7")) else {
+            panic!()
+        };
+        let stored = decode_entry(&encode_entry(&entry)).expect("it was just written");
+        evolve(&mut stage.state, &stored, &mut Vec::new());
+        stage.must(Action::ConfirmPayment { order: OrderId(2), receipt: Receipt::default() });
+
+        let snapshot =
+            decode_snapshot(&encode_snapshot(&stage.state.snapshot())).expect("it was just written");
+        let (layout, terms) = (layout(&[&[10]]).into(), settings(Limits::default()).into());
+        let restored = State::restore(layout, terms, snapshot).expect("it is consistent");
+        for state in [&stage.state, &restored] {
+            assert_eq!(
+                state.orders().map(|order| order.reference).collect::<Vec<_>>(),
+                [None, Some("주문-7")]
+            );
+        }
+    }
+
+    #[test]
+    fn payment_without_a_reference_has_no_extension() {
+        let mut stage = Stage::new(Limits::default());
+        let hold = stage.hold("ann", &[1]);
+        let Ok(Decision::Commit(entry)) = stage.decide(pay("ann", hold, 100)) else { panic!() };
+        assert_eq!(entry.extension, None);
+    }
+
+    #[test]
+    fn reference_is_refused_before_format_9() {
+        let mut stage = Stage::new(Limits::default());
+        stage.state.write_in_form(Form::V8);
+        let hold = stage.hold("ann", &[1]);
+        assert_eq!(stage.act(pay_with_reference(hold, "A-1")), Err(Rejection::OlderNodes));
+        stage.must(pay("ann", hold, 100));
     }
 
     /// A database that was restored from a backup has forgotten them, and others have not.
@@ -233,7 +289,15 @@ mod tests {
                 ticket_type: ticket_type.into(),
             };
             let (tickets, payment_key) = (tickets.iter().map(ticket).collect(), "key".into());
-            Action::BeginPayment { buyer: "ann".into(), hold, tickets, amount_minor, payment_key, coupon }
+            Action::BeginPayment {
+                buyer: "ann".into(),
+                hold,
+                tickets,
+                amount_minor,
+                payment_key,
+                coupon,
+                reference: None,
+            }
         };
         let unknown = Rejection::TicketTypeUnknown { seat: SeatIndex(1), ticket_type: "dog".into() };
         let currency = "KRW".into();
@@ -247,8 +311,8 @@ mod tests {
         }
         // A coupon takes nothing off the booking fee.
         let too_much = Rejection::InvalidDiscount { discount_minor: 151, price_minor: 150 };
-        assert_eq!(stage.act(pay(&[(2, "child")], 13, Some(coupon("c", 151)))), Err(too_much));
-        stage.must(pay(&[(2, "child")], 134, Some(coupon("c", 30))));
+        assert_eq!(stage.act(pay(&[(2, "child")], 13, Some(coupon("c", 151).into()))), Err(too_much));
+        stage.must(pay(&[(2, "child")], 134, Some(coupon("c", 30).into())));
         let order = stage.state.order(OrderId(1)).expect("it was made");
         let charge = |ticket_type: &str, price_minor, discount_minor| SeatCharge {
             ticket_type: ticket_type.into(),

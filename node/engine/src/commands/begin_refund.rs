@@ -158,7 +158,8 @@ mod tests {
             tickets: Box::default(),
             amount_minor: 200,
             payment_key: "key".into(),
-            coupon: Some(coupon("c", 100)),
+            coupon: Some(coupon("c", 100).into()),
+            reference: None,
         });
         stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
     }
@@ -190,7 +191,8 @@ mod tests {
             tickets: Box::default(),
             amount_minor: 700 - discount_minor,
             payment_key: "key".into(),
-            coupon: Some(coupon("c", discount_minor)),
+            coupon: Some(coupon("c", discount_minor).into()),
+            reference: None,
         });
         stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
         stage

@@ -304,6 +304,7 @@ mod tests {
             amount_minor,
             payment_key: payment_key.into(),
             coupon: None,
+            reference: None,
         }
     }
 
@@ -319,7 +320,8 @@ mod tests {
                 tickets: Box::default(),
                 amount_minor: 150,
                 payment_key: "key".into(),
-                coupon: Some(coupon("c-1", 50)),
+                coupon: Some(coupon("c-1", 50).into()),
+                reference: None,
             });
             stage.must(Action::DeclinePayment { order: OrderId(1), reason: "no cover".into() });
             stage.must(Action::CaptureLate {

@@ -90,6 +90,7 @@ mod tests {
                 amount_minor,
                 payment_key: "key".into(),
                 coupon: None,
+                reference: None,
             });
         }
     }

@@ -67,6 +67,7 @@ mod tests {
             amount_minor: 100,
             payment_key: "till-1".into(),
             coupon: None,
+            reference: None,
             settle_within: Millis(1_000),
         });
         stage

@@ -37,7 +37,11 @@ fn a_forgotten_payment_is_answered_with_its_order() {
     let pay = |buyer: &str, payment_key: &str| {
         let (buyer, payment_key) = (buyer.into(), payment_key.into());
         let (tickets, amount_minor, coupon) = (Box::default(), 100, None);
-        request(1, 7, Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon })
+        request(
+            1,
+            7,
+            Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference: None },
+        )
     };
     let answer = send(&mut stage, &pay("ann", "key"));
     assert_eq!(answer, Ok(Answer::PaymentBegun { order: OrderId(1), amount_minor: 100 }));

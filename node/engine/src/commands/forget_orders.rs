@@ -169,6 +169,7 @@ mod tests {
             amount_minor: 100,
             payment_key: "key".into(),
             coupon: None,
+            reference: None,
             settle_within: Millis(1),
         });
         stage.must(Action::DeclinePayment { order: OrderId(1), reason: "no".into() });

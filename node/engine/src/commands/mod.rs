@@ -81,7 +81,7 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         Ok(ref mut events) => events,
     };
     let withholds_offers = sale_end::withhold_offers(state, true_time, events);
-    let extension = write_extension(state, now, true_time, events, withholds_offers);
+    let extension = write_extension(state, now, true_time, &command.action, events, withholds_offers);
     let store_away_since = match &command.action {
         Action::RenewOffer { hold } => state.hold(*hold).map(|offer| offer.created_at),
         _ => None,
@@ -108,6 +108,7 @@ fn write_extension(
     state: &State,
     now: Timestamp,
     true_time: Timestamp,
+    action: &Action,
     events: &[Event],
     withholds_offers: bool,
 ) -> Option<Box<EntryExtension>> {
@@ -126,6 +127,12 @@ fn write_extension(
             now.since(state.hold_time(now)).0
         } else {
             0
+        },
+        reference: match action {
+            Action::BeginPayment { reference, .. } | Action::BeginOutsidePayment { reference, .. } => {
+                reference.as_deref().map(str::to_owned)
+            }
+            _ => None,
         },
     };
     (extension != EntryExtension::default()).then(|| Box::new(extension))
@@ -153,9 +160,9 @@ fn decide_events(
         Action::ExpireHold { hold } => expire_hold::decide(state, now, chance, *hold),
         Action::RenewOffer { .. } if sale_end::is_over(state, true_time, &[]) => Err(Rejection::NotDue),
         Action::RenewOffer { hold } => renew_offer::decide(state, now, *hold),
-        Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon } => {
-            let (amount_minor, coupon) = (*amount_minor, coupon.as_ref());
-            let payment = begin_payment::Payment { tickets, amount_minor, payment_key, coupon };
+        Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference } => {
+            let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
+            let payment = begin_payment::Payment { tickets, amount_minor, payment_key, coupon, reference };
             begin_payment::decide(state, now, buyer, *hold, &payment)
         }
         Action::BeginOutsidePayment {
@@ -165,10 +172,11 @@ fn decide_events(
             amount_minor,
             payment_key,
             coupon,
+            reference,
             settle_within,
         } => {
-            let (amount_minor, coupon) = (*amount_minor, coupon.as_ref());
-            let payment = begin_payment::Payment { tickets, amount_minor, payment_key, coupon };
+            let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
+            let payment = begin_payment::Payment { tickets, amount_minor, payment_key, coupon, reference };
             begin_outside_payment::decide(state, now, buyer, *hold, &payment, *settle_within)
         }
         Action::AwaitDeposit { order, deadline } => await_deposit::decide(state, now, *order, *deadline),
@@ -283,8 +291,10 @@ pub enum Action {
         amount_minor: i64,
         /// The provider's key for the payment.
         payment_key: Box<str>,
-        /// The coupon that was reserved for it, if any.
-        coupon: Option<ReservedCoupon>,
+        /// The coupon that was reserved for it, if any. Boxed, because every hold is as large as the largest action.
+        coupon: Option<Box<ReservedCoupon>>,
+        /// The shop's own reference for the order. Needs format 9.
+        reference: Option<Box<str>>,
     },
     /// The same, where no provider is asked: the caller says what becomes of the money.
     BeginOutsidePayment {
@@ -295,7 +305,8 @@ pub enum Action {
         amount_minor: i64,
         /// The caller's own name for the payment.
         payment_key: Box<str>,
-        coupon: Option<ReservedCoupon>,
+        coupon: Option<Box<ReservedCoupon>>,
+        reference: Option<Box<str>>,
         /// How long the caller may take, or until the hold lapses if that is longer.
         settle_within: Millis,
     },

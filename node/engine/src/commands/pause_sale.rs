@@ -76,6 +76,7 @@ mod tests {
             amount_minor: 100,
             payment_key: "key".into(),
             coupon: None,
+            reference: None,
         });
         stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
         assert_eq!(stage.state.order(OrderId(1)).map(|order| order.state), Some(OrderStateName::Paid));

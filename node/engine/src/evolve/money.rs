@@ -40,6 +40,7 @@ impl Application<'_> {
             refunded_minor: 0,
             fees_minor: 0,
             payment_key: payment_key.into(),
+            reference: None,
             coupon: coupon.cloned(),
             decline_reason: None,
             deposit_deadline: None,

@@ -43,6 +43,8 @@ pub(crate) struct Order {
     /// What was kept of refunded seats.
     pub(crate) fees_minor: i64,
     pub(crate) payment_key: Box<str>,
+    /// The shop's own reference. From format 9 on.
+    pub(crate) reference: Option<Box<str>>,
     pub(crate) coupon: Option<CouponUse>,
     pub(crate) decline_reason: Option<Box<str>>,
     /// By when a virtual account must be, or had to be, paid.

@@ -348,6 +348,7 @@ mod tests {
             amount_minor: 200,
             payment_key: payment_key.into(),
             coupon: None,
+            reference: None,
         };
         assert!(!is_replayed(&mut stage, 1, pay("key")));
         churn(&mut stage, "ben", 100..110);

@@ -290,7 +290,7 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
             let coupon = random.random_bool(0.4).then(|| coupon(random, model, held, &tickets));
             let discount_minor = coupon.as_ref().map_or(0, |coupon| coupon.applied.discount_minor);
             let amount_minor = price_minor.saturating_sub(discount_minor) + wrong;
-            let payment_key = "key".into();
+            let (payment_key, coupon) = ("key".into(), coupon.map(Box::new));
             if random.random_bool(0.3) {
                 let settle_within = Millis(random.random_range(0..400));
                 return Action::BeginOutsidePayment {
@@ -300,10 +300,11 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
                     amount_minor,
                     payment_key,
                     coupon,
+                    reference: None,
                     settle_within,
                 };
             }
-            Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon }
+            Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference: None }
         }
         53..57 => Action::ConfirmPayment {
             order: some_order(random, model, OrderStateName::Paying),

@@ -273,6 +273,7 @@ impl World {
                 amount_minor,
                 payment_key: "key".into(),
                 coupon: None,
+                reference: None,
             },
         ];
         for action in uses {

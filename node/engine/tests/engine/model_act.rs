@@ -37,7 +37,7 @@ impl Model {
             Action::RenewOffer { .. } if self.is_sale_over(now) => Err(Rejection::NotDue),
             Action::RenewOffer { hold } => self.renew(now, *hold),
             Action::BeginPayment { buyer, hold, tickets, amount_minor, coupon, .. } => {
-                self.begin_payment(now, buyer, *hold, tickets, (*amount_minor, coupon.as_ref()))
+                self.begin_payment(now, buyer, *hold, tickets, (*amount_minor, coupon.as_deref()))
             }
             Action::BeginOutsidePayment { .. } if self.form < Form::V4 => Err(Rejection::OlderNodes),
             Action::BeginOutsidePayment {
@@ -47,7 +47,7 @@ impl Model {
                 let waited = now.since(self.hold_time(now));
                 let lapses_at = held.map_or(now, |hold| hold.deadline.plus(waited));
                 let answer =
-                    self.begin_payment(now, buyer, *hold, tickets, (*amount_minor, coupon.as_ref()))?;
+                    self.begin_payment(now, buyer, *hold, tickets, (*amount_minor, coupon.as_deref()))?;
                 let order = self.orders.last_mut().expect("it has begun");
                 order.settle_by = Some(lapses_at.max(now.plus(*settle_within)));
                 Ok(answer)

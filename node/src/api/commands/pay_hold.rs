@@ -11,6 +11,7 @@ impl Mutation for v1::PayHoldRequest {
     fn write_fingerprint(&self, body: &mut Body<'_>) {
         body.add_text(&self.hold).add_text(&self.buyer_id).add_number(self.amount_minor.cast_unsigned());
         body.add_text(&self.payment_key).add_later_text(&self.coupon).add_tickets(&self.tickets);
+        body.add_reference(&self.reference);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -41,10 +42,11 @@ pub(super) fn check_payment<M: Mutation>(
         name => Some(names::coupon("coupon", name)?),
     };
     let tickets = validate::tickets(request.tickets)?;
+    let reference = validate::optional_text("reference", &request.reference)?.map(Into::into);
     // `pay_with_coupon` puts the coupon in, once it is reserved and its discount known.
     let coupon = None;
     let action = match settle_within {
-        None => Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon },
+        None => Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference },
         Some(settle_within) => Action::BeginOutsidePayment {
             buyer,
             hold,
@@ -52,6 +54,7 @@ pub(super) fn check_payment<M: Mutation>(
             amount_minor,
             payment_key,
             coupon,
+            reference,
             settle_within,
         },
     };

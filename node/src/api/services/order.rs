@@ -105,6 +105,7 @@ fn from_view(shard: &Shard, state: &State, order: &OrderView<'_>) -> v1::Order {
         seats_left: seat_numbers(order.seats_left),
         decline_reason: order.decline_reason.unwrap_or_default().to_owned(),
         payment_key: order.payment_key.to_owned(),
+        reference: order.reference.unwrap_or_default().to_owned(),
         ..from_details(&order_details(state, order), order.seats.iter().map(|seat| seat.0))
     }
 }
@@ -126,6 +127,7 @@ fn from_row(row: &OrderRow) -> v1::Order {
         seats_left: numbers(&row.seats_left),
         decline_reason: row.decline_reason.as_deref().unwrap_or_default().to_owned(),
         payment_key: row.payment_key.as_deref().unwrap_or_default().to_owned(),
+        reference: row.reference.as_deref().unwrap_or_default().to_owned(),
         ..from_details(&row.details, row.seats.iter().map(|seat| seat.0))
     }
 }
@@ -218,6 +220,7 @@ mod tests {
             amount_minor: 1_000,
             payment_key: "key".into(),
             coupon: None,
+            reference: None,
         };
 
         postgres.set_synchronous_standby("elsewhere").await.expect("the server answers");

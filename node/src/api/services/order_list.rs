@@ -35,8 +35,7 @@ impl Api {
             Some(performance) => caller.may_see(performance.as_str())?,
             None => filter.performance_prefix = own.map(Into::into),
         }
-        // All that is left of the request says which list it is, and a token is for one list.
-        let list = format!("{request:?}");
+        let list = identify_list(&request);
         let (size, after) = ORDERS.check_page(&list, page_size, &page_token)?;
         let after = after.as_deref().and_then(read_cursor);
         let page = match request.show.as_str() {
@@ -57,7 +56,7 @@ impl Api {
     }
 
     /// A page of the orders of a show: those of its performances, merged. There is an index for each performance, and none for a show. A
-    /// buyer has few orders, so one read finds them, and a show with a thousand dates costs no thousand reads.
+    /// buyer or a reference has few orders, so one read finds them, and a show with a thousand dates costs no thousand reads.
     async fn list_orders_of_show(
         &self,
         caller: &Caller,
@@ -74,7 +73,7 @@ impl Api {
         let dates = found.spec.dates.iter();
         let mut performances: HashSet<_> =
             dates.map(|date| PerformanceId::from(&*date.performance)).collect();
-        if filter.buyer.is_some() {
+        if filter.buyer.is_some() || filter.reference.is_some() {
             let page = self.node.store.list_orders(filter, after, size).await?;
             return Ok(keep_orders_of(page, &performances));
         }
@@ -89,6 +88,12 @@ impl Api {
         }
         Ok(merge_pages(pages, filter.oldest_first, size))
     }
+}
+
+/// The text that ties a page token to its list. An empty reference is left out, so that tokens stay valid between nodes of
+/// this release and of 7bf3f11.
+fn identify_list(request: &v1::ListOrdersRequest) -> String {
+    format!("{request:?}").replace(r#", reference: "" }"#, " }")
 }
 
 /// Where a page ends for whoever sees only performances whose ids begin so: an order of another one would tell what others sell. As many of
@@ -151,6 +156,7 @@ fn check_filter(request: &v1::ListOrdersRequest) -> Result<OrderFilter, Problem>
         performance,
         performance_prefix: None,
         buyer,
+        reference: validate::optional_text("reference", &request.reference)?.map(Into::into),
         from: from.map(to_store),
         before: before.map(to_store),
         states: check_states(&request.states)?,
@@ -206,6 +212,13 @@ mod tests {
         let created_at = UnixMillis(u64::MAX);
         let cursor = OrderCursor { created_at, performance: "p-1".into(), order: store::OrderId(u64::MAX) };
         assert_eq!(read_cursor(&write_cursor(&cursor)), Some(cursor));
+    }
+
+    #[test]
+    fn page_tokens_change_only_with_a_reference() {
+        assert!(identify_list(&request()).ends_with(r#"oldest_first: false, show: "" }"#));
+        let with_reference = v1::ListOrdersRequest { reference: "A-1".into(), ..request() };
+        assert_ne!(identify_list(&with_reference), identify_list(&request()));
     }
 
     #[test]
@@ -276,6 +289,7 @@ mod tests {
         let asked = v1::ListOrdersRequest {
             parent: "performances/carmen".into(),
             buyer_id: "ann".into(),
+            reference: "A-1".into(),
             from_time: at(1),
             to_time: at(2),
             states: vec![refunded, paid, refunded],
@@ -287,6 +301,7 @@ mod tests {
             performance: Some("carmen".into()),
             performance_prefix: None,
             buyer: Some("ann".into()),
+            reference: Some("A-1".into()),
             from: Some(UnixMillis(1_000)),
             before: Some(UnixMillis(2_000)),
             states: vec!["REFUNDED", "PAID"],
@@ -317,5 +332,6 @@ mod tests {
         }
         assert!(with(|request| request.text = "t".repeat(201)).starts_with("text: "));
         assert!(with(|request| request.text = "a\nb".into()).starts_with("text: "));
+        assert!(with(|request| request.reference = "r".repeat(201)).starts_with("reference: "));
     }
 }

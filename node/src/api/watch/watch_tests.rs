@@ -210,6 +210,7 @@ async fn begin_payment(shard: &Shard, offer: &v1::Offer) -> OrderId {
         amount_minor: 1_000,
         payment_key: "key".into(),
         coupon: None,
+        reference: None,
     };
     let Answer::PaymentBegun { order, .. } = act(shard, pay).await else { panic!("it lives") };
     order

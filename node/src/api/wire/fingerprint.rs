@@ -73,6 +73,12 @@ impl Body<'_> {
         self
     }
 
+    /// Adds the reference of an order, if there is one. It follows a number that is no length, so that it differs from a
+    /// coupon with the same text.
+    pub(crate) fn add_reference(&mut self, reference: &str) -> &mut Self {
+        if reference.is_empty() { self } else { self.add_number(u64::MAX).add_text(reference) }
+    }
+
     /// Adds the fields of a message in the order of their numbers. A field that is not set adds nothing.
     pub(crate) fn add_message(&mut self, message: &impl Message) {
         self.0.extend(message.encode_to_vec());
@@ -142,6 +148,22 @@ mod tests {
         assert_eq!(pay(&[]), xxh3_64(&before));
         let mut all = vec![pay(&[]), pay(&[(1, "child")]), pay(&[(2, "child")]), pay(&[(1, "")])];
         all.push(pay(&[(1, "child"), (2, "child")]));
+        all.sort_unstable();
+        all.dedup();
+        assert_eq!(all.len(), 5);
+    }
+
+    #[test]
+    fn reference_is_part_of_it_and_differs_from_a_coupon() {
+        let pay = |coupon: &str, reference: &str| {
+            let (coupon, reference) = (coupon.into(), reference.into());
+            v1::PayHoldRequest { coupon, reference, ..Default::default() }
+                .fingerprint(&mut Fingerprinter::default())
+        };
+        let bytes =
+            [&[v1::PayHoldRequest::KIND.0][..], &[0; 4 * 8], &[0xff; 8], &1_u64.to_le_bytes(), b"a"].concat();
+        assert_eq!(pay("", "a"), xxh3_64(&bytes));
+        let mut all = vec![pay("", ""), pay("a", ""), pay("", "a"), pay("", "b"), pay("a", "a")];
         all.sort_unstable();
         all.dedup();
         assert_eq!(all.len(), 5);

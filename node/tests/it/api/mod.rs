@@ -26,6 +26,7 @@ mod pausing;
 mod paying;
 mod provider_rules;
 mod reconciling;
+mod references;
 mod refunds;
 mod refunds_by_people;
 mod repeated_keys;

@@ -71,6 +71,7 @@ async fn open_house(server: &Server, token: &str, prefix: &str) -> v1::Campaign 
         buyer_id: hold.buyer_id,
         amount_minor: hold.amount_minor,
         payment_key: format!("{prefix}till"),
+        reference: "A-1".into(),
         request_id: request_id(),
         settle_within: Some(prost_types::Duration { seconds: 60, nanos: 0 }),
         ..Default::default()
@@ -121,6 +122,16 @@ async fn organisers_sell_beside_one_another() {
     ];
     assert_eq!(listed(&server, &blue).await, own);
     assert_eq!(listed(&server, &organiser_token("red", "bff")).await, [""; 0]);
+    for (token, count) in [(&blue, 1), (&ops, 2)] {
+        let (parent, reference) = ("performances/-".into(), "A-1".into());
+        let list = with(token, v1::ListOrdersRequest { parent, reference, ..Default::default() });
+        let found = OrdersClient::new(server.channel()).list_orders(list).await.expect("a page");
+        assert_eq!(
+            found.into_inner().orders.len(),
+            count,
+            "a reference finds only orders that the caller sees"
+        );
+    }
     let all = listed(&server, &ops).await;
     assert!(
         all.len() == 2 * own.len() && own.iter().all(|name| all.iter().any(|one| one == name)),

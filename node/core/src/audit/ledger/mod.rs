@@ -142,6 +142,9 @@ impl Ledger {
         for event in &entry.events {
             self.apply_event(event, findings);
         }
+        if let Some(reference) = extension.reference {
+            self.record_reference(reference, findings);
+        }
         self.has_withheld_offers |= extension.withholds_offers && self.is_sale_over();
         self.require_rest(findings);
         self.require_nobody_eligible_waits(findings);

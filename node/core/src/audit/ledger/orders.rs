@@ -28,6 +28,7 @@ pub(super) struct Order {
     /// The amount of deposits that the bank took back.
     pub(super) reverted_minor: i64,
     pub(super) payment_key: Box<str>,
+    pub(super) reference: Option<Box<str>>,
     pub(super) coupon: Option<CouponUse>,
     pub(super) decline_reason: Option<Box<str>>,
     pub(super) deposit_deadline: Option<Timestamp>,
@@ -80,6 +81,7 @@ pub(in crate::audit) struct OrderRecord<'l> {
     pub(in crate::audit) refunded_minor: i64,
     pub(in crate::audit) fees_minor: i64,
     pub(in crate::audit) payment_key: &'l str,
+    pub(in crate::audit) reference: Option<&'l str>,
     pub(in crate::audit) coupon: Option<&'l CouponUse>,
     pub(in crate::audit) decline_reason: Option<&'l str>,
     pub(in crate::audit) deposit_deadline: Option<Timestamp>,
@@ -213,6 +215,7 @@ impl Ledger {
             refunded_minor: order.refunded_minor,
             fees_minor: order.fees_minor,
             payment_key: &order.payment_key,
+            reference: order.reference.as_deref(),
             coupon: order.coupon.as_ref(),
             decline_reason: order.decline_reason.as_deref(),
             deposit_deadline: order.deposit_deadline,

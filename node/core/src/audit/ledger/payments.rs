@@ -21,6 +21,16 @@ pub(super) struct BegunPayment<'e> {
 }
 
 impl Ledger {
+    /// Gives the reference of an entry to the order that the entry has begun.
+    pub(super) fn record_reference(&mut self, reference: String, findings: &mut Findings) {
+        let entry = Sequence(self.sequence);
+        let begun = self.orders.last_mut().filter(|order| order.changed_by == entry);
+        findings.require(Rule::Journal, begun.is_some(), || "a reference has no order".to_owned());
+        if let Some(order) = begun {
+            order.reference = Some(reference.into());
+        }
+    }
+
     pub(super) fn begin_payment(
         &mut self,
         id: OrderId,
@@ -51,6 +61,7 @@ impl Ledger {
             fees_minor: 0,
             reverted_minor: 0,
             payment_key: payment.payment_key.into(),
+            reference: None,
             coupon: payment.coupon.cloned(),
             decline_reason: None,
             deposit_deadline: None,

@@ -29,6 +29,7 @@ async fn declined_and_captured(node: &Node, shard: &Arc<Shard>, payment_key: &st
         amount_minor: 1_000,
         payment_key: payment_key.into(),
         coupon: None,
+        reference: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let settled = node.payments.settle_payment(shard, OrderId(1)).await;

@@ -419,6 +419,7 @@ mod tests {
                 amount_minor,
                 payment_key,
                 coupon: None,
+                reference: None,
             };
             shard.submit_and_wait(Command::from(pay), None).await.expect("the payment begins");
         };

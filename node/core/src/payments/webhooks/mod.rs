@@ -222,6 +222,7 @@ mod tests {
             amount_minor: 1_000,
             payment_key: "key".into(),
             coupon: None,
+            reference: None,
             settle_within: Millis(60_000),
         };
         shard.submit_and_wait(command(2, pay), None).await.expect("the payment begins");

@@ -199,6 +199,7 @@ async fn money_under_way_keeps_a_performance_awake() {
         amount_minor: 1_000,
         payment_key: "key".into(),
         coupon: None,
+        reference: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let (node, shard) = take_over(&config, node, shard).await;

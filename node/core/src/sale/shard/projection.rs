@@ -147,6 +147,7 @@ fn order_row(performance: &PerformanceInfo, state: &State, order: &OrderView<'_>
         currency: Cow::Owned(performance.settings.currency.to_string()),
         seats: order.seats.iter().map(|seat| store::Seat(seat.0)).collect(),
         payment_key: Some(order.payment_key.into()),
+        reference: order.reference.map(storable_text),
         created_at: to_store(order.began_at),
         updated_at: to_store(entry.at),
         sequence: store::Sequence(entry.sequence.0),

@@ -117,6 +117,7 @@ fn buy(state: &mut State, now: Timestamp) {
             amount_minor,
             payment_key: "key".into(),
             coupon: None,
+            reference: None,
         },
         Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() },
     ] {

@@ -217,6 +217,7 @@ mod tests {
             hold: HoldId(1),
             seats_left: Vec::new(),
             decline_reason: None,
+            reference: None,
             details: OrderDetails { paid_at_ms: Some(5), charges, refunds, ..OrderDetails::default() },
         }
     }
