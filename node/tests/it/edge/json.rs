@@ -69,7 +69,7 @@ async fn bodies_are_read_as_editors_and_clients_write_them() {
 async fn invalid_bodies_name_their_fault() {
     let server = on_sale().await;
     for (method, body, field, cause) in [
-        ("Seating/HoldSeats", r#"{"buyer": "ann"}"#, "buyer", "'buyer'"),
+        ("Seating/HoldSeats", r#"{"buyer": "ann"}"#, "body", "'buyer'"),
         (
             "Catalog/CreatePerformance",
             r#"{"performance": {"prices": [{"amount": 1}]}}"#,

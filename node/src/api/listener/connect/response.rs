@@ -1,5 +1,7 @@
 //! Turns the response of a unary gRPC call into a Connect response.
 
+use std::collections::BTreeMap;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use bytes::Bytes;
@@ -8,7 +10,8 @@ use http::{HeaderMap, HeaderValue, Response, StatusCode};
 use http_body_util::BodyExt as _;
 use prost::Message as _;
 use prost_reflect::{DynamicMessage, MessageDescriptor};
-use serde_json::json;
+use serde::Serialize;
+use serde_json::{Value, json};
 use tonic::body::Body;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
@@ -70,28 +73,42 @@ impl AsRef<[u8]> for JsonFrame {
 }
 
 /// The error of Connect. Its `details` are in Base64, so their facts are repeated as plain fields, which Connect clients ignore.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ConnectError<'s> {
+    code: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<&'s str>,
+    message: &'s str,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    metadata: BTreeMap<&'s String, &'s String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    retry_delay_ms: Option<u64>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    details: Vec<Value>,
+}
+
 pub(super) fn write_error(status: &Status) -> Response<Bytes> {
     let (code, http_status) = describe_code(status.code());
-    let mut error = json!({"code": code, "message": status.message()});
     let known = status.get_error_details();
-    if let Some(info) = known.error_info() {
-        error["reason"] = json!(info.reason);
-        if !info.metadata.is_empty() {
-            error["metadata"] = json!(info.metadata);
-        }
-    }
     // Rounded up, so that no client tries again too early.
     let delay = known.retry_info().and_then(|info| info.retry_delay);
     let delay_ms = delay.map(|delay| u64::try_from(delay.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX));
-    if let Some(delay_ms) = delay_ms {
-        error["retryDelayMs"] = json!(delay_ms);
-    }
     let details = tonic_types::pb::Status::decode(status.details()).unwrap_or_default().details;
-    if !details.is_empty() {
-        let write = |detail: &prost_types::Any| json!({"type": detail.type_url.rsplit('/').next(), "value": STANDARD_NO_PAD.encode(&detail.value)});
-        error["details"] = details.iter().map(write).collect();
-    }
-    let mut response = respond(BodyFormat::Json, format!("{error}\n").into());
+    let write_detail = |detail: &prost_types::Any| {
+        let value = STANDARD_NO_PAD.encode(&detail.value);
+        json!({"type": detail.type_url.rsplit('/').next(), "value": value})
+    };
+    let error = ConnectError {
+        code,
+        reason: known.error_info().map(|info| info.reason.as_str()),
+        message: status.message(),
+        metadata: known.error_info().iter().flat_map(|info| &info.metadata).collect(),
+        retry_delay_ms: delay_ms,
+        details: details.iter().map(write_detail).collect(),
+    };
+    let json = serde_json::to_string(&error).expect("an error has only texts and numbers");
+    let mut response = respond(BodyFormat::Json, (json + "\n").into());
     *response.status_mut() = http_status;
     if let Some(delay_ms) = delay_ms {
         response.headers_mut().insert(RETRY_AFTER, delay_ms.div_ceil(1_000).into());
