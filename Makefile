@@ -82,7 +82,7 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 
 .PHONY: test
-test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web test-sdk-typescript test-sdk-python test-java ## Everything that must pass before a change lands
+test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web test-sdk-typescript test-sdk-python test-java test-openapi ## Everything that must pass before a change lands
 
 # What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
 # then the features of all crates are those of the tests, and no other crate is built twice.
@@ -137,6 +137,12 @@ test-sdk-python: sdk-python ## The installed wheel of the Python SDK, against th
 test-java: ## The Java example, against the programs that test-rust has built
 	jdk=$$(scripts/ensure-java.sh); PATH="$$jdk:$$PATH" PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" \
 	scripts/in-memory.sh $(PYTHON) -m unittest discover --start-directory sdk/java/tests
+
+# Other or more requests: make test-openapi OPENAPI_SEED=2 OPENAPI_EXAMPLES=200
+.PHONY: test-openapi
+test-openapi: ## Validate proto/openapi.json, and check a node's answers to random requests against it
+	python=$$(scripts/ensure-schemathesis.sh); export PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}"; \
+	HYPOTHESIS_STORAGE_DIRECTORY=target/hypothesis scripts/in-memory.sh "$$python" -B -m pytest -q -p no:cacheprovider node/tests/openapi
 
 # SOAK_SEEDS are the seeds of chance, each for SOAK_ROUNDS on-sales: make soak SOAK_SEEDS="7 8" SOAK_ROUNDS=3
 SOAK_SEEDS ?= 1 2 3 4 5 6 7 8

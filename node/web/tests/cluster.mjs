@@ -44,6 +44,7 @@ export async function openCluster() {
   await sell(nodes[0].api, join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
   return {
     console: `http://${nodes[0].console}`,
+    urls: nodes.map(node => `http://${node.grpc}`),
     apis: nodes.map(node => node.api),
     async close() {
       for (const node of nodes) await node.stop();

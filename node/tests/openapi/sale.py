@@ -1,0 +1,197 @@
+"""A running sale, and a valid request for each method. Random names would only ever reach `INVALID_FIELD`."""
+
+import base64
+import json
+import re
+from datetime import datetime, timedelta, timezone
+from functools import cached_property
+from uuid import uuid4
+
+SEATS = [
+    {"seat_guid": f"a-{n}", "seat_number": str(n), "position": {"x": 30 * n, "y": 0}, "category": "Stalls"}
+    for n in range(1, 21)
+]
+PLAN = {
+    "name": "Hall",
+    "size": {"width": 700, "height": 100},
+    "categories": [{"name": "Stalls"}],
+    "zones": [{"name": "Floor", "position": {"x": 0, "y": 0}, "rows": [{"row_number": "A", "seats": SEATS}]}],
+}
+PRICE = "50000"
+# Each purpose has its own seat.
+FREE, HELD, SOLD, PAYING, BLOCKED, TAKEN = range(6)
+RESOURCE = re.compile(r"`(?:\w+/\{\w+\}/)?\w+/\{(\w+)\}`")
+
+
+def new_id():
+    return f"t{uuid4().hex}"
+
+
+def in_days(days):
+    return (datetime.now(timezone.utc) + timedelta(days=days)).isoformat()
+
+
+class Sale:
+    """The resources of one test. Each is created when a request first needs it."""
+
+    def __init__(self, node):
+        self.server = node
+
+    def change(self, method, **body):
+        return self.server.call(method, requestId=str(uuid4()), **body)
+
+    def describe_performance(self):
+        return {
+            "displayName": "Carmen",
+            "venue": self.venue,
+            "currencyCode": "KRW",
+            "startTime": in_days(30),
+            "prices": [{"category": "Stalls", "amountMinor": PRICE}],
+            "phases": [{"kind": "GENERAL", "openTime": in_days(-1), "closeTime": in_days(29), "waitlistOpen": True}],
+            "refundPolicy": {"closeTime": in_days(28)},
+            "depositTtl": "3600s",
+        }
+
+    def describe_campaign(self):
+        return {
+            "displayName": "Welcome",
+            "percentBasisPoints": 1000,
+            "currencyCode": "KRW",
+            "perMemberMax": 5,
+            "validDays": 30,
+            "claimable": True,
+        }
+
+    def hold_seat(self, seat, buyer="ann"):
+        return self.change("Seating/HoldSeats", performance=self.performance, buyerId=buyer, seats=[seat])["name"]
+
+    def pay(self, method, seat, key_prefix=""):
+        return self.change(
+            method, hold=self.hold_seat(seat), buyerId="ann", amountMinor=PRICE, paymentKey=key_prefix + new_id()
+        )["name"]
+
+    @cached_property
+    def plan(self):
+        return base64.b64encode(json.dumps(PLAN).encode()).decode()
+
+    @cached_property
+    def venue(self):
+        return self.change("Catalog/ImportVenue", venueId=new_id(), seatingPlan=self.plan)["name"]
+
+    @cached_property
+    def performance(self):
+        return self.change(
+            "Catalog/CreatePerformance", performanceId=new_id(), performance=self.describe_performance()
+        )["name"]
+
+    @cached_property
+    def hold(self):
+        return self.hold_seat(HELD)
+
+    @cached_property
+    def order(self):
+        return self.pay("Orders/PayHold", SOLD)
+
+    @cached_property
+    def show(self):
+        show = {"title": "Carmen", "dates": [{"performance": self.performance}]}
+        return self.change("Shows/CreateShow", showId=new_id(), show=show)["name"]
+
+    @cached_property
+    def campaign(self):
+        return self.change("Coupons/CreateCampaign", campaignId=new_id(), campaign=self.describe_campaign())["name"]
+
+    @cached_property
+    def coupon(self):
+        return self.change("Coupons/IssueCoupon", campaign=self.campaign, memberId="ann")["name"]
+
+    @cached_property
+    def job(self):
+        return self.change("Jobs/StartJob", kind="coupon-expiry")["name"]
+
+    @cached_property
+    def node(self):
+        return self.server.call("Cluster/GetCluster")["nodes"][0]["name"]
+
+    def prepare(self, method, fields):
+        """Brings the sale into a state in which the method can succeed, and returns a request without fresh ids."""
+        request = {name: value for name, value in {"buyerId": "ann", "memberId": "ann"}.items() if name in fields}
+        for name in fields.keys() & {"name", "parent", "performance", "hold", "campaign", "node"}:
+            # The description of such a field begins with its pattern, such as `performances/{performance}`.
+            if resource := RESOURCE.match(fields[name]["description"]):
+                request[name] = getattr(self, resource[1])
+        return request | self.prepare_special(method)
+
+    def prepare_special(self, method):
+        match method:
+            case "HoldSeats" | "BlockSeats":
+                return {"seats": [FREE]}
+            case "HoldBestAvailable":
+                return {"count": 2}
+            case "UnblockSeats":
+                self.change("Admin/BlockSeats", performance=self.performance, seats=[BLOCKED])
+                return {"seats": [BLOCKED]}
+            case "PauseSale" | "CancelPerformance":
+                return {"reason": "A storm"}
+            case "ResumeSale":
+                self.change("Admin/PauseSale", performance=self.performance, reason="A storm")
+            case "JoinWaitlist":
+                self.hold_seat(TAKEN, "bob")
+                return {"seat": TAKEN}
+            case "LeaveWaitlist" | "GetWaitlistEntry" | "ListWaitlistEntries":
+                self.hold_seat(TAKEN, "bob")
+                self.change("Waitlist/JoinWaitlist", performance=self.performance, buyerId="ann", seat=TAKEN)
+                return {} if method == "ListWaitlistEntries" else {"seat": TAKEN}
+            case "PayHold" | "BeginPayment":
+                return {"amountMinor": PRICE}
+            case "SettlePayment":
+                return {"name": self.pay("Orders/BeginPayment", PAYING), "outcome": "MOVED"}
+            case "SettleRefund":
+                order = self.pay("Orders/BeginPayment", PAYING)
+                self.server.call("Orders/SettlePayment", name=order, outcome="MOVED")
+                [refund] = self.change("Orders/RefundOrder", name=order)["refunds"]
+                return {"name": order, "refund": refund["number"], "outcome": "MOVED"}
+            case "EndRefund":
+                return {"reason": "By hand"}
+            case "CancelDeposit":
+                return {"name": self.pay("Orders/PayHold", PAYING, "sim.virtual-account.")}
+            case "ListHolds" | "ListOrders" | "GetSeatMap" | "GetSaleFigures" | "GetReport" | "AuditPerformance":
+                assert self.hold and self.order
+            case "ListHistory":
+                return {"buyerId": ""}
+            case "ListCoupons":
+                assert self.coupon
+            case "SearchShows":
+                assert self.show
+            case "CreateBrowserSession":
+                return {"origin": self.server.origin}
+            case "ImportVenue":
+                return {"seatingPlan": self.plan}
+            case "UpdateVenue" | "ValidateVenue":
+                return {"venue": {"name": self.venue, "displayName": "Opera"}, "updateMask": "displayName"}
+            case "CreatePerformance":
+                return {"performance": self.describe_performance()}
+            case "UpdatePerformance" | "ValidatePerformance":
+                performance = self.describe_performance() | {"name": self.performance}
+                return {"performance": performance, "updateMask": "displayName,startTime,prices,phases,refundPolicy"}
+            case "CreateShow":
+                return {"show": {"title": "Carmen"}}
+            case "ValidateShow":
+                return {"show": {"name": self.show, "title": "Aida"}}
+            case "UpdateShow":
+                return {"show": {"name": self.show, "title": "Aida"}, "updateMask": "title,artist,runningTime,ageMin"}
+            case "CreateCampaign":
+                return {"campaign": self.describe_campaign()}
+            case "UpdateCampaign":
+                return {"campaign": {"name": self.campaign, "displayName": "Hello"}, "updateMask": "displayName"}
+            case "IssueCoupons":
+                return {"everyone": True}
+            case "StartJob":
+                return {"kind": "coupon-expiry"}
+        return {}
+
+
+def new_ids(fields):
+    """Values for the fields that must differ between calls."""
+    names = fields.keys() & {"requestId", "paymentKey", "venueId", "performanceId", "showId", "campaignId"}
+    return {name: str(uuid4()) if name == "requestId" else new_id() for name in names}
