@@ -20,6 +20,12 @@ pub(super) const PREFIX_BYTES: usize = 5;
 /// The longest explanation of invalid JSON. It can quote the request.
 const CAUSE_CHARS_MAX: usize = 300;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+/// Messages of the JSON reader that do not say what to write instead, and their replacements.
+const CLEARER_CAUSES: [(&str, &str); 3] = [
+    ("invalid field mask", "expected camelCase names with commas, such as \"displayName,timeZone\","),
+    ("failed to parse duration", "expected seconds, such as \"90s\","),
+    ("out of range integral type conversion attempted", "the number is out of range"),
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum BodyFormat {
@@ -101,9 +107,15 @@ fn read_json(descriptor: MessageDescriptor, json: &[u8]) -> Result<DynamicMessag
         let is_in_field = error.is_data() && path.iter().next().is_some();
         let shorten = |text: String| text.chars().take(CAUSE_CHARS_MAX).collect::<String>();
         let field = if is_in_field { shorten(path.to_string()) } else { "body".to_owned() };
-        let cause = if error.is_data() { error.to_string() } else { format!("is not valid JSON: {error}") };
+        let cause =
+            if error.is_data() { clarify(error.to_string()) } else { format!("is not valid JSON: {error}") };
         Problem::new(Reason::InvalidField, "").with_field(field, shorten(cause))
     })
+}
+
+fn clarify(cause: String) -> String {
+    let clearer = |(terse, clear): &(&str, &str)| Some(format!("{clear}{}", cause.strip_prefix(*terse)?));
+    CLEARER_CAUSES.iter().find_map(clearer).unwrap_or(cause)
 }
 
 fn decompress(compressed: &[u8], bytes_max: usize) -> Result<Bytes, Status> {
