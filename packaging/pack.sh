@@ -43,12 +43,12 @@ pack_tarball() {
   echo "$output/$name.tar.gz"
 }
 
-# Prints the Debian packages of the shared libraries that the programs need. dpkg-shlibdeps expects a source package.
+# Prints the Debian packages of the shared libraries that these programs need. dpkg-shlibdeps expects a source package.
 list_libraries() (
   mkdir -p "$work/source/debian"
   cd "$work/source"
   touch debian/control
-  dpkg-shlibdeps -O --warnings=0 "$work"/stripped/* | sed -n 's/^shlibs:Depends=//p'
+  dpkg-shlibdeps -O "$@" | sed -n 's/^shlibs:Depends=//p'
 )
 
 pack_debian() {
@@ -64,13 +64,15 @@ pack_debian() {
   mv "$prefix"/share/zsh/{site-functions,vendor-completions}
   gzip -9n "$prefix"/share/man/man1/*
   install -m 644 packaging/debian/copyright "$prefix/share/doc/earlybird"
+  sed "s/@VERSION@/$version/; s/@DATE@/$(date -R)/" packaging/debian/changelog |
+    gzip -9n >"$prefix/share/doc/earlybird/changelog.gz"
   install -D -m 644 -t "$root/lib/systemd/system" packaging/earlybird.service
   install -D -m 644 node/earlybird.example.toml "$root/etc/earlybird/earlybird.toml"
 
   architecture=$(dpkg --print-architecture)
-  libraries=$(list_libraries)
   size=$(du -sk "$root" | cut -f1)
   install -D -t "$root/DEBIAN" packaging/debian/{postinst,prerm,postrm}
+  libraries=$(list_libraries "$prefix"/lib/earlybird/* "$prefix"/bin/{earlybirdctl,toss-sim})
   echo /etc/earlybird/earlybird.toml >"$root/DEBIAN/conffiles"
   (cd "$root" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
   sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$size/; s/@LIBRARIES@/$libraries/" \

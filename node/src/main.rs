@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use clap::Parser;
+use clap::{CommandFactory as _, Parser};
 use earlybird::server::cli::Cli;
 use mimalloc::MiMalloc;
 
@@ -11,6 +11,9 @@ use mimalloc::MiMalloc;
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> ExitCode {
+    if let Some(code) = earlybird_manuals::generate_if_asked(Cli::command) {
+        return code;
+    }
     // Only a build for tests has any, and obeys the variable FAILPOINTS; they hold until the end of the process.
     let _failpoints = fail::has_failpoints().then(fail::FailScenario::setup);
     Cli::parse().run()

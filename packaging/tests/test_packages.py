@@ -12,6 +12,7 @@ import tempfile
 import time
 import unittest
 import urllib.request
+import uuid
 from pathlib import Path
 
 PACK = Path(__file__).resolve().parents[1] / "pack.sh"
@@ -72,10 +73,10 @@ class PackageChecks:
         for command in commands:
             self.call(*command, "--yes")
 
-        hold = {"performance": "performances/opening-night", "buyerId": "ann", "seats": [0, 119], "requestId": "r1"}
+        hold = {"performance": "performances/opening-night", "buyerId": "ann", "seats": [0, 119]}
         request = urllib.request.Request(
             f"{self.environment['EARLYBIRD_ENDPOINT']}/earlybird.v1.Seating/HoldSeats",
-            json.dumps(hold).encode(),
+            json.dumps({**hold, "requestId": str(uuid.uuid4())}).encode(),
             {"content-type": "application/json"},
         )
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
@@ -114,7 +115,7 @@ class PackageChecks:
             (["earlybird", "serve", "--sto"], "--store"),
             (["earlybirdctl", "apply", "--dry"], "--dry-run"),
             ([self.rush, "demo", "--buy"], "--buyers"),
-            (["toss-sim", "--lis"], "--listen"),
+            (["toss-sim", "--liste"], "--listen"),
         ]:
             completions = self.prefix / "share/bash-completion/completions" / words[0]
             self.assertEqual(self.call("/bin/bash", "-c", script, completions, *words).strip(), flag)

@@ -26,10 +26,15 @@ mod wrong_port;
 
 use std::process::ExitCode;
 
+use clap::CommandFactory as _;
+
 use crate::cli::Cli;
 use crate::failure::Failure;
 
 fn main() -> ExitCode {
+    if let Some(code) = earlybird_manuals::generate_if_asked(Cli::command) {
+        return code;
+    }
     let cli = Cli::read();
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
