@@ -115,7 +115,7 @@ pub(crate) enum Command {
     /// Creates coupon campaigns, and issues and lists coupons
     #[command(subcommand)]
     Coupons(CouponsCommand),
-    /// Lists, follows and stops background jobs, such as the refunds of a cancellation
+    /// Lists, follows, starts and stops background jobs, such as the refunds of a cancellation
     #[command(args_conflicts_with_subcommands = true)]
     Jobs {
         #[command(subcommand)]

@@ -17,6 +17,8 @@ const POSTGRES_GREETING: &[u8] = b"\0\0\0\x08\x04\xd2\x16\x2f";
 const METRICS_REQUEST: &[u8] = b"GET /metrics HTTP/1.0\r\n\r\n";
 /// Parts of the errors of a TLS handshake with a server that has no TLS.
 const NO_TLS_SYMPTOMS: [&str; 3] = ["corrupt message", "handshake eof", "reset by peer"];
+/// Parts of the errors for an HTTP response that is not gRPC.
+const NO_GRPC_SYMPTOMS: [&str; 2] = ["invalid compression flag", "mapped from HTTP status code 404"];
 /// The answers of a node, of nginx and of Go's server to plain text on a TLS port.
 const TLS_REFUSALS: [&str; 3] =
     ["this port speaks TLS", "sent to HTTPS port", "HTTP request to an HTTPS server"];
@@ -60,6 +62,9 @@ async fn find_cause(connection: &Connection, error: &str, has_answered: bool) ->
         Listener::Tls => Some(format!("{url} expects TLS; use --endpoint https://{authority}")),
         Listener::Http2 if wants_tls => {
             Some(format!("{url} does not use TLS; use --endpoint http://{authority}"))
+        }
+        Listener::Http2 if NO_GRPC_SYMPTOMS.iter().any(|symptom| error.contains(symptom)) => {
+            not_a_node("a web server without gRPC")
         }
         // A node of an older release also answers without a reason, if it lacks the method.
         Listener::Http2 if has_answered => {

@@ -101,6 +101,16 @@ pub(crate) enum JobsCommand {
         #[arg(value_parser = names::job)]
         job: String,
     },
+    /// Starts a job, for example to retry the refunds of a cancellation
+    Start {
+        /// Kind of job: performance-cancellation, buyer-erasure, birthday or coupon-expiry
+        kind: String,
+        /// Arguments of that kind, such as performance=swan-lake
+        #[arg(value_name = "NAME=VALUE", value_parser = read_job_argument)]
+        arguments: Vec<(String, String)>,
+        #[command(flatten)]
+        waiting: Waiting,
+    },
     /// Stops a job after its current step; finished steps are not undone
     Cancel {
         /// Job, as the list names it
@@ -181,6 +191,11 @@ pub(crate) struct Recipients {
     pub(crate) everyone: bool,
     #[command(flatten)]
     pub(crate) waiting: Waiting,
+}
+
+fn read_job_argument(text: &str) -> Result<(String, String), String> {
+    let (name, value) = text.split_once('=').ok_or("expected a name and a value, such as buyer=ann")?;
+    Ok((name.to_owned(), value.to_owned()))
 }
 
 /// Reads a percentage as hundredths of a percent.

@@ -9,7 +9,7 @@ use earlybird_proto::v1::{
 use earlybird_text::money::parse_amount;
 use uuid::Uuid;
 
-use super::jobs::{print_when_ended, should_wait};
+use super::jobs::print_started;
 use super::pages::read_first;
 use super::target::Target;
 use crate::cli::{CampaignTerms, CouponsCommand, Manner, Recipients};
@@ -18,7 +18,7 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::id_of;
 use crate::output::{Listing, Output};
-use crate::rows::{CampaignRow, CouponRow, JobRow};
+use crate::rows::{CampaignRow, CouponRow};
 
 pub(super) async fn coupons(on: &Node, manner: Manner, command: CouponsCommand) -> Result<(), Failure> {
     match command {
@@ -94,8 +94,5 @@ async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), 
     confirm(manner, &format!("Issue a coupon of {} ({discount} off) to {described}?", id_of(&campaign)))?;
     let request = IssueCouponsRequest { campaign, audience: Some(audience), request_id };
     let job = on.coupons().issue_coupons(on.quick(request)).await?.into_inner();
-    if should_wait(manner, waiting) {
-        return print_when_ended(on, manner.output, &job.name).await;
-    }
-    manner.output.print(&JobRow::from(job))
+    print_started(on, manner, waiting, job).await
 }

@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use earlybird_proto::v1::job::State;
-use earlybird_proto::v1::{CancelJobRequest, GetJobRequest, Job, ListJobsRequest};
+use earlybird_proto::v1::{CancelJobRequest, GetJobRequest, Job, ListJobsRequest, StartJobRequest};
 use earlybird_tables::escape_controls;
+use uuid::Uuid;
 
 use super::pages::read_first;
 use crate::cli::{JobsCommand, Manner, Waiting};
@@ -31,6 +32,13 @@ pub(super) async fn jobs(on: &Node, manner: Manner, command: JobsCommand) -> Res
         }
         JobsCommand::Show { job } => manner.output.print(&JobRow::from(read_job(on, &job).await?)),
         JobsCommand::Wait { job } => print_when_ended(on, manner.output, &job).await,
+        JobsCommand::Start { kind, arguments, waiting } => {
+            let given: String = arguments.iter().map(|(name, value)| format!(" {name}={value}")).collect();
+            confirm(manner, &format!("Start the job {kind}{given}? It cannot be undone."))?;
+            let (arguments, request_id) = (arguments.into_iter().collect(), Uuid::new_v4().to_string());
+            let job = on.jobs().start_job(on.quick(StartJobRequest { kind, arguments, request_id })).await?;
+            print_started(on, manner, waiting, job.into_inner()).await
+        }
         JobsCommand::Cancel { job } => {
             let found = read_job(on, &job).await?;
             confirm(manner, &format!("Stop {job} ({})?", describe_progress(&found)))?;
@@ -45,7 +53,19 @@ pub(super) fn should_wait(manner: Manner, waiting: Waiting) -> bool {
     waiting.wait || !manner.yes
 }
 
-pub(super) async fn print_when_ended(on: &Node, output: Output, name: &str) -> Result<(), Failure> {
+pub(super) async fn print_started(
+    on: &Node,
+    manner: Manner,
+    waiting: Waiting,
+    job: Job,
+) -> Result<(), Failure> {
+    if should_wait(manner, waiting) {
+        return print_when_ended(on, manner.output, &job.name).await;
+    }
+    manner.output.print(&JobRow::from(job))
+}
+
+async fn print_when_ended(on: &Node, output: Output, name: &str) -> Result<(), Failure> {
     let job = follow(on, name).await?;
     output.print(&JobRow::from(job.clone()))?;
     require_success(&job)

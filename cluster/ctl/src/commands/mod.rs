@@ -159,6 +159,6 @@ fn disrupts(command: &Command) -> bool {
             | Command::Block { .. }
             | Command::Cancel { .. }
             | Command::Refund(RefundTerms { dry_run: false, .. })
-            | Command::Jobs { action: Some(JobsCommand::Cancel { .. }), .. }
+            | Command::Jobs { action: Some(JobsCommand::Start { .. } | JobsCommand::Cancel { .. }), .. }
     ) || matches!(command, Command::Coupons(CouponsCommand::Issue(to)) if to.members.len() != 1)
 }

@@ -11,12 +11,18 @@ use crate::failure::Failure;
 use crate::spelling::suggest;
 
 /// `typed` has the names on the command line, such as `nodes/a`. A name without a collection is a performance or a show.
-pub(super) async fn add_suggestion(on: &Node, typed: &[String], failure: Failure) -> Failure {
-    let Failure::NotFound(reason, text) = &failure else { return failure };
+pub(super) async fn add_suggestion(on: &Node, typed: &[String], mut failure: Failure) -> Failure {
+    let (Failure::NotFound(reason, text) | Failure::Refused(reason, text)) = &mut failure else {
+        return failure;
+    };
+    // An id with capitals or spaces is refused for its form, before the node looks for it.
+    let is_malformed =
+        |name: &String| !name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'/'));
     let collections: &[&str] = match reason {
         Reason::PerformanceNotFound | Reason::ShowNotFound => &["performances", "shows"],
         Reason::CampaignNotFound => &["campaigns"],
         Reason::NodeNotFound => &["nodes"],
+        Reason::InvalidField if typed.iter().any(is_malformed) => &["performances", "shows", "campaigns"],
         _ => &[],
     };
     let mut known = Vec::new();
@@ -31,7 +37,9 @@ pub(super) async fn add_suggestion(on: &Node, typed: &[String], failure: Failure
             (collection, Some(id)) => (Some(collection), id),
             (id, None) => (None, id),
         };
-        let fits = |known: &str| collection.map_or(collections.contains(&"shows"), |typed| typed == known);
+        let fits = |known: &str| {
+            collection.map_or(["performances", "shows"].contains(&known), |typed| typed == known)
+        };
         let ids = known.iter().filter(|(collection, _)| fits(collection)).map(|(_, id)| id.as_str());
         if ids.clone().any(|known| known == id) {
             return None;
@@ -41,10 +49,10 @@ pub(super) async fn add_suggestion(on: &Node, typed: &[String], failure: Failure
         }
         suggest(id, ids)
     });
-    match suggestion {
-        Some(suggestion) => Failure::NotFound(*reason, format!("{text}; {suggestion}")),
-        None => failure,
+    if let Some(suggestion) = suggestion {
+        *text = format!("{text}; {suggestion}");
     }
+    failure
 }
 
 async fn read_ids(on: &Node, collection: &str) -> Result<Vec<String>, Failure> {

@@ -51,7 +51,8 @@ impl Target {
         if show.dates.is_empty() {
             return Err(Failure::failed(format!("{} has no performances", show.name)));
         }
-        let performances = show.dates.into_iter().map(|date| date.performance).collect();
+        let mut performances: Vec<String> = show.dates.into_iter().map(|date| date.performance).collect();
+        performances.sort_unstable();
         Ok(Self::Show { name: show.name, performances })
     }
 

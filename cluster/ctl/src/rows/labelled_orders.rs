@@ -1,5 +1,6 @@
 //! Orders with the labels of their seats.
 
+use earlybird_proto::v1::order::State;
 use earlybird_proto::v1::{Order, Seat};
 use earlybird_text::money::format_amount;
 use jiff::tz::TimeZone;
@@ -16,7 +17,7 @@ pub(crate) struct LabelledOrder {
     #[serde(flatten)]
     order: OrderRow,
     reference: String,
-    /// The seats that were not refunded, such as `Stalls, row B: 1, 2`.
+    /// The seats that the order still has, such as `Stalls, row B: 1, 2`.
     labels_left: Vec<String>,
     #[serde(skip)]
     cells: Vec<String>,
@@ -25,7 +26,10 @@ pub(crate) struct LabelledOrder {
 impl LabelledOrder {
     /// `seats` are all seats of the venue.
     pub(crate) fn new(order: Order, seats: &[Seat], zone: &TimeZone) -> Self {
-        let labels_left = label_seats(&pick_seats(seats, &order.seats_left));
+        // Before the payment, the API has no seats in `seats_left`.
+        let is_unpaid = matches!(order.state(), State::Paying | State::AwaitingDeposit);
+        let labels_left =
+            label_seats(&pick_seats(seats, if is_unpaid { &order.seats } else { &order.seats_left }));
         let cells = vec![
             short_order(&order.name),
             order.reference.clone(),

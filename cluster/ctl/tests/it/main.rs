@@ -104,6 +104,7 @@ fn what_disrupts_is_not_done_when_nobody_can_be_asked() {
         &["block", "swan-lake", "--row", "B"],
         &["cancel", "swan-lake", "--reason", "the prince is ill"],
         &["refund", "swan-lake/7"],
+        &["jobs", "start", "buyer-erasure", "buyer=ann"],
         &["jobs", "cancel", "birthday"],
         &["coupons", "issue", "spring", "--everyone"],
         &["coupons", "issue", "spring", "ann", "bob"],

@@ -227,6 +227,7 @@ async fn mistyped_names_get_a_suggestion() {
     for (line, meant) in [
         ("pause carmen-premier --reason x --yes", "carmen-premiere"),
         ("audit carmen-premiere carmen-secnod", "carmen-second"),
+        ("list Carmen", "carmen"),
         ("orders shows/karmen", "carmen"),
         ("refund carmen-secnd/1 --yes", "carmen-second"),
         ("block carmen-premiere --zone stals --yes", "Stalls"),
@@ -240,9 +241,12 @@ async fn mistyped_names_get_a_suggestion() {
 }
 
 #[tokio::test]
-async fn the_metrics_port_and_postgresql_are_named() {
-    let server = Server::start().await;
-    let mut ports = vec![(server.http().to_owned(), "port for metrics")];
+async fn ports_of_other_services_are_named() {
+    let (server, web) = (Server::start().await, provider(1.0).await);
+    let mut ports = vec![
+        (server.http().to_owned(), "port for metrics"),
+        (web.url().replace("http://", ""), "a web server without gRPC"),
+    ];
     if !skips_postgres().expect("PostgreSQL may be left out") {
         let port = TempPostgres::shared().expect("PostgreSQL").port();
         ports.push((format!("127.0.0.1:{port}"), "is a PostgreSQL server"));
