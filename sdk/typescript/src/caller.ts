@@ -6,6 +6,7 @@ import { create, type DescMethod, type DescMethodStreaming, type Message } from 
 import { Code } from "@connectrpc/connect";
 import { type Endpoint, Endpoints, type TlsOptions } from "./endpoints.js";
 import { EarlybirdError, fromStatus } from "./errors.js";
+import { checkFields } from "./fields.js";
 import { addToJson } from "./json.js";
 import type { Resume } from "./resume.js";
 import { chooseDelayMs, classify, hasRequestId, isReadOnly } from "./retries.js";
@@ -79,6 +80,7 @@ export class Caller {
 
   /** Calls a method that has one request and one reply. Every attempt has the same request id and body. */
   async call(method: DescMethod, send: Send, fields: object, options: CallOptions = {}): Promise<Message> {
+    checkFields(method.input, fields);
     const requestId = hasRequestId(method) ? Reflect.get(fields, "requestId") || randomUUID() : undefined;
     const request = create(method.input, { ...fields, requestId });
     const retries = this.#begin(options, requestId !== undefined || (options.idempotent ?? isReadOnly(method)));
@@ -110,6 +112,7 @@ export class Caller {
 
   /** Reads a stream of the node. With `resume`, it reconnects and continues after the last message. */
   async *read(method: DescMethod, fields: object, resume: Resume | undefined, options: CallOptions = {}): AsyncGenerator<Message> {
+    checkFields(method.input, fields);
     let request = create(method.input, { ...fields });
     const retries = this.#begin(options, resume !== undefined);
     for (;;) {

@@ -173,3 +173,20 @@ test("an endpoint that is no URL is refused", () => {
   assert.throws(() => new Earlybird([]), /at least one/);
   assert.throws(() => new Earlybird(node.url, { tls: {} }), /https/);
 });
+
+test("an unknown field is refused by name, so a typo does not refund a whole order", async () => {
+  const performance = await node.sell("typos");
+  const buyerId = "ann";
+  const hold = await client.seating.holdSeats({ performance, buyerId, seats: [1, 2] });
+  const payment = { hold: hold.name, buyerId, amountMinor: hold.amountMinor, paymentKey: randomUUID() };
+  const { name } = await client.orders.payHold(payment);
+  const refusal = message => ({ code: Code.InvalidArgument, message, outcomeUnknown: false });
+  for (const orders of [client.orders, client.session]) {
+    await assert.rejects(orders.refundOrder({ name, seat: [1] }), refusal(/RefundOrderRequest has no field "seat"/));
+  }
+  assert.deepEqual((await client.orders.getOrder({ name })).seatsLeft, [1, 2]);
+  await assert.rejects(client.orders.listOrders({ parent: performance, buyer_id: "bob" }), refusal(/"buyer_id"; write "buyerId"/));
+  await assert.rejects(client.orders.payHold({ ...payment, tickets: [{ seat: 1, type: "child" }] }), refusal(/no field "type"/));
+  await assert.rejects(client.orders.refundOrder({ name, refundAccount: { bnak: "88" } }), refusal(/no field "bnak"/));
+  await assert.rejects(client.changes.readChanges({ performance }).next(), refusal(/no field "performance"/));
+});
