@@ -62,6 +62,12 @@ def test_missing_token_is_refused(connect, secure):
             holds.hold_seats(performance="performances/a", buyer_id="ann", seats=[1])
 
 
+def test_token_from_a_file_may_end_with_a_newline(connect, secure):
+    url, tls = secure
+    for token in make_token() + "\n", lambda: make_token() + "\r\n":
+        assert connect(url, tls=tls, token=token, timeout=5).catalog.list_venues().venues
+
+
 def test_unknown_certificate_is_refused(connect, secure):
     url, tls = secure
     with pytest.raises(earlybird.EarlybirdError, match="(?i)handshake"):

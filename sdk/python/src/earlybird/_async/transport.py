@@ -40,7 +40,8 @@ class Transport:
         token = self._token() if callable(self._token) else self._token
         if inspect.isawaitable(token):
             token = await token
-        return (("authorization", f"Bearer {token}"),) if token else ()
+        # A token that was read from a file often ends with a newline, which gRPC refuses in a header.
+        return (("authorization", f"Bearer {token.strip()}"),) if token else ()
 
     async def call(self, method: Method[Request, Reply], request: Request, timeout: float | None) -> Reply:
         retries = self.retries(method, request, timeout)
