@@ -4,7 +4,7 @@ use earlybird_proto::v1::campaign::Discount;
 use earlybird_proto::v1::issue_coupons_request::Audience;
 use earlybird_proto::v1::{
     Campaign, CreateCampaignRequest, GetCampaignRequest, IssueCouponRequest, IssueCouponsRequest,
-    ListCampaignsRequest, ListCouponsRequest, MemberList,
+    ListCampaignsRequest, ListCouponsRequest, ListMembersRequest, MemberList,
 };
 use earlybird_text::money::parse_amount;
 use uuid::Uuid;
@@ -82,6 +82,9 @@ async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), 
         let coupon = on.coupons().issue_coupon(on.quick(request)).await?.into_inner();
         return manner.output.print(&CouponRow::from(coupon));
     }
+    if let Some(grade) = &grade {
+        require_members(on, grade).await?;
+    }
     members.sort_unstable();
     members.dedup();
     let (described, audience) = match grade {
@@ -95,4 +98,15 @@ async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), 
     let request = IssueCouponsRequest { campaign, audience: Some(audience), request_id };
     let job = on.coupons().issue_coupons(on.quick(request)).await?.into_inner();
     print_started(on, manner, waiting, job).await
+}
+
+/// Refuses a mistyped grade, whose job would succeed without issuing a coupon. A caller who may not list members is not stopped.
+async fn require_members(on: &Node, grade: &str) -> Result<(), Failure> {
+    let request = ListMembersRequest { grade: grade.to_owned(), page_size: 1, ..Default::default() };
+    match on.members().list_members(on.quick(request)).await {
+        Ok(page) if page.get_ref().members.is_empty() => {
+            Err(Failure::failed(format!("no member has the grade {grade}, so no coupon was issued")))
+        }
+        _ => Ok(()),
+    }
 }

@@ -208,6 +208,8 @@ async fn coupons_are_issued_to_members() {
     assert_eq!(campaign["percent_basis_points"], 1_250);
     assert_eq!(campaign["performances"], json!(["performances/carmen-second"]));
     assert_eq!(office.json("coupons issue spring cy").await["member_id"], "cy");
+    let said = office.failure("coupons issue spring --grade vpi --yes").await;
+    assert!(said.contains("no member has the grade vpi"), "{said}");
     let job = office.json("coupons issue spring --grade vip --yes --wait").await;
     assert_eq!([&job["state"], &job["done"]], [&json!("SUCCEEDED"), &json!(2)]);
     assert!(office.json("jobs").await.as_array().expect("jobs").contains(&job));
