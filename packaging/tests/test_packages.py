@@ -65,7 +65,32 @@ class PackageChecks:
         self.environment["EARLYBIRD_ENDPOINT"] = f"http://{json.loads(ready.read_text())['grpc']}"
         return node
 
-    def test_sample_is_on_sale_at_once(self):
+    def start_simulator(self):
+        """Runs the packaged payment simulator, and has the next node pay through it."""
+        ready = self.folder / "simulator.json"
+        command = [self.prefix / "bin/toss-sim", "--listen", "127.0.0.1:0", "--ready-file", ready]
+        simulator = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL)
+        self.addCleanup(simulator.wait)
+        self.addCleanup(simulator.kill)
+        deadline = time.monotonic() + 60
+        while not ready.exists():
+            self.assertTrue(simulator.poll() is None and time.monotonic() < deadline)
+            time.sleep(0.05)
+        self.environment["EARLYBIRD_PAYMENTS__GATEWAY"] = "toss"
+        self.environment["EARLYBIRD_PAYMENTS__TOSS__BASE_URL"] = json.loads(ready.read_text())["url"]
+        self.environment["EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY"] = "test_sk_simulator"
+
+    def post(self, method, fields):
+        request = urllib.request.Request(
+            f"{self.environment['EARLYBIRD_ENDPOINT']}/earlybird.v1.{method}",
+            json.dumps({**fields, "buyerId": "ann", "requestId": str(uuid.uuid4())}).encode(),
+            {"content-type": "application/json"},
+        )
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
+            return json.load(response)
+
+    def test_sample_can_be_bought_at_once(self):
+        self.start_simulator()
         node = self.start_node()
         printed = self.call("earlybirdctl", "init", "Ann's hall")
         commands = [shlex.split(line) for line in printed.splitlines() if line.startswith("  earlybirdctl ")]
@@ -73,14 +98,10 @@ class PackageChecks:
         for command in commands:
             self.call(*command, "--yes")
 
-        hold = {"performance": "performances/opening-night", "buyerId": "ann", "seats": [0, 119]}
-        request = urllib.request.Request(
-            f"{self.environment['EARLYBIRD_ENDPOINT']}/earlybird.v1.Seating/HoldSeats",
-            json.dumps({**hold, "requestId": str(uuid.uuid4())}).encode(),
-            {"content-type": "application/json"},
-        )
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
-            self.assertEqual(json.load(response)["amountMinor"], "7000")
+        hold = self.post("Seating/HoldSeats", {"performance": "performances/opening-night", "seats": [0, 119]})
+        payment = {"hold": hold["name"], "amountMinor": hold["amountMinor"], "paymentKey": "k1"}
+        order = self.post("Orders/PayHold", payment)
+        self.assertEqual((order["state"], order["amountMinor"]), ("PAID", "70000"))
 
         self.call("earlybirdctl", "apply", self.prefix / "share/earlybird/venues/carmen.toml", "--yes")
         node.terminate()
