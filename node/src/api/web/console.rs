@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  GET  ──► a file of the page, or /metrics
-//!  POST ──► gRPC-Web ──► gate.rs ──► router.rs ──► services/
+//!  POST ──► gRPC-Web or Connect ──► gate.rs ──► router.rs ──► services/
 //! ```
 //!
 //! The port allows no cross-origin requests, so no other page can call it.

@@ -1,4 +1,4 @@
-//! What the ports for pages have in common: a GET reads a resource, and everything else is a call.
+//! The service of the browser and console ports: a GET reads a resource, and every other request is a call.
 
 use std::convert::Infallible;
 use std::sync::Arc;

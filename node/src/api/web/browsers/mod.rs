@@ -1,7 +1,7 @@
 //! The port for browsers.
 //!
 //! ```text
-//!  a page ──► CORS ──┬─ POST ──► gRPC-Web ──► entrance.rs ──────────► gate.rs ──► router.rs ──► services/
+//!  a page ──► CORS ──┬─ POST ──► connect/ ──► entrance.rs ──────────► gate.rs ──► router.rs ──► services/
 //!                    │                        the session, and what
 //!                    │                        browsers may call
 //!                    └─ GET ───► resources.rs: seat maps and venues ──┘
