@@ -14,9 +14,25 @@ use protox::prost_reflect::DescriptorPool;
 
 use crate::names::in_rust;
 
-const FILES: [&str; 15] = [
-    "catalog", "shows", "seating", "waitlist", "orders", "admin", "members", "coupons", "jobs", "payments",
-    "cluster", "browsers", "changes", "webhooks", "reason",
+const FILES: [&str; 18] = [
+    "catalog",
+    "shows",
+    "seating",
+    "waitlist",
+    "orders",
+    "admin",
+    "members",
+    "coupons",
+    "jobs",
+    "payments",
+    "cluster",
+    "browsers",
+    "changes",
+    "webhooks",
+    "allotments",
+    "access_codes",
+    "box_office",
+    "reason",
 ];
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");

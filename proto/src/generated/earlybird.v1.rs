@@ -39,6 +39,29 @@ pub struct Venue {
     /// Set only in the response of `ImportVenue`.
     #[prost(message, optional, tag = "12")]
     pub import_report: ::core::option::Option<ImportReport>,
+    /// The standing areas, in the order of their places. `capacity` includes their places.
+    #[prost(message, repeated, tag = "13")]
+    pub standing_areas: ::prost::alloc::vec::Vec<StandingArea>,
+}
+/// An area without seats. Its places are in the seat index, after the seats: entry number 1 is `first_seat`, entry number 2 is the next.
+/// `HoldBestAvailable` with its `zone` holds the lowest free entry numbers.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StandingArea {
+    /// The area's name. It is a zone of its own.
+    #[prost(string, tag = "1")]
+    pub zone: ::prost::alloc::string::String,
+    /// The category of all its places.
+    #[prost(string, tag = "2")]
+    pub category: ::prost::alloc::string::String,
+    /// The index of the place with entry number 1. Set by the server.
+    #[prost(uint32, tag = "3")]
+    pub first_seat: u32,
+    /// The number of places; at least 1.
+    #[prost(uint32, tag = "4")]
+    pub capacity: u32,
+    /// The corners of its shape, as in `VenueArea`. If an import gives none, the server chooses a rectangle.
+    #[prost(double, repeated, tag = "5")]
+    pub corners: ::prost::alloc::vec::Vec<f64>,
 }
 /// The place that the best seats of a venue are nearest to.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -117,6 +140,9 @@ pub struct ImportVenueRequest {
     /// Overrides the wheelchair categories that the plan names, or that would be guessed.
     #[prost(string, repeated, tag = "5")]
     pub wheelchair_categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Standing areas in addition to those of the file. With at least one, `seating_plan` may be empty. Needs format version 9.
+    #[prost(message, repeated, tag = "6")]
+    pub standing_areas: ::prost::alloc::vec::Vec<StandingArea>,
 }
 /// Request of `GetVenue`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -249,6 +275,12 @@ pub struct Seat {
     /// Whether it is a wheelchair place, as the venue was imported.
     #[prost(bool, tag = "11")]
     pub wheelchair: bool,
+    /// Whether it is a standing place. Then `number` is its entry number, and `row` is empty.
+    #[prost(bool, tag = "12")]
+    pub standing: bool,
+    /// Set for a companion seat: the wheelchair place that it belongs to.
+    #[prost(uint32, optional, tag = "13")]
+    pub companion_of: ::core::option::Option<u32>,
 }
 /// One showing at a venue.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -319,6 +351,40 @@ pub struct Performance {
     /// Changes with each `UpdatePerformance`. Set by the server.
     #[prost(string, tag = "23")]
     pub etag: ::prost::alloc::string::String,
+    /// Seats that are set aside for a fan club, a partner or the house; at most 32 allotments. A seat is in at most one. Needs format version 9.
+    #[prost(message, repeated, tag = "24")]
+    pub allotments: ::prost::alloc::vec::Vec<Allotment>,
+    /// From this time on, companion seats are sold like other seats. Until then, or always if it is not set, a companion seat can be held only
+    /// with its wheelchair place, or by the buyer who has that place.
+    #[prost(message, optional, tag = "25")]
+    pub companion_release_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// How often a buyer may exchange seats of one order, with `ExchangeSeats`; default 0, at most 100. The box office has no limit.
+    #[prost(uint32, tag = "26")]
+    pub exchanges_max: u32,
+}
+/// Seats that the public cannot hold until they are released. The public sees a free one as `BLOCKED`. A seat that comes back returns
+/// to its allotment.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Allotment {
+    /// Its id within the performance, such as `fan-club`: 1 to 63 of `a-z`, `0-9` and `-`, starting with a letter and not ending in `-`.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The name for people; at most 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// The seats, each once; at least one. Standing places are named by their index too.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// The grades that may hold its seats; at most 100. A token whose claim `allotment` has the id may hold them too, and so may the box
+    /// office.
+    #[prost(string, repeated, tag = "4")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// When its sale opens, whatever the `phases` say. If not set, it opens with the first phase. It closes with the last phase.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When its seats go to the public. If not set, only `ReleaseAllotment` releases them. A release is final.
+    #[prost(message, optional, tag = "6")]
+    pub release_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// An interruption of a sale: nobody can hold seats or join a waitlist. Payments go on, and so do offers of seats that come back.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -481,6 +547,15 @@ pub struct TicketType {
     /// One price for each category that is sold so; the others are not. At least one.
     #[prost(message, repeated, tag = "2")]
     pub prices: ::prost::alloc::vec::Vec<Price>,
+    /// Whether only the box office may sell it.
+    #[prost(bool, tag = "3")]
+    pub box_office_only: bool,
+    /// The grades that may buy it; at most 100, or empty for every buyer. The box office may sell it to any buyer.
+    #[prost(string, repeated, tag = "4")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether it is sold without the booking fee.
+    #[prost(bool, tag = "5")]
+    pub waives_booking_fee: bool,
 }
 /// A window in which seats are sold: from `open_time` until just before `close_time`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1605,6 +1680,9 @@ pub struct JoinWaitlistRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "5")]
     pub request_id: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`.
+    #[prost(string, tag = "6")]
+    pub access_code: ::prost::alloc::string::String,
 }
 /// Request of `LeaveWaitlist`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2034,6 +2112,15 @@ pub struct Order {
     /// The shop's own reference, as `PayHold` or `BeginPayment` had it; empty for none.
     #[prost(string, tag = "27")]
     pub reference: ::prost::alloc::string::String,
+    /// How it was sold.
+    #[prost(enumeration = "SalesChannel", tag = "28")]
+    pub channel: i32,
+    /// Its exchanges, the oldest first. `seats`, `seats_left` and `charges` have the seats after the last exchange.
+    #[prost(message, repeated, tag = "29")]
+    pub exchanges: ::prost::alloc::vec::Vec<Exchange>,
+    /// The note of a complimentary order.
+    #[prost(string, tag = "30")]
+    pub note: ::prost::alloc::string::String,
 }
 /// Nested message and enum types in `Order`.
 pub mod order {
@@ -2101,6 +2188,22 @@ pub mod order {
         }
     }
 }
+/// One exchange of seats within an order.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Exchange {
+    /// The seats that were given back.
+    #[prost(uint32, repeated, tag = "1")]
+    pub old_seats: ::prost::alloc::vec::Vec<u32>,
+    /// The seats that replaced them, in the same order.
+    #[prost(uint32, repeated, tag = "2")]
+    pub new_seats: ::prost::alloc::vec::Vec<u32>,
+    /// When it happened.
+    #[prost(message, optional, tag = "3")]
+    pub exchange_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether the box office made it. If so, it does not count against `exchanges_max`.
+    #[prost(bool, tag = "4")]
+    pub box_office: bool,
+}
 /// What a seat is sold for: `price_minor` plus `fee_minor` less `discount_minor` is paid for it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SeatCharge {
@@ -2122,6 +2225,12 @@ pub struct SeatCharge {
     /// Its part of the coupon's discount, in minor units: nothing where the coupon is not for its category.
     #[prost(int64, tag = "6")]
     pub discount_minor: i64,
+    /// The entry number of a standing place; 0 for a seat.
+    #[prost(uint32, tag = "7")]
+    pub entry_number: u32,
+    /// The id of the allotment that it was sold from; empty for the public sale.
+    #[prost(string, tag = "8")]
+    pub allotment: ::prost::alloc::string::String,
 }
 /// Money that goes back.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2335,6 +2444,12 @@ pub struct PayHoldRequest {
     /// Before the cluster writes format version 9, a request with a reference fails with `OLDER_NODES`.
     #[prost(string, tag = "8")]
     pub reference: ::prost::alloc::string::String,
+    /// The buyer's grade, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "9")]
+    pub grade: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "10")]
+    pub access_code: ::prost::alloc::string::String,
 }
 /// Request of `BeginPayment`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2367,6 +2482,12 @@ pub struct BeginPaymentRequest {
     /// As in `PayHold`.
     #[prost(string, tag = "9")]
     pub reference: ::prost::alloc::string::String,
+    /// The buyer's grade, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "10")]
+    pub grade: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "11")]
+    pub access_code: ::prost::alloc::string::String,
 }
 /// Request of `SettlePayment`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2459,6 +2580,9 @@ pub struct ListOrdersRequest {
     /// Only orders with exactly this `reference`; empty for all. The lookup uses an index.
     #[prost(string, tag = "11")]
     pub reference: ::prost::alloc::string::String,
+    /// Only orders that were sold in one of these ways; all when empty. A page may have fewer than asked for, as in a search.
+    #[prost(enumeration = "SalesChannel", repeated, tag = "12")]
+    pub channels: ::prost::alloc::vec::Vec<i32>,
 }
 /// Response of `ListOrders`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2523,6 +2647,32 @@ pub struct CancelDepositRequest {
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
 }
+/// Request of `ExchangeSeats`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExchangeSeatsRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The owner of the order. Empty when the box office exchanges, which needs the role `cashier` or `admin`.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Seats of the order to give back, each once; at least one.
+    #[prost(uint32, repeated, tag = "3")]
+    pub old_seats: ::prost::alloc::vec::Vec<u32>,
+    /// A free seat for each of `old_seats`, in the same order. The box office may name seats of any allotment. A buyer may name public seats,
+    /// and seats of the allotment that the old seat is in.
+    #[prost(uint32, repeated, tag = "4")]
+    pub new_seats: ::prost::alloc::vec::Vec<u32>,
+    /// The buyer's grade, as in `HoldSeatsRequest`.
+    #[prost(string, tag = "5")]
+    pub grade: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`.
+    #[prost(string, tag = "6")]
+    pub access_code: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "7")]
+    pub request_id: ::prost::alloc::string::String,
+}
 /// Request of `QuoteRefund`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct QuoteRefundRequest {
@@ -2560,6 +2710,43 @@ pub struct QuoteRefundResponse {
     /// Whether `RefundOrder` needs a `refund_account`.
     #[prost(bool, tag = "6")]
     pub refund_account_required: bool,
+}
+/// How an order was sold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SalesChannel {
+    /// By a shop, with `PayHold` or `BeginPayment`.
+    Online = 0,
+    /// At the box office, for cash.
+    BoxOfficeCash = 1,
+    /// At the box office, with a card terminal.
+    BoxOfficeCard = 2,
+    /// Given away by `IssueComplimentary`.
+    Complimentary = 3,
+}
+impl SalesChannel {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Online => "ONLINE",
+            Self::BoxOfficeCash => "BOX_OFFICE_CASH",
+            Self::BoxOfficeCard => "BOX_OFFICE_CARD",
+            Self::Complimentary => "COMPLIMENTARY",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "ONLINE" => Some(Self::Online),
+            "BOX_OFFICE_CASH" => Some(Self::BoxOfficeCash),
+            "BOX_OFFICE_CARD" => Some(Self::BoxOfficeCard),
+            "COMPLIMENTARY" => Some(Self::Complimentary),
+            _ => None,
+        }
+    }
 }
 /// What became of money that you were to move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -2951,6 +3138,35 @@ pub mod orders_client {
                 .insert(GrpcMethod::new("earlybird.v1.Orders", "CancelDeposit"));
             self.inner.unary(req, path, codec).await
         }
+        /// Replaces seats of a paid order with free seats of the same performance, all or none. No money moves: each new seat takes over the
+        /// charge of its old seat. The old seats come back as after a refund. The order keeps its `pay_time`.
+        ///
+        /// A buyer may exchange while the sale is open, for seats of the same price, `exchanges_max` times. The box office may exchange at any
+        /// price and any time.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`EXCHANGE_NOT_ALLOWED`, metadata
+        /// `cause`; `ORDER_STATE`: the order is not paid, or a refund is under way; `OLDER_NODES`); those of `HoldSeats` for the new seats.
+        pub async fn exchange_seats(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExchangeSeatsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Orders/ExchangeSeats",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Orders", "ExchangeSeats"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Request of `GetSeatMap`.
@@ -3128,6 +3344,9 @@ pub struct Hold {
     /// For best available: whether the seats are side by side.
     #[prost(bool, optional, tag = "10")]
     pub together: ::core::option::Option<bool>,
+    /// The entry number of each of `seats`, or 0 for a seat that is not a standing place. Empty if the hold has no standing place.
+    #[prost(uint32, repeated, tag = "11")]
+    pub entry_numbers: ::prost::alloc::vec::Vec<u32>,
 }
 /// Nested message and enum types in `Hold`.
 pub mod hold {
@@ -3199,6 +3418,16 @@ pub struct HoldSeatsRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "5")]
     pub request_id: ::prost::alloc::string::String,
+    /// The id of the allotment to hold seats of; empty for the public sale.
+    #[prost(string, tag = "6")]
+    pub allotment: ::prost::alloc::string::String,
+    /// An access code, which is redeemed for the buyer and stands for its grade in this request; empty for none.
+    #[prost(string, tag = "7")]
+    pub access_code: ::prost::alloc::string::String,
+    /// Whether the box office holds the seats. Then the sale phases, a pause, the buyer's limits, the rule for companion seats and the grades and
+    /// opening time of an allotment do not apply, and the hold may have 100 seats. Needs the role `cashier` or `admin`.
+    #[prost(bool, tag = "8")]
+    pub box_office: bool,
 }
 /// Request of `HoldBestAvailable`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3224,6 +3453,16 @@ pub struct HoldBestAvailableRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "7")]
     pub request_id: ::prost::alloc::string::String,
+    /// The id of the allotment to hold seats of; empty for the public sale.
+    #[prost(string, tag = "8")]
+    pub allotment: ::prost::alloc::string::String,
+    /// An access code, which is redeemed for the buyer and stands for its grade in this request; empty for none.
+    #[prost(string, tag = "9")]
+    pub access_code: ::prost::alloc::string::String,
+    /// Whether the box office holds the seats. Then the sale phases, a pause, the buyer's limits, the rule for companion seats and the grades and
+    /// opening time of an allotment do not apply, and the hold may have 100 seats. Needs the role `cashier` or `admin`.
+    #[prost(bool, tag = "10")]
+    pub box_office: bool,
 }
 /// Request of `ExtendHold`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3983,7 +4222,8 @@ pub struct UpdatePerformanceRequest {
     #[prost(message, optional, tag = "1")]
     pub performance: ::core::option::Option<Performance>,
     /// Which fields to change: `display_name`, `start_time`, `prices`, `ticket_types`, `seat_prices`, `booking_fee_minor`, `phases`, `limits`,
-    /// `refund_policy`, `return_policy`, `deposit_ttl`. Each is replaced as a whole; what is not set in it gets its default.
+    /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`. Each is replaced as a
+    /// whole; what is not set in it gets its default.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -5194,6 +5434,16 @@ pub struct Campaign {
     /// Changes with each `UpdateCampaign` and `EndCampaign`. Set by the server.
     #[prost(string, tag = "24")]
     pub etag: ::prost::alloc::string::String,
+    /// A text that a buyer types to claim a coupon, such as `SPRING10`: 3 to 64 characters, or empty. It is compared without letter case, spaces
+    /// and hyphens, and is unique among the campaigns of an organiser. With a code, a claim must name the code. Needs `claimable`.
+    #[prost(string, tag = "25")]
+    pub promo_code: ::prost::alloc::string::String,
+    /// The most seats of one order that a coupon discounts, the most expensive first; 0 for no limit.
+    #[prost(uint32, tag = "26")]
+    pub discounted_seats_max: u32,
+    /// Whether the seats that a coupon discounts are sold without the booking fee.
+    #[prost(bool, tag = "27")]
+    pub waives_booking_fee: bool,
     /// What a coupon takes off the price. One of both.
     #[prost(oneof = "campaign::Discount", tags = "3, 4")]
     pub discount: ::core::option::Option<campaign::Discount>,
@@ -5416,6 +5666,12 @@ pub struct ClaimCouponRequest {
     /// Makes a retry harmless, for good; a UUID.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// The `promo_code` of a campaign, in place of `campaign`. A member who already has an unused coupon of that campaign gets it again.
+    #[prost(string, tag = "4")]
+    pub promo_code: ::prost::alloc::string::String,
+    /// `performances/{performance}` that the buyer is buying for. Required with `promo_code`: only the campaigns for it are searched.
+    #[prost(string, tag = "5")]
+    pub performance: ::prost::alloc::string::String,
 }
 /// Request of `RevokeCoupon`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5472,6 +5728,12 @@ pub struct QuotePriceRequest {
     /// The ticket types that were chosen, as `PayHold` will name them.
     #[prost(message, repeated, tag = "4")]
     pub tickets: ::prost::alloc::vec::Vec<Ticket>,
+    /// The buyer's grade, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "5")]
+    pub grade: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "6")]
+    pub access_code: ::prost::alloc::string::String,
 }
 /// What a hold costs.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -5971,6 +6233,12 @@ pub struct ReportLine {
     /// Of that, what was kept of returned seats as a fee.
     #[prost(int64, tag = "11")]
     pub refund_fee_minor: i64,
+    /// How the seats were sold. Each channel has its own line.
+    #[prost(enumeration = "SalesChannel", tag = "12")]
+    pub channel: i32,
+    /// The id of the allotment that the seats were sold from; empty for the public sale. Each allotment has its own line.
+    #[prost(string, tag = "13")]
+    pub allotment: ::prost::alloc::string::String,
 }
 /// How payments compare with the payment provider's books.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7407,6 +7675,15 @@ pub struct Change {
     /// Of `PAID` and `REFUNDED`: a label for each of `seats`, in the same order, such as `Stalls, row A, seat 3`. `ListSeats` accepts it as `label`.
     #[prost(string, repeated, tag = "21")]
     pub seat_labels: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Of `EXCHANGED`: the seats that were given back, in the order of the `seats` that replace them.
+    #[prost(uint32, repeated, tag = "22")]
+    pub old_seats: ::prost::alloc::vec::Vec<u32>,
+    /// Of `ALLOTMENT_RELEASED`, and of `HELD` from an allotment: the allotment's id.
+    #[prost(string, tag = "23")]
+    pub allotment: ::prost::alloc::string::String,
+    /// Of `PAYING`: how the order is sold.
+    #[prost(enumeration = "SalesChannel", tag = "24")]
+    pub channel: i32,
 }
 /// Nested message and enum types in `Change`.
 pub mod change {
@@ -7506,6 +7783,10 @@ pub mod change {
         CouponExpired = 30,
         /// `CancelDeposit` was called for an `order`, with this `reason`. `DECLINED` follows, or `PAID` if the deposit arrives first.
         CancellingDeposit = 31,
+        /// The `old_seats` of an `order` were replaced with `seats`.
+        Exchanged = 32,
+        /// An `allotment` was released to the public.
+        AllotmentReleased = 33,
     }
     impl Type {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -7546,6 +7827,8 @@ pub mod change {
                 Self::CouponReturned => "COUPON_RETURNED",
                 Self::CouponExpired => "COUPON_EXPIRED",
                 Self::CancellingDeposit => "CANCELLING_DEPOSIT",
+                Self::Exchanged => "EXCHANGED",
+                Self::AllotmentReleased => "ALLOTMENT_RELEASED",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -7583,6 +7866,8 @@ pub mod change {
                 "COUPON_RETURNED" => Some(Self::CouponReturned),
                 "COUPON_EXPIRED" => Some(Self::CouponExpired),
                 "CANCELLING_DEPOSIT" => Some(Self::CancellingDeposit),
+                "EXCHANGED" => Some(Self::Exchanged),
+                "ALLOTMENT_RELEASED" => Some(Self::AllotmentReleased),
                 _ => None,
             }
         }
@@ -8283,6 +8568,733 @@ pub mod webhooks_client {
         }
     }
 }
+/// The state of an allotment.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AllotmentStatus {
+    /// As in `Allotment`.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// As in `Allotment`.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// The number of its seats.
+    #[prost(uint32, tag = "3")]
+    pub capacity: u32,
+    /// Its free seats, ascending; none once it is released.
+    #[prost(uint32, repeated, tag = "4")]
+    pub free_seats: ::prost::alloc::vec::Vec<u32>,
+    /// When its sale opens: its own `open_time`, or that of the first phase.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it will be released, or was; not set if no time is planned.
+    #[prost(message, optional, tag = "6")]
+    pub release_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether it was released.
+    #[prost(bool, tag = "7")]
+    pub released: bool,
+}
+/// Request of `ListAllotments`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListAllotmentsRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The buyer who asks; empty for the box office.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The buyer's grade, as in `HoldSeatsRequest`.
+    #[prost(string, tag = "3")]
+    pub grade: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`. It is checked, but not redeemed.
+    #[prost(string, tag = "4")]
+    pub access_code: ::prost::alloc::string::String,
+}
+/// Response of `ListAllotments`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListAllotmentsResponse {
+    /// The allotments, in the order of `Performance.allotments`.
+    #[prost(message, repeated, tag = "1")]
+    pub allotments: ::prost::alloc::vec::Vec<AllotmentStatus>,
+}
+/// Request of `ReleaseAllotment`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReleaseAllotmentRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The allotment's id.
+    #[prost(string, tag = "2")]
+    pub allotment: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Response of `ReleaseAllotment`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReleaseAllotmentResponse {}
+/// Generated client implementations.
+pub mod allotments_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// The live state of a performance's allotments. `Performance.allotments` defines them.
+    #[derive(Debug, Clone)]
+    pub struct AllotmentsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl AllotmentsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> AllotmentsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> AllotmentsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            AllotmentsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Lists allotments with their free seats. With a `buyer_id`, it lists only the unreleased allotments that the buyer may use, also those
+        /// that open later. Without one it lists all, and needs the role `cashier` or `admin`.
+        pub async fn list_allotments(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListAllotmentsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListAllotmentsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Allotments/ListAllotments",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Allotments", "ListAllotments"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Releases an allotment to the public now. Its free seats are free or offered at once, and its other seats when they come back. Releasing
+        /// a released allotment changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`ALLOTMENT_NOT_FOUND`); `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
+        pub async fn release_allotment(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReleaseAllotmentRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReleaseAllotmentResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Allotments/ReleaseAllotment",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Allotments", "ReleaseAllotment"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// An access code.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AccessCode {
+    /// The code, as it was generated or imported.
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+    /// The grade that it stands for.
+    #[prost(string, tag = "2")]
+    pub grade: ::prost::alloc::string::String,
+    /// `performances/{performance}` that it is valid for; empty for all of the set's organiser.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The most buyers who may redeem it.
+    #[prost(uint32, tag = "4")]
+    pub buyers_max: u32,
+    /// The number of buyers who have redeemed it.
+    #[prost(uint32, tag = "5")]
+    pub buyers: u32,
+    /// When it was created.
+    #[prost(message, optional, tag = "6")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it was revoked; not set while it is valid.
+    #[prost(message, optional, tag = "7")]
+    pub revoke_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `CreateAccessCodes`. It has either `count` or `codes`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateAccessCodesRequest {
+    /// `accessCodeSets/{set}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The grade that the codes stand for.
+    #[prost(string, tag = "2")]
+    pub grade: ::prost::alloc::string::String,
+    /// `performances/{performance}` that they are valid for, at most 100; empty for all of the set's organiser.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The most buyers who may redeem each code: 1 for personal codes, which is the default, or more for shared ones.
+    #[prost(uint32, tag = "4")]
+    pub buyers_max: u32,
+    /// The number of codes to generate, at most 10,000. Each has 60 random bits.
+    #[prost(uint32, tag = "5")]
+    pub count: u32,
+    /// Codes to import, at most 10,000, each of 3 to 64 characters.
+    #[prost(string, repeated, tag = "6")]
+    pub codes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Makes a retry harmless; a UUID. A retry returns the same codes.
+    #[prost(string, tag = "7")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Response of `CreateAccessCodes`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CreateAccessCodesResponse {
+    /// The codes that were generated or named.
+    #[prost(message, repeated, tag = "1")]
+    pub access_codes: ::prost::alloc::vec::Vec<AccessCode>,
+}
+/// Request of `ListAccessCodes`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListAccessCodesRequest {
+    /// `accessCodeSets/{set}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The most codes in the page; 1,000 when 0, never more than 10,000.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListAccessCodes`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListAccessCodesResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub access_codes: ::prost::alloc::vec::Vec<AccessCode>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `RedeemAccessCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RedeemAccessCodeRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The buyer.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The code, as the buyer typed it.
+    #[prost(string, tag = "3")]
+    pub code: ::prost::alloc::string::String,
+}
+/// Response of `RedeemAccessCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RedeemAccessCodeResponse {
+    /// The grade that the code stands for.
+    #[prost(string, tag = "1")]
+    pub grade: ::prost::alloc::string::String,
+}
+/// Request of `RevokeAccessCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeAccessCodeRequest {
+    /// `accessCodeSets/{set}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The code.
+    #[prost(string, tag = "2")]
+    pub code: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod access_codes_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
+    /// without letter case, spaces and hyphens, and are unique within an organiser. They are grouped in sets, `accessCodeSets/{set}`, whose ids
+    /// are chosen like those of campaigns.
+    #[derive(Debug, Clone)]
+    pub struct AccessCodesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl AccessCodesClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> AccessCodesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> AccessCodesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            AccessCodesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Adds codes to a set, all or none. The set exists from its first codes on.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has one of the codes. A
+        /// code that this set already has stays as it is.
+        pub async fn create_access_codes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateAccessCodesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CreateAccessCodesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.AccessCodes/CreateAccessCodes",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.AccessCodes", "CreateAccessCodes"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the codes of a set.
+        pub async fn list_access_codes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListAccessCodesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListAccessCodesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.AccessCodes/ListAccessCodes",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "ListAccessCodes"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing. A request with an `access_code` does the same, so a shop
+        /// needs this method only to check a code before the buyer chooses seats.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
+        pub async fn redeem_access_code(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RedeemAccessCodeRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RedeemAccessCodeResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.AccessCodes/RedeemAccessCode",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "RedeemAccessCode"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Revokes a code, also for the buyers who have redeemed it. Their holds and orders stay. Every node refuses it within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`).
+        pub async fn revoke_access_code(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeAccessCodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.AccessCodes/RevokeAccessCode",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "RevokeAccessCode"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Request of `SellHold`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SellHoldRequest {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub hold: ::prost::alloc::string::String,
+    /// The owner of the hold.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The money that was taken, in minor units. The server's price decides; this is only compared.
+    #[prost(int64, tag = "3")]
+    pub amount_minor: i64,
+    /// `BOX_OFFICE_CASH` or `BOX_OFFICE_CARD`.
+    #[prost(enumeration = "SalesChannel", tag = "4")]
+    pub channel: i32,
+    /// As in `PayHold`.
+    #[prost(message, repeated, tag = "5")]
+    pub tickets: ::prost::alloc::vec::Vec<Ticket>,
+    /// As in `PayHold`.
+    #[prost(string, tag = "6")]
+    pub coupon: ::prost::alloc::string::String,
+    /// As in `PayHold`, such as the number of the terminal's receipt.
+    #[prost(string, tag = "7")]
+    pub reference: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "8")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `IssueComplimentary`. It has either `seats` or `count`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IssueComplimentaryRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The guest.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The seats, each once; at most 100.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// The number of best available seats; at most 100.
+    #[prost(uint32, tag = "4")]
+    pub count: u32,
+    /// With `count`: only this category; empty for any.
+    #[prost(string, tag = "5")]
+    pub category: ::prost::alloc::string::String,
+    /// With `count`: only this zone; empty for any.
+    #[prost(string, tag = "6")]
+    pub zone: ::prost::alloc::string::String,
+    /// The id of the allotment to take the seats from; empty for the public sale.
+    #[prost(string, tag = "7")]
+    pub allotment: ::prost::alloc::string::String,
+    /// The reason, such as `press`; at most 200 characters. It must not contain personal data, because erasure keeps it.
+    #[prost(string, tag = "8")]
+    pub note: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "9")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod box_office_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Sales at the counter. Hold seats with `box_office`, take the money, and call `SellHold`. `Orders.ExchangeSeats` exchanges seats. A refund
+    /// of a sale at the counter ends with `Orders.SettleRefund`, once the money is handed back.
+    #[derive(Debug, Clone)]
+    pub struct BoxOfficeClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl BoxOfficeClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> BoxOfficeClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> BoxOfficeClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            BoxOfficeClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Sells a hold for money that the box office has taken. The order is `PAID` at once. Every ticket type may be chosen.
+        ///
+        /// Errors: those of `Orders.BeginPayment`.
+        pub async fn sell_hold(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SellHoldRequest>,
+        ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.BoxOffice/SellHold",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "SellHold"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Gives free seats away, all or none, as a `PAID` order of zero without a booking fee. Sale phases and the buyer's limits do not apply.
+        ///
+        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`.
+        pub async fn issue_complimentary(
+            &mut self,
+            request: impl tonic::IntoRequest<super::IssueComplimentaryRequest>,
+        ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.BoxOffice/IssueComplimentary",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "IssueComplimentary"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
 /// Why a call failed. `google.rpc.ErrorInfo.reason`, with the domain `earlybird`, and `SessionError.reason` are the name of one of
 /// these. The names are part of the API and never change; new ones may come, so treat one that you do not know by its code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -8467,6 +9479,24 @@ pub enum Reason {
     PaymentUnknown = 72,
     /// The node has no payment provider.
     PaymentsOff = 73,
+    /// The performance has no such allotment.
+    AllotmentNotFound = 90,
+    /// The allotment has not opened (metadata `open_time`), was released, or is not for this buyer. Metadata `cause` says which.
+    AllotmentClosed = 91,
+    /// The access code is unknown, revoked, or not for this performance.
+    AccessCodeInvalid = 92,
+    /// The access code has as many buyers as it allows.
+    AccessCodeUsed = 93,
+    /// The set has no such access code, or there is no such set.
+    AccessCodeNotFound = 94,
+    /// The organiser already has such an access code or promo code.
+    CodeExists = 95,
+    /// No campaign for this performance has the promo code.
+    PromoCodeInvalid = 96,
+    /// The buyer may not make this exchange. Metadata `cause` says why.
+    ExchangeNotAllowed = 97,
+    /// The ticket type is only for the box office, or for other grades.
+    TicketTypeRestricted = 98,
     /// What is stored cannot be what was written.
     StoreCorrupt = 74,
     /// A fault of the server.
@@ -8567,6 +9597,15 @@ impl Reason {
             Self::MoveFailed => "MOVE_FAILED",
             Self::PaymentUnknown => "PAYMENT_UNKNOWN",
             Self::PaymentsOff => "PAYMENTS_OFF",
+            Self::AllotmentNotFound => "ALLOTMENT_NOT_FOUND",
+            Self::AllotmentClosed => "ALLOTMENT_CLOSED",
+            Self::AccessCodeInvalid => "ACCESS_CODE_INVALID",
+            Self::AccessCodeUsed => "ACCESS_CODE_USED",
+            Self::AccessCodeNotFound => "ACCESS_CODE_NOT_FOUND",
+            Self::CodeExists => "CODE_EXISTS",
+            Self::PromoCodeInvalid => "PROMO_CODE_INVALID",
+            Self::ExchangeNotAllowed => "EXCHANGE_NOT_ALLOWED",
+            Self::TicketTypeRestricted => "TICKET_TYPE_RESTRICTED",
             Self::StoreCorrupt => "STORE_CORRUPT",
             Self::Internal => "INTERNAL",
         }
@@ -8662,6 +9701,15 @@ impl Reason {
             "MOVE_FAILED" => Some(Self::MoveFailed),
             "PAYMENT_UNKNOWN" => Some(Self::PaymentUnknown),
             "PAYMENTS_OFF" => Some(Self::PaymentsOff),
+            "ALLOTMENT_NOT_FOUND" => Some(Self::AllotmentNotFound),
+            "ALLOTMENT_CLOSED" => Some(Self::AllotmentClosed),
+            "ACCESS_CODE_INVALID" => Some(Self::AccessCodeInvalid),
+            "ACCESS_CODE_USED" => Some(Self::AccessCodeUsed),
+            "ACCESS_CODE_NOT_FOUND" => Some(Self::AccessCodeNotFound),
+            "CODE_EXISTS" => Some(Self::CodeExists),
+            "PROMO_CODE_INVALID" => Some(Self::PromoCodeInvalid),
+            "EXCHANGE_NOT_ALLOWED" => Some(Self::ExchangeNotAllowed),
+            "TICKET_TYPE_RESTRICTED" => Some(Self::TicketTypeRestricted),
             "STORE_CORRUPT" => Some(Self::StoreCorrupt),
             "INTERNAL" => Some(Self::Internal),
             _ => None,

@@ -1711,6 +1711,18 @@ pub mod orders_server {
             &self,
             request: tonic::Request<crate::v1::CancelDepositRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+        /// Replaces seats of a paid order with free seats of the same performance, all or none. No money moves: each new seat takes over the
+        /// charge of its old seat. The old seats come back as after a refund. The order keeps its `pay_time`.
+        ///
+        /// A buyer may exchange while the sale is open, for seats of the same price, `exchanges_max` times. The box office may exchange at any
+        /// price and any time.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`EXCHANGE_NOT_ALLOWED`, metadata
+        /// `cause`; `ORDER_STATE`: the order is not paid, or a refund is under way; `OLDER_NODES`); those of `HoldSeats` for the new seats.
+        fn exchange_seats(
+            &self,
+            request: tonic::Request<crate::v1::ExchangeSeatsRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
     }
     /// Orders: a hold being paid, paid, or refunded.
     #[derive(Debug)]
@@ -2179,6 +2191,51 @@ pub mod orders_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CancelDepositSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.Orders/ExchangeSeats" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExchangeSeatsSvc<T: Orders>(pub Arc<T>);
+                    impl<
+                        T: Orders,
+                    > tonic::server::UnaryService<crate::v1::ExchangeSeatsRequest>
+                    for ExchangeSeatsSvc<T> {
+                        type Response = crate::v1::Order;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ExchangeSeatsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Orders>::exchange_seats(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExchangeSeatsSvc(inner);
                         let codec = crate::server_codec::ServerCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -6979,6 +7036,833 @@ pub mod webhooks_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "earlybird.v1.Webhooks";
     impl<T> tonic::server::NamedService for WebhooksServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod allotments_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with AllotmentsServer.
+    pub trait Allotments: std::marker::Send + std::marker::Sync + 'static {
+        /// Lists allotments with their free seats. With a `buyer_id`, it lists only the unreleased allotments that the buyer may use, also those
+        /// that open later. Without one it lists all, and needs the role `cashier` or `admin`.
+        fn list_allotments(
+            &self,
+            request: tonic::Request<crate::v1::ListAllotmentsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListAllotmentsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Releases an allotment to the public now. Its free seats are free or offered at once, and its other seats when they come back. Releasing
+        /// a released allotment changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`ALLOTMENT_NOT_FOUND`); `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
+        fn release_allotment(
+            &self,
+            request: tonic::Request<crate::v1::ReleaseAllotmentRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ReleaseAllotmentResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// The live state of a performance's allotments. `Performance.allotments` defines them.
+    #[derive(Debug)]
+    pub struct AllotmentsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> AllotmentsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for AllotmentsServer<T>
+    where
+        T: Allotments,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Allotments/ListAllotments" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListAllotmentsSvc<T: Allotments>(pub Arc<T>);
+                    impl<
+                        T: Allotments,
+                    > tonic::server::UnaryService<crate::v1::ListAllotmentsRequest>
+                    for ListAllotmentsSvc<T> {
+                        type Response = crate::v1::ListAllotmentsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ListAllotmentsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Allotments>::list_allotments(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListAllotmentsSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.Allotments/ReleaseAllotment" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReleaseAllotmentSvc<T: Allotments>(pub Arc<T>);
+                    impl<
+                        T: Allotments,
+                    > tonic::server::UnaryService<crate::v1::ReleaseAllotmentRequest>
+                    for ReleaseAllotmentSvc<T> {
+                        type Response = crate::v1::ReleaseAllotmentResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ReleaseAllotmentRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Allotments>::release_allotment(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReleaseAllotmentSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for AllotmentsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Allotments";
+    impl<T> tonic::server::NamedService for AllotmentsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod access_codes_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with AccessCodesServer.
+    pub trait AccessCodes: std::marker::Send + std::marker::Sync + 'static {
+        /// Adds codes to a set, all or none. The set exists from its first codes on.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has one of the codes. A
+        /// code that this set already has stays as it is.
+        fn create_access_codes(
+            &self,
+            request: tonic::Request<crate::v1::CreateAccessCodesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CreateAccessCodesResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Lists the codes of a set.
+        fn list_access_codes(
+            &self,
+            request: tonic::Request<crate::v1::ListAccessCodesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListAccessCodesResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing. A request with an `access_code` does the same, so a shop
+        /// needs this method only to check a code before the buyer chooses seats.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
+        fn redeem_access_code(
+            &self,
+            request: tonic::Request<crate::v1::RedeemAccessCodeRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::RedeemAccessCodeResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Revokes a code, also for the buyers who have redeemed it. Their holds and orders stay. Every node refuses it within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`).
+        fn revoke_access_code(
+            &self,
+            request: tonic::Request<crate::v1::RevokeAccessCodeRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
+    }
+    /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
+    /// without letter case, spaces and hyphens, and are unique within an organiser. They are grouped in sets, `accessCodeSets/{set}`, whose ids
+    /// are chosen like those of campaigns.
+    #[derive(Debug)]
+    pub struct AccessCodesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> AccessCodesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for AccessCodesServer<T>
+    where
+        T: AccessCodes,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.AccessCodes/CreateAccessCodes" => {
+                    #[allow(non_camel_case_types)]
+                    struct CreateAccessCodesSvc<T: AccessCodes>(pub Arc<T>);
+                    impl<
+                        T: AccessCodes,
+                    > tonic::server::UnaryService<crate::v1::CreateAccessCodesRequest>
+                    for CreateAccessCodesSvc<T> {
+                        type Response = crate::v1::CreateAccessCodesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::CreateAccessCodesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AccessCodes>::create_access_codes(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CreateAccessCodesSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.AccessCodes/ListAccessCodes" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListAccessCodesSvc<T: AccessCodes>(pub Arc<T>);
+                    impl<
+                        T: AccessCodes,
+                    > tonic::server::UnaryService<crate::v1::ListAccessCodesRequest>
+                    for ListAccessCodesSvc<T> {
+                        type Response = crate::v1::ListAccessCodesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ListAccessCodesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AccessCodes>::list_access_codes(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListAccessCodesSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.AccessCodes/RedeemAccessCode" => {
+                    #[allow(non_camel_case_types)]
+                    struct RedeemAccessCodeSvc<T: AccessCodes>(pub Arc<T>);
+                    impl<
+                        T: AccessCodes,
+                    > tonic::server::UnaryService<crate::v1::RedeemAccessCodeRequest>
+                    for RedeemAccessCodeSvc<T> {
+                        type Response = crate::v1::RedeemAccessCodeResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::RedeemAccessCodeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AccessCodes>::redeem_access_code(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RedeemAccessCodeSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.AccessCodes/RevokeAccessCode" => {
+                    #[allow(non_camel_case_types)]
+                    struct RevokeAccessCodeSvc<T: AccessCodes>(pub Arc<T>);
+                    impl<
+                        T: AccessCodes,
+                    > tonic::server::UnaryService<crate::v1::RevokeAccessCodeRequest>
+                    for RevokeAccessCodeSvc<T> {
+                        type Response = crate::v1::AccessCode;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::RevokeAccessCodeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AccessCodes>::revoke_access_code(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RevokeAccessCodeSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for AccessCodesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.AccessCodes";
+    impl<T> tonic::server::NamedService for AccessCodesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod box_office_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with BoxOfficeServer.
+    pub trait BoxOffice: std::marker::Send + std::marker::Sync + 'static {
+        /// Sells a hold for money that the box office has taken. The order is `PAID` at once. Every ticket type may be chosen.
+        ///
+        /// Errors: those of `Orders.BeginPayment`.
+        fn sell_hold(
+            &self,
+            request: tonic::Request<crate::v1::SellHoldRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+        /// Gives free seats away, all or none, as a `PAID` order of zero without a booking fee. Sale phases and the buyer's limits do not apply.
+        ///
+        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`.
+        fn issue_complimentary(
+            &self,
+            request: tonic::Request<crate::v1::IssueComplimentaryRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+    }
+    /// Sales at the counter. Hold seats with `box_office`, take the money, and call `SellHold`. `Orders.ExchangeSeats` exchanges seats. A refund
+    /// of a sale at the counter ends with `Orders.SettleRefund`, once the money is handed back.
+    #[derive(Debug)]
+    pub struct BoxOfficeServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> BoxOfficeServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for BoxOfficeServer<T>
+    where
+        T: BoxOffice,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.BoxOffice/SellHold" => {
+                    #[allow(non_camel_case_types)]
+                    struct SellHoldSvc<T: BoxOffice>(pub Arc<T>);
+                    impl<
+                        T: BoxOffice,
+                    > tonic::server::UnaryService<crate::v1::SellHoldRequest>
+                    for SellHoldSvc<T> {
+                        type Response = crate::v1::Order;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::SellHoldRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as BoxOffice>::sell_hold(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SellHoldSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.BoxOffice/IssueComplimentary" => {
+                    #[allow(non_camel_case_types)]
+                    struct IssueComplimentarySvc<T: BoxOffice>(pub Arc<T>);
+                    impl<
+                        T: BoxOffice,
+                    > tonic::server::UnaryService<crate::v1::IssueComplimentaryRequest>
+                    for IssueComplimentarySvc<T> {
+                        type Response = crate::v1::Order;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::IssueComplimentaryRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as BoxOffice>::issue_complimentary(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = IssueComplimentarySvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for BoxOfficeServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.BoxOffice";
+    impl<T> tonic::server::NamedService for BoxOfficeServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
