@@ -41,7 +41,12 @@ pub(crate) async fn buy(endpoint: String) -> anyhow::Result<(v1::Order, v1::Orde
     let campaign = create_campaign(&channel, &performance).await?;
 
     let mut coupons = CouponsClient::new(channel.clone());
-    let claim = v1::ClaimCouponRequest { campaign, member_id: BUYER.into(), request_id: new_id() };
+    let claim = v1::ClaimCouponRequest {
+        campaign,
+        member_id: BUYER.into(),
+        request_id: new_id(),
+        ..Default::default()
+    };
     let coupon = patiently(claim, async |claim| coupons.claim_coupon(claim).await).await?;
     println!("{BUYER} has {}", coupon.name);
 

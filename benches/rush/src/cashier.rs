@@ -30,8 +30,18 @@ fn may_be_killed() -> Result<(), Status> {
 pub(crate) async fn pay(wire: &Wire, request: PayHoldRequest, timeout: Duration) -> Result<Answer, Status> {
     let is_declined = request.payment_key.starts_with(DECLINED_KEY);
     let outcome = if is_declined { MoneyOutcome::Refused } else { MoneyOutcome::Moved };
-    let PayHoldRequest { hold, buyer_id, amount_minor, payment_key, request_id, coupon, tickets, reference } =
-        request;
+    let PayHoldRequest {
+        hold,
+        buyer_id,
+        amount_minor,
+        payment_key,
+        request_id,
+        coupon,
+        tickets,
+        reference,
+        grade,
+        access_code,
+    } = request;
     let begin = BeginPaymentRequest {
         hold,
         buyer_id,
@@ -41,6 +51,8 @@ pub(crate) async fn pay(wire: &Wire, request: PayHoldRequest, timeout: Duration)
         coupon,
         tickets,
         reference,
+        grade,
+        access_code,
         settle_within: Some(prost_types::Duration { seconds: SETTLE_WITHIN_S, nanos: 0 }),
     };
     let name = orders(wire).begin_payment(timed(begin, timeout)).await?.into_inner().name;

@@ -192,6 +192,7 @@ impl Names {
                 grade: grade(),
                 seats: seats.as_slice().to_vec(),
                 request_id,
+                ..Default::default()
             }),
             Action::HoldBest(count) => Wire::HoldBestAvailable(HoldBestAvailableRequest {
                 performance: performance(),
@@ -201,6 +202,7 @@ impl Names {
                 category: String::new(),
                 zone: String::new(),
                 request_id,
+                ..Default::default()
             }),
             Action::Extend(hold) => {
                 Wire::ExtendHold(ExtendHoldRequest { name: self.hold(hold), buyer_id, request_id })
@@ -214,6 +216,7 @@ impl Names {
                 buyer_id,
                 grade: grade(),
                 request_id,
+                ..Default::default()
             }),
             Action::Leave(seat) => Wire::LeaveWaitlist(LeaveWaitlistRequest {
                 performance: performance(),

@@ -72,7 +72,11 @@ impl Tariff {
 /// the check counts them.
 pub(crate) fn performance_with_tariff(prices: &[Price]) -> Performance {
     let half = |price: &Price| Price { amount_minor: price.amount_minor / 2, ..price.clone() };
-    let reduced = TicketType { name: "reduced".to_owned(), prices: prices.iter().map(half).collect() };
+    let reduced = TicketType {
+        name: "reduced".to_owned(),
+        prices: prices.iter().map(half).collect(),
+        ..Default::default()
+    };
     let pillar = prices.last().map(|cheapest| SeatPrice {
         seats: vec![0],
         price: Some(OwnPrice::AmountMinor(cheapest.amount_minor / 4)),

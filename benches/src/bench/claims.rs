@@ -44,6 +44,7 @@ async fn claim_all(dialer: &Dialer, campaign: &str) -> anyhow::Result<f64> {
             campaign: campaign.to_owned(),
             member_id: format!("member-{number}"),
             request_id: uuid::Uuid::new_v4().to_string(),
+            ..Default::default()
         };
         claims.spawn(async move { client.claim_coupon(request).await });
     }

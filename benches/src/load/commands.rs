@@ -33,6 +33,7 @@ impl Commands {
             grade: String::new(),
             seats,
             request_id,
+            ..Default::default()
         }
     }
 

@@ -254,13 +254,21 @@ mod tests {
     fn buyers_do_not_name_their_grade() {
         let (performance, buyer_id): (String, String) = ("performances/carmen".into(), "ann".into());
         let (grade, request_id): (String, String) = ("vip".into(), REQUEST_ID.into());
-        let hold = v1::HoldSeatsRequest { performance, buyer_id, grade, seats: vec![1], request_id };
+        let hold = v1::HoldSeatsRequest {
+            performance,
+            buyer_id,
+            grade,
+            seats: vec![1],
+            request_id,
+            ..Default::default()
+        };
         let join = v1::JoinWaitlistRequest {
             performance: hold.performance.clone(),
             seat: 1,
             buyer_id: hold.buyer_id.clone(),
             grade: hold.grade.clone(),
             request_id: hold.request_id.clone(),
+            ..Default::default()
         };
         let best = v1::HoldBestAvailableRequest { grade: "vip".into(), ..best("") };
         let callers = [

@@ -89,6 +89,7 @@ impl HoldParts<'_> {
             amount_minor: amount_minor(&info.layout, terms.settings_of(self.hold), self.seats),
             offer: self.offer,
             together: None,
+            ..Default::default()
         }
     }
 }
@@ -156,7 +157,7 @@ pub(crate) fn wire_ticket_types(
         let prices = prices.filter_map(|(category, amount_minor)| {
             Some(v1::Price { category: category.as_ref().to_owned(), amount_minor: (*amount_minor)? })
         });
-        v1::TicketType { name: ticket_type.name.to_string(), prices: prices.collect() }
+        v1::TicketType { name: ticket_type.name.to_string(), prices: prices.collect(), ..Default::default() }
     };
     ticket_types.iter().map(wire).collect()
 }

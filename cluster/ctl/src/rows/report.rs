@@ -250,6 +250,7 @@ mod tests {
             refunded_minor: 200,
             kept_minor: 710,
             refund_fee_minor: 20,
+            ..Default::default()
         }
     }
 

@@ -15,7 +15,17 @@ impl Mutation for v1::BeginPaymentRequest {
         let stamp = self.stamp(&self.request_id, by)?;
         let settle_within = validate::settle_within(self.settle_within.as_ref())?;
         let Self {
-            hold, buyer_id, amount_minor, payment_key, request_id, coupon, tickets, reference, ..
+            hold,
+            buyer_id,
+            amount_minor,
+            payment_key,
+            request_id,
+            coupon,
+            tickets,
+            reference,
+            grade,
+            access_code,
+            ..
         } = self;
         let same = v1::PayHoldRequest {
             hold,
@@ -26,6 +36,8 @@ impl Mutation for v1::BeginPaymentRequest {
             coupon,
             tickets,
             reference,
+            grade,
+            access_code,
         };
         pay_hold::check_payment::<Self>(same, stamp, Some(settle_within))
     }

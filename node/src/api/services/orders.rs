@@ -173,6 +173,13 @@ impl Orders for Services {
         self.0.run_mutation(request).await
     }
 
+    async fn exchange_seats(
+        &self,
+        _: Request<v1::ExchangeSeatsRequest>,
+    ) -> Result<Response<v1::Order>, Status> {
+        Err(Status::unimplemented("ExchangeSeats"))
+    }
+
     async fn cancel_deposit(
         &self,
         request: Request<v1::CancelDepositRequest>,

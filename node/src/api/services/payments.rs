@@ -217,6 +217,7 @@ fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::R
         refunded_minor: minor(sums.refunded_minor),
         kept_minor: minor(sums.kept_minor()),
         refund_fee_minor: minor(sums.refund_fees_minor),
+        ..Default::default()
     });
     let comparison = report.books.map(|books| v1::ReportComparison {
         payments: books.payments,

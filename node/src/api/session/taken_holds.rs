@@ -181,6 +181,7 @@ mod tests {
             grade: "vip".into(),
             seats: vec![1, 70_000],
             request_id: "6f1c2a34-58d7-4b0e-9a3c-2f6d1e0b7c55".into(),
+            ..Default::default()
         };
         let command = Some(v1::session_request::Command::HoldSeats(hold.clone()));
         let message = v1::SessionRequest { tag: 300, timeout_ms: 1_000, command }.encode_to_vec();

@@ -111,6 +111,7 @@ mod tests {
             grade: grade.into(),
             seats: seats.into(),
             request_id: request.into(),
+            ..Default::default()
         };
         request.fingerprint(&mut Fingerprinter::default())
     }
@@ -205,7 +206,7 @@ mod tests {
     fn every_method_has_a_fixed_encoding() {
         macro_rules! request {
             ($request:ident { $($field:ident: $value:expr),* }) => {
-                v1::$request { $($field: $value.into(),)* request_id: "x".into() }
+                v1::$request { $($field: $value.into(),)* request_id: "x".into(), ..Default::default() }
             };
         }
         macro_rules! check {

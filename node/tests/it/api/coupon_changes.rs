@@ -40,6 +40,7 @@ async fn claim(house: &House, member: &str) -> Result<v1::Coupon, Status> {
         campaign: CAMPAIGN.into(),
         member_id: member.into(),
         request_id: request_id(),
+        ..Default::default()
     };
     client(house).claim_coupon(request).await.map(Response::into_inner)
 }

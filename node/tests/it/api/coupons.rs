@@ -49,6 +49,7 @@ async fn claim(house: &House, member: &str) -> Result<v1::Coupon, Status> {
         campaign: CAMPAIGN.into(),
         member_id: member.into(),
         request_id: request_id(),
+        ..Default::default()
     };
     client(house).claim_coupon(request).await.map(Response::into_inner)
 }
@@ -84,6 +85,7 @@ async fn a_coupon_is_good_for_its_currency_and_until_its_date() {
             campaign: campaign.name,
             member_id: "alice".into(),
             request_id: request_id(),
+            ..Default::default()
         };
         let coupon = client(&house).claim_coupon(claim).await.expect("there is one").into_inner().name;
         eventually("it is not good any more", async || {
@@ -133,6 +135,7 @@ async fn a_campaign_lives_and_ends() {
         campaign: "campaigns/empty".into(),
         member_id: "ann".into(),
         request_id: request_id(),
+        ..Default::default()
     };
     assert_eq!(failure(client.claim_coupon(claimed).await).1, Reason::CampaignOutOfStock);
 
@@ -161,6 +164,7 @@ async fn a_claim_has_one_effect_and_one_answer() {
         campaign: CAMPAIGN.into(),
         member_id: "ann".into(),
         request_id: request_id(),
+        ..Default::default()
     };
     let mut client = client(&house);
     let first = client.claim_coupon(request.clone()).await.expect("the first").into_inner();
@@ -238,6 +242,7 @@ async fn ten_thousand_claims_at_once_take_exactly_the_stock() {
             campaign: CAMPAIGN.into(),
             member_id: format!("m{number}"),
             request_id: request_id(),
+            ..Default::default()
         };
         tokio::spawn(async move { client.claim_coupon(request).await })
     });

@@ -264,6 +264,7 @@ pub(super) fn hold_request(buyer: &str, seats: &[u32]) -> v1::HoldSeatsRequest {
         grade: String::new(),
         seats: seats.into(),
         request_id: request_id(),
+        ..Default::default()
     }
 }
 
@@ -287,6 +288,7 @@ pub(super) fn join_request(buyer: &str, seat: u32) -> v1::JoinWaitlistRequest {
         buyer_id: buyer.into(),
         grade: String::new(),
         request_id: request_id(),
+        ..Default::default()
     }
 }
 

@@ -17,7 +17,7 @@ const FEE_MINOR: i64 = 1_000;
 async fn house_with_tickets() -> House {
     let house = House::open().await;
     let prices = vec![v1::Price { category: "Stalls".into(), amount_minor: CHILD_MINOR }];
-    let child = v1::TicketType { name: "child".into(), prices };
+    let child = v1::TicketType { name: "child".into(), prices, ..Default::default() };
     let terms =
         v1::Performance { ticket_types: vec![child], booking_fee_minor: FEE_MINOR, ..Default::default() };
     let shown =
@@ -32,7 +32,15 @@ fn ticket(seat: u32, ticket_type: &str) -> v1::Ticket {
 
 fn charge(seat: u32, category: &str, ticket_type: &str, price_minor: i64) -> v1::SeatCharge {
     let (category, ticket_type) = (category.into(), ticket_type.into());
-    v1::SeatCharge { seat, category, ticket_type, price_minor, fee_minor: FEE_MINOR, discount_minor: 0 }
+    v1::SeatCharge {
+        seat,
+        category,
+        ticket_type,
+        price_minor,
+        fee_minor: FEE_MINOR,
+        discount_minor: 0,
+        ..Default::default()
+    }
 }
 
 /// Alice takes a child to the stalls, and somebody sits in the circle.
@@ -158,6 +166,7 @@ async fn a_coupon_takes_off_what_the_tickets_cost() {
             buyer_id: "alice".into(),
             coupon: coupon.into(),
             tickets: vec![ticket(1, "child")],
+            ..Default::default()
         };
         let quote = coupons.quote_price(request).await.expect("a quote").into_inner();
         assert_eq!((quote.amount_minor, quote.discount_minor), (price_minor + fees_minor, discount_minor));

@@ -62,6 +62,7 @@ fn claim_request(member: &str) -> v1::ClaimCouponRequest {
         campaign: "campaigns/summer".into(),
         member_id: member.into(),
         request_id: request_id(),
+        ..Default::default()
     }
 }
 
@@ -140,7 +141,11 @@ async fn categories_zones_and_ticket_types_match_in_any_spelling() {
     let price = |category: &str, amount_minor| v1::Price { category: category.into(), amount_minor };
     let terms = v1::Performance {
         prices: vec![price("CIRCLE ", 5_000), price("stalls", 9_000)],
-        ticket_types: vec![v1::TicketType { name: "Élève".into(), prices: vec![price(" circle", 2_000)] }],
+        ticket_types: vec![v1::TicketType {
+            name: "Élève".into(),
+            prices: vec![price(" circle", 2_000)],
+            ..Default::default()
+        }],
         seat_prices: vec![v1::SeatPrice {
             seats: vec![0],
             price: Some(v1::seat_price::Price::Category("circle".into())),
@@ -165,7 +170,13 @@ async fn categories_zones_and_ticket_types_match_in_any_spelling() {
     let mut coupons = CouponsClient::new(house.server.channel());
     let coupon = coupons.claim_coupon(claim_request("ann")).await.unwrap().into_inner().name;
     let tickets = vec![v1::Ticket { seat: hold.seats[0], ticket_type: "e\u{301}LÈVE ".into() }];
-    let request = v1::QuotePriceRequest { hold: hold.name, buyer_id: hold.buyer_id, coupon, tickets };
+    let request = v1::QuotePriceRequest {
+        hold: hold.name,
+        buyer_id: hold.buyer_id,
+        coupon,
+        tickets,
+        ..Default::default()
+    };
     let quote = coupons.quote_price(request).await.unwrap().into_inner();
     let charge = &quote.charges[0];
     assert_eq!((&*charge.category, &*charge.ticket_type, quote.payable_minor), ("Circle", "Élève", 1_800));

@@ -137,6 +137,7 @@ impl Client {
             grade: String::new(),
             seats: seats.into(),
             request_id: request_id(),
+            ..Default::default()
         });
         request.set_timeout(timeout);
         self.seating.clone().hold_seats(request).await.map(Response::into_inner)
@@ -156,6 +157,7 @@ impl Client {
             buyer_id: buyer.into(),
             grade: String::new(),
             request_id: request_id(),
+            ..Default::default()
         };
         self.waitlist.clone().join_waitlist(request).await.map(drop)
     }

@@ -63,6 +63,7 @@ impl Guest {
                 grade: String::new(),
                 seats: vec![(number * COMMANDS + tag) % 1_000],
                 request_id: request_id(),
+                ..Default::default()
             });
             self.session.push(SessionRequest { tag: tag.into(), timeout_ms: 0, command: Some(command) });
         }

@@ -40,6 +40,7 @@ fn hold_as(grade: &str, performance: &str, buyer: &str, seat: u32) -> v1::HoldSe
         grade: grade.into(),
         seats: vec![seat],
         request_id: request_id(),
+        ..Default::default()
     }
 }
 
@@ -63,6 +64,7 @@ pub(crate) async fn assert_grade_is_not_taken_from_buyers(channel: Channel, perf
         buyer_id: "mallory".into(),
         grade: "vip".into(),
         request_id: request_id(),
+        ..Default::default()
     };
     let answers = [
         seating.hold_seats(with(&mallory, hold.clone())).await.map(drop),
@@ -148,6 +150,7 @@ async fn coupons_are_claimed_by_those_whom_the_campaign_lets() {
                     campaign: campaign.name.clone(),
                     member_id: member.into(),
                     request_id: request_id(),
+                    ..Default::default()
                 };
                 let claimed = coupons.claim_coupon(with(&caller, claim)).await;
                 let expected =

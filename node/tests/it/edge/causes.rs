@@ -51,7 +51,8 @@ async fn changes_of_members_and_coupons_say_who_has_caused_them() {
 
     for caller in [token("ann", "buyer"), token("web", "bff")] {
         let (campaign, member_id) = (campaign.clone(), "ann".into());
-        let claim = v1::ClaimCouponRequest { campaign, member_id, request_id: request_id() };
+        let claim =
+            v1::ClaimCouponRequest { campaign, member_id, request_id: request_id(), ..Default::default() };
         coupons.claim_coupon(with(&caller, claim)).await.expect("everybody may");
     }
     let issue = v1::IssueCouponRequest {

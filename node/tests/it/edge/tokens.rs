@@ -134,6 +134,7 @@ async fn members_see_their_own() {
             campaign: "campaigns/none".into(),
             member_id: member.into(),
             request_id: request_id(),
+            ..Default::default()
         };
         assert_eq!(code(coupons.claim_coupon(with(&alice, claim)).await.map(drop)), expected);
         let get = v1::GetMemberRequest { member_id: member.into() };

@@ -86,6 +86,7 @@ pub(super) async fn put_venue(on: &Node, venue: WantedVenue<'_>) -> Result<(), F
             request_id: request_id(),
             front: wanted.front,
             wheelchair_categories: wanted.wheelchair_categories,
+            ..Default::default()
         };
         let imported = on.catalog().import_venue(on.patient(request)).await;
         let imported = imported.map_err(|status| late_refusal(section, status))?.into_inner();

@@ -146,8 +146,11 @@ fn names_money_and_prices_are_checked() {
 #[test]
 fn ticket_types_are_checked_stored_and_shown() {
     let price = |category: &str, amount_minor| v1::Price { category: category.into(), amount_minor };
-    let ticket_type =
-        |name: &str, prices: &[v1::Price]| v1::TicketType { name: name.into(), prices: prices.into() };
+    let ticket_type = |name: &str, prices: &[v1::Price]| v1::TicketType {
+        name: name.into(),
+        prices: prices.into(),
+        ..Default::default()
+    };
     let child = ticket_type("child", &[price("B", 50)]);
     check(
         |p| p.ticket_types = vec![child.clone(), child.clone()],

@@ -71,5 +71,6 @@ pub(super) fn wire_seat(seat: SeatIndex, venue: &Venue) -> Option<v1::Seat> {
         category: view.category.to_owned(),
         x: in_units(view.label.x_hundredths),
         y: in_units(view.label.y_hundredths),
+        ..Default::default()
     })
 }

@@ -299,6 +299,7 @@ pub(super) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> 
         claimable,
         claim_grades,
         etag: updated_at.to_string(),
+        ..Default::default()
     })
 }
 

@@ -75,5 +75,6 @@ fn wire_charge(info: &PerformanceInfo, seat: SeatIndex, charge: SeatCharge) -> v
         price_minor: charge.price_minor,
         fee_minor: charge.fee_minor,
         discount_minor: charge.discount_minor,
+        ..Default::default()
     }
 }

@@ -93,6 +93,7 @@ fn hold(number: u64) -> Command {
         grade: String::new(),
         seats: vec![seat as u32],
         request_id: house::request_id(),
+        ..Default::default()
     })
 }
 

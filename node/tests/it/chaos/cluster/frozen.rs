@@ -134,6 +134,7 @@ async fn a_session_answers_for_a_frozen_owner_at_the_deadline() {
         grade: String::new(),
         seats: vec![seat],
         request_id: request_id(),
+        ..Default::default()
     };
     let Reply::Hold(_) = ask(&mut session, 0, TIMEOUT, &hold(0)).await else { panic!("it is free") };
     servers[1].freeze();

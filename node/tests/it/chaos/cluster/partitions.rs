@@ -39,6 +39,7 @@ impl Wish {
             grade: String::new(),
             seats: vec![seat],
             request_id: request_id(),
+            ..Default::default()
         };
         Self { performance, asked: (owner + 1) % 3, request }
     }
