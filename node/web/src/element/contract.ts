@@ -19,6 +19,20 @@ export interface SeatMapAttributes {
   lang?: string | undefined;
   /** The time zone for a venue that has none, such as `Asia/Seoul`. Default: the browser's. */
   "time-zone"?: string | undefined;
+  /** The buyer's access code. It is sent with each hold and waitlist request, and opens the presales and allotments of its grade. */
+  "access-code"?: string | undefined;
+  /** The id of the only allotment whose seats are shown as free, beside the public seats. Default: every allotment that the buyer may use. */
+  allotment?: string | undefined;
+  /** `pick`: choosing seats holds nothing, and fires `earlybird-pick`. For exchanges. Default: the buyer holds and pays. */
+  mode?: "pick" | undefined;
+  /** The most seats that can be chosen with `mode="pick"`. Default: the performance's limit for one hold. */
+  "pick-max"?: number | string | undefined;
+}
+
+/** The selection of a seat map with `mode="pick"`. */
+export interface SeatMapPickDetail {
+  /** The indexes of the chosen seats and standing places, in the order in which they were chosen. */
+  seats: number[];
 }
 
 /** The buyer's selection, hold and offers. */
@@ -61,6 +75,8 @@ export interface SeatMapEventMap {
   "earlybird-change": SeatMapEvent<SeatMapChangeDetail>;
   /** The buyer wants to pay. Call `refresh()` after the payment. */
   "earlybird-pay": SeatMapEvent<SeatMapPayDetail>;
+  /** With `mode="pick"`: the selection has changed, also because another buyer took a chosen seat. */
+  "earlybird-pick": SeatMapEvent<SeatMapPickDetail>;
   /** The element needs a token. Set the attribute `token`. */
   "earlybird-token": SeatMapEvent<Record<never, never>>;
   /** The performance cannot be shown, or two token requests brought no valid token. */

@@ -48,6 +48,7 @@ const NOWHERE: Spot = { seat: -1, block: -1 };
 /** An object, so that the compiler reports a missing attribute. `token-lasts` is read each time it is needed. */
 const OBSERVED: Record<Exclude<keyof SeatMapAttributes, "token-lasts">, true> = {
   server: true, performance: true, buyer: true, lang: true, theme: true, "time-zone": true, token: true,
+  "access-code": true, allotment: true, mode: true, "pick-max": true,
 };
 
 /** Server-side rendering has no `HTMLElement`. There the class is declared, but never used. */
