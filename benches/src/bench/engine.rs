@@ -192,6 +192,7 @@ fn state() -> State {
         zones: vec!["floor".into()],
         rows: (0..SEATS / SEATS_PER_ROW).map(row).collect(),
         seats: (0..SEATS).map(place).collect(),
+        ..Layout::default()
     };
     let phase = SalePhase {
         audience: Audience::General,

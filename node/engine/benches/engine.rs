@@ -32,6 +32,7 @@ fn layout(capacity: u32) -> Layout {
         zones: vec!["floor".into()],
         rows: (0..capacity / 50).map(row).collect(),
         seats: (0..capacity).map(place).collect(),
+        ..Layout::default()
     }
 }
 

@@ -33,6 +33,7 @@ fn layout(capacity: u32) -> Layout {
         zones: vec!["floor".into()],
         rows: (0..capacity.div_ceil(25)).map(row).collect(),
         seats: (0..capacity).map(place).collect(),
+        ..Layout::default()
     }
 }
 

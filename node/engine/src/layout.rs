@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{CategoryIndex, RowIndex, SeatIndex, ZoneIndex};
 
 /// The seats of a performance by dense index, and the rows that they stand in. Immutable and shared.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Layout {
     /// Names of the seat categories.
     pub categories: Vec<Box<str>>,
@@ -14,6 +14,31 @@ pub struct Layout {
     pub rows: Vec<Row>,
     /// Where each seat is, by [`SeatIndex`].
     pub seats: Vec<SeatPlace>,
+    /// Standing areas, in the order of their places, which follow all seats. The venue's extension stores them.
+    #[serde(skip)]
+    pub standing_areas: Vec<StandingArea>,
+    /// Each companion seat with its wheelchair place, ascending by companion seat. The venue's extension stores them.
+    #[serde(skip)]
+    pub companions: Vec<(SeatIndex, SeatIndex)>,
+}
+
+/// Places without seats. They have a zone of their own, one category, and one row with one block in the order of entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StandingArea {
+    pub zone: ZoneIndex,
+    pub category: CategoryIndex,
+    /// The place with entry number 1.
+    pub first_seat: SeatIndex,
+    /// The number of places; at least one.
+    pub capacity: u32,
+}
+
+impl StandingArea {
+    /// Whether `seat` is one of its places.
+    #[must_use]
+    pub fn contains(&self, seat: SeatIndex) -> bool {
+        seat.0.checked_sub(self.first_seat.0).is_some_and(|offset| offset < self.capacity)
+    }
 }
 
 /// One row of seats, from left to right.
@@ -50,6 +75,26 @@ impl Layout {
     #[must_use]
     pub fn contains(&self, seat: SeatIndex) -> bool {
         seat.as_usize() < self.seats.len()
+    }
+
+    /// The standing area that `seat` is a place of.
+    #[must_use]
+    pub fn standing_area_of(&self, seat: SeatIndex) -> Option<&StandingArea> {
+        let begun = self.standing_areas.partition_point(|area| area.first_seat <= seat);
+        self.standing_areas[..begun].last().filter(|area| area.contains(seat))
+    }
+
+    /// The entry number of a standing place, counted from 1 in each area.
+    #[must_use]
+    pub fn entry_number(&self, seat: SeatIndex) -> Option<u32> {
+        self.standing_area_of(seat).map(|area| seat.0 - area.first_seat.0 + 1)
+    }
+
+    /// The wheelchair place that a companion seat belongs to.
+    #[must_use]
+    pub fn companion_of(&self, seat: SeatIndex) -> Option<SeatIndex> {
+        let index = self.companions.binary_search_by_key(&seat, |&(companion, _)| companion).ok()?;
+        Some(self.companions[index].1)
     }
 
     /// The category of a seat that exists.

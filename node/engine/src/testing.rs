@@ -32,7 +32,13 @@ pub(crate) fn layout(rows: &[&[u32]]) -> Layout {
         Row { zone: ZoneIndex(0), front_distance: row * 100, blocks }
     });
     let rows = rows.collect();
-    Layout { categories: vec!["standard".into()], zones: vec!["floor".into()], rows, seats }
+    Layout {
+        categories: vec!["standard".into()],
+        zones: vec!["floor".into()],
+        rows,
+        seats,
+        ..Layout::default()
+    }
 }
 
 /// A general sale for ever, 100 a seat.

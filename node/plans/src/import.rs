@@ -218,6 +218,7 @@ impl Importer {
             zones: self.zones.names,
             rows: self.rows,
             seats: self.places,
+            ..Layout::default()
         };
         let labels = self.worded_labels;
         let venue = Venue {

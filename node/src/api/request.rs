@@ -235,7 +235,8 @@ mod tests {
 
     #[test]
     fn callers_are_named_but_for_what_they_buy() {
-        let layout = Layout { categories: vec![], zones: vec![], rows: vec![], seats: vec![] };
+        let layout =
+            Layout { categories: vec![], zones: vec![], rows: vec![], seats: vec![], ..Layout::default() };
         let callers = [
             (Caller::new("kim", [Role::Admin]), "admin:kim"),
             (Caller::new("ann", [Role::Buyer, Role::Admin]), ""),
@@ -287,8 +288,13 @@ mod tests {
 
     #[test]
     fn categories_are_looked_up_in_the_layout() {
-        let layout =
-            Layout { categories: vec!["A".into(), "B".into()], zones: vec![], rows: vec![], seats: vec![] };
+        let layout = Layout {
+            categories: vec!["A".into(), "B".into()],
+            zones: vec![],
+            rows: vec![],
+            seats: vec![],
+            ..Layout::default()
+        };
         let resolve = |category| parse(best(category)).into_command(&layout).map(|command| command.action);
         let Ok(Action::HoldBestAvailable { category, zone, .. }) = resolve("B") else { panic!() };
         assert_eq!((category, zone), (Some(CategoryIndex(1)), None));

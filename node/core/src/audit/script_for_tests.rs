@@ -28,6 +28,7 @@ pub fn layout(seats: u32) -> Arc<Layout> {
         zones: vec!["floor".into()],
         rows: vec![row],
         seats: (0..seats).map(place).collect(),
+        ..Layout::default()
     })
 }
 

@@ -19,6 +19,7 @@ fn layout() -> Layout {
         zones: vec!["floor".into()],
         rows: (0..3).map(row).collect(),
         seats: seats.collect(),
+        ..Layout::default()
     }
 }
 

@@ -47,7 +47,7 @@ pub(crate) fn layout(random: &mut StdRng) -> Layout {
         rows.push(Row { zone, front_distance: random.random_range(0..10) * 10, blocks });
     }
     let names = |count: u16| (0..count).map(|name| name.to_string().into()).collect();
-    Layout { categories: names(category_count), zones: names(zone_count), rows, seats }
+    Layout { categories: names(category_count), zones: names(zone_count), rows, seats, ..Layout::default() }
 }
 
 pub(crate) fn settings(random: &mut StdRng, layout: &Layout) -> Settings {

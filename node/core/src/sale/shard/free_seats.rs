@@ -110,6 +110,7 @@ mod tests {
             zones: names(2_000),
             rows: (0..).zip(seats).map(row).collect(),
             seats: (0..).zip(seats).map(place).collect(),
+            ..Layout::default()
         };
         assert_eq!(layout.check(), Ok(()));
         layout

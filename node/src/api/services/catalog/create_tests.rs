@@ -27,6 +27,7 @@ fn layout() -> Layout {
             centre_distance: 0,
             is_for_wheelchair: false,
         }],
+        ..Layout::default()
     }
 }
 

@@ -130,5 +130,6 @@ fn stand_in_layout(venue: &v1::Venue, performance: &v1::Performance) -> Layout {
         zones: Vec::new(),
         rows: Vec::new(),
         seats: (0..seats).map(seat).collect(),
+        ..Layout::default()
     }
 }

@@ -84,6 +84,7 @@ fn sale(refunds: RefundPolicy) -> State {
         zones: vec!["floor".into()],
         rows: vec![Row { zone: ZoneIndex(0), front_distance: 0, blocks }],
         seats: vec![place(0), place(1)],
+        ..Layout::default()
     };
     let (opens_at, closes_at) = (Timestamp(0), Timestamp(u64::MAX));
     let phase = SalePhase { audience: Audience::General, opens_at, closes_at, waitlist_open: true };

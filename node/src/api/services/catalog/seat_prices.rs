@@ -109,6 +109,7 @@ mod tests {
             zones: vec!["floor".into()],
             seats: vec![place; seats.len()],
             rows: vec![Row { zone: ZoneIndex(0), front_distance: 0, blocks: vec![seats] }],
+            ..Layout::default()
         }
     }
 

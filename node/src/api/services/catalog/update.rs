@@ -173,6 +173,7 @@ mod tests {
                 centre_distance: 0,
                 is_for_wheelchair: false,
             }],
+            ..Layout::default()
         }
     }
 
