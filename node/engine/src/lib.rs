@@ -66,7 +66,7 @@ pub use stamp::RequestStamp;
 pub use state::{Counts, RefundState, SalePause, SeatStatus, State};
 pub use terms::v4::{SettingsV4, TermsV4};
 pub use terms::{Terms, TermsInForce};
-pub use tickets::{SeatPrice, Ticket, TicketType};
+pub use tickets::{Chooser, SeatPrice, Ticket, TicketType};
 pub use time::*;
 pub use trailer::{ExtensionError, decode_extension};
 pub use views::*;

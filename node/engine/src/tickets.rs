@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{CategoryIndex, InvalidSetup, SeatIndex};
+use crate::{CategoryIndex, Grade, InvalidSetup, SeatIndex};
 
 /// Another kind of ticket than the ordinary one, such as a child's.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +28,15 @@ pub struct Ticket {
     pub seat: SeatIndex,
     /// Name of the type; empty for an ordinary ticket.
     pub ticket_type: Box<str>,
+}
+
+/// The party that chooses the ticket types of a payment. A type can be restricted to some parties.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Chooser<'g> {
+    /// The box office, which may sell every type.
+    BoxOffice,
+    /// A buyer, with the buyer's grade if there is one.
+    Buyer(Option<&'g Grade>),
 }
 
 impl AsRef<str> for TicketType {

@@ -16,6 +16,8 @@ use crate::{
 pub(super) struct Payment<'c> {
     /// The ticket types that were chosen; a seat without one is an ordinary ticket.
     pub(super) tickets: &'c [Ticket],
+    /// The party that chose them.
+    pub(super) chooser: crate::Chooser<'c>,
     /// What the caller believes that it costs after the discount, in minor units.
     pub(super) amount_minor: i64,
     /// The provider's key for the payment.
@@ -73,6 +75,8 @@ pub(super) fn answer_again(state: &State, action: &Action) -> Option<Answer> {
 
 /// What the payment is for each seat, and in all. Prices and discounts are the server's; a client's amount is only compared.
 fn charge(state: &State, hold: &Hold, payment: &Payment<'_>) -> Result<(Box<[SeatCharge]>, i64), Rejection> {
+    // No ticket type is restricted yet.
+    let _ = payment.chooser;
     let mut charges = state.price_tickets(hold.id, &hold.seats, payment.tickets)?;
     if let Some(coupon) = payment.coupon {
         apply_coupon(&state.layout, &hold.seats, &mut charges, coupon)?;

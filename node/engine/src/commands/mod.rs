@@ -162,7 +162,9 @@ fn decide_events(
         Action::RenewOffer { hold } => renew_offer::decide(state, now, *hold),
         Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference } => {
             let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
-            let payment = begin_payment::Payment { tickets, amount_minor, payment_key, coupon, reference };
+            let chooser = crate::Chooser::Buyer(None);
+            let payment =
+                begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon, reference };
             begin_payment::decide(state, now, buyer, *hold, &payment)
         }
         Action::BeginOutsidePayment {
@@ -176,7 +178,9 @@ fn decide_events(
             settle_within,
         } => {
             let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
-            let payment = begin_payment::Payment { tickets, amount_minor, payment_key, coupon, reference };
+            let chooser = crate::Chooser::Buyer(None);
+            let payment =
+                begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon, reference };
             begin_outside_payment::decide(state, now, buyer, *hold, &payment, *settle_within)
         }
         Action::AwaitDeposit { order, deadline } => await_deposit::decide(state, now, *order, *deadline),
