@@ -27,6 +27,7 @@ mod postponed;
 mod proxy;
 mod sale;
 pub(crate) mod server;
+mod standing_sellout;
 mod takeover;
 mod terms;
 mod traces;

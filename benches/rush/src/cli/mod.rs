@@ -3,6 +3,7 @@
 mod loops;
 mod onsale;
 mod postpone;
+mod standing;
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -24,6 +25,7 @@ Examples:
   rush onsale --venue hall --buyers 2000 --duration 30s --compress 1
   rush onsale --performance gala --endpoint http://node-1:50051 --endpoint http://node-2:50051
   rush postpone --plan arena.json --buyers 100000 --by 10m
+  rush standing --places 50000
   rush churn --plan arena.json --in-flight 1024
   rush mix --venue hall --reject-share 0.995 --rate 50000 --json mix.json";
 
@@ -41,6 +43,8 @@ enum Scenario {
     Onsale(Box<onsale::OnsaleFlags>),
     /// Postpones a sale just before it opens; checks that no buyer holds seats early and all receive the new time.
     Postpone(postpone::Postpone),
+    /// Sells out a standing area; checks that each entry number is given once, and compares the rate with seat holds.
+    Standing(standing::Standing),
     /// Holds and releases seats in a loop.
     Churn(loops::Churn),
     /// Requests seats that are already taken, in a loop.
@@ -56,6 +60,7 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<ExitCode> {
     match arguments.scenario {
         Scenario::Onsale(flags) => runtime.block_on(onsale::run(*flags)),
         Scenario::Postpone(flags) => runtime.block_on(flags.run()),
+        Scenario::Standing(flags) => runtime.block_on(flags.run()),
         Scenario::Churn(flags) => runtime.block_on(flags.run()),
         Scenario::Reject(flags) => runtime.block_on(flags.run()),
         Scenario::Mix(flags) => runtime.block_on(flags.run()),
@@ -73,6 +78,14 @@ async fn wait_for_interrupt() {
     if tokio::signal::ctrl_c().await.is_err() {
         std::future::pending::<()>().await;
     }
+}
+
+/// Prints the faults of a run, and returns its exit code.
+fn report_faults(faults: &[String]) -> ExitCode {
+    for fault in faults {
+        println!("VIOLATION: {fault}");
+    }
+    if faults.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(1) }
 }
 
 /// Reads the token of `--token-file`.

@@ -66,10 +66,6 @@ impl Postpone {
             "{} watches told the new time, the last after {:?}; {} holds heard that the sale was not open",
             found.told, found.told_within, found.refused
         );
-        let faults = found.faults(self.told_within);
-        for fault in &faults {
-            println!("VIOLATION: {fault}");
-        }
-        Ok(if faults.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(1) })
+        Ok(super::report_faults(&found.faults(self.told_within)))
     }
 }
