@@ -1,15 +1,20 @@
-//! Looks up the member grade of a buyer, unless a frontend sent it. One that a buyer sent does not count.
+//! Finds the grade with which a buyer acts: that of an access code, else the one that a shop backend sent, else the
+//! member's. A grade that a buyer sent does not count.
 //!
-//! Only a presale asks for grades. A general sale never waits for a look-up.
+//! A member's grade is looked up only where it matters, so a general sale never waits for a look-up.
+
+use std::sync::Arc;
 
 use earlybird_core::members::GradesBusy;
 use earlybird_core::sale::reply::Unavailable;
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::Grade;
+use earlybird_engine::{Action, BuyerId, Grade, RequestId};
 
 use super::Api;
-use super::errors::Problem;
+use super::auth::Caller;
+use super::errors::{Problem, Reason};
 use super::request::CheckedRequest;
+use super::wire::validate;
 
 pub(super) enum GradeLookup {
     /// The sale asks for no grade, or the request has it by now.
@@ -17,11 +22,67 @@ pub(super) enum GradeLookup {
     Needed,
 }
 
+/// The look-up of the grade of a mutation.
+pub(super) struct GradeQuery {
+    shard: Arc<Shard>,
+    buyer: BuyerId,
+    request: RequestId,
+    code_key: Option<Box<str>>,
+}
+
+impl GradeQuery {
+    /// None for a request without a buyer.
+    pub(super) fn new(checked: &CheckedRequest, shard: &Arc<Shard>) -> Option<Self> {
+        Some(Self {
+            shard: Arc::clone(shard),
+            buyer: checked.buyer()?.clone(),
+            request: checked.request_id(),
+            code_key: checked.access_code().map(Into::into),
+        })
+    }
+}
+
+/// Whether the engine may read the grade of this action. It is asked only for actions that
+/// [`CheckedRequest::buyer_without_grade`] lists.
+fn grade_matters(action: &Action, shard: &Shard) -> bool {
+    match action {
+        Action::Hold { .. } | Action::HoldBestAvailable { .. } | Action::JoinWaitlist { .. } => {
+            shard.asks_for_grade()
+        }
+        _ => true,
+    }
+}
+
 impl Api {
-    /// Sets the grade of a request that needs one, if it is in memory.
+    /// The grade of a buyer in a call that changes nothing, such as `QuotePrice`. `grade` and `access_code` are the
+    /// fields of the request. The code is checked, but not redeemed. Authorise the caller for the buyer first.
+    ///
+    /// # Errors
+    /// `INVALID_FIELD`, `ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`, `LIMIT_REACHED`, `OVERLOADED` or `STORE_UNAVAILABLE`.
+    #[allow(dead_code, reason = "the methods that call it are not implemented yet")]
+    pub(super) async fn resolve_grade(
+        &self,
+        caller: &Caller,
+        performance: &str,
+        buyer: &BuyerId,
+        grade: String,
+        access_code: &str,
+    ) -> Result<Option<Grade>, Problem> {
+        let named = validate::grade(grade)?.filter(|_| caller.may_name_grade());
+        match (validate::access_code("access_code", access_code)?, named) {
+            (Some(key), _) => self.look_up_code(performance, buyer, &key).map(Some),
+            (None, Some(named)) => Ok(Some(named)),
+            (None, None) => self.look_up_member_grade(&buyer.0).await,
+        }
+    }
+
+    /// Sets the grade of a mutation that needs one, if it is in memory.
     pub(super) fn fill_grade(&self, checked: &mut CheckedRequest, shard: &Shard) -> GradeLookup {
+        if checked.access_code().is_some() {
+            return GradeLookup::Needed;
+        }
         let Some(buyer) = checked.buyer_without_grade() else { return GradeLookup::NotNeeded };
-        if !shard.asks_for_grade() {
+        if !grade_matters(&checked.action, shard) {
             return GradeLookup::NotNeeded;
         }
         match self.node.members.known_grade(&buyer.0) {
@@ -33,11 +94,29 @@ impl Api {
         }
     }
 
-    /// Looks up the grade of a buyer in the store; none for a buyer who is not a member.
+    /// Looks up the grade of a mutation in the store, and redeems its access code.
     ///
     /// # Errors
-    /// `OVERLOADED` or `STORE_UNAVAILABLE`; nothing was done.
-    pub(super) async fn look_up_grade(&self, buyer: &str) -> Result<Option<Grade>, Problem> {
+    /// As for [`Self::resolve_grade`]. The performance was not changed.
+    pub(super) async fn look_up_grade(&self, query: GradeQuery) -> Result<Option<Grade>, Problem> {
+        let GradeQuery { shard, buyer, request, code_key } = query;
+        // A retry gets its first answer, whatever became of its code (I8).
+        if shard.read_state(|state| state.has_answered(request)) {
+            return Ok(None);
+        }
+        match code_key {
+            Some(key) => self.look_up_code(&shard.performance().name, &buyer, &key).map(Some),
+            None => self.look_up_member_grade(&buyer.0).await,
+        }
+    }
+
+    #[allow(clippy::unused_self, reason = "no codes can be created yet")]
+    fn look_up_code(&self, _performance: &str, _buyer: &BuyerId, _key: &str) -> Result<Grade, Problem> {
+        Err(Problem::new(Reason::AccessCodeInvalid, "the access code is unknown"))
+    }
+
+    /// None for a buyer who is not a member.
+    async fn look_up_member_grade(&self, buyer: &str) -> Result<Option<Grade>, Problem> {
         self.node.members.look_up_grade(buyer).await.map_err(|busy| match busy {
             GradesBusy::Overloaded => Problem::overloaded("too many grades are being looked up"),
             GradesBusy::Unavailable => Unavailable::Store.into(),

@@ -19,7 +19,7 @@ use super::Api;
 use super::auth::Caller;
 use super::commands::{DecidedMutation, Mutation, WriteReply, is_listed};
 use super::errors::{Problem, Reason};
-use super::grade::GradeLookup;
+use super::grade::{GradeLookup, GradeQuery};
 use super::request::CheckedRequest;
 use super::response::FOREIGN_ANSWER;
 use super::wire::deadline;
@@ -73,7 +73,7 @@ impl Api {
         }
     }
 
-    /// Finds the shard of a request, which may have to be loaded, and the buyer's grade if a presale asks for it. Nothing has been done
+    /// Finds the shard of a request, which may have to be loaded, and the buyer's grade if it matters. Nothing has been done
     /// yet, so a time-out here is a plain `DEADLINE_EXCEEDED`.
     async fn prepare_mutation(
         &self,
@@ -83,10 +83,10 @@ impl Api {
         self.check_payments_on(checked)?;
         let prepared = async {
             let shard = self.find_shard_of_any(checked.performance()).await?;
-            if let (GradeLookup::Needed, Some(buyer)) =
-                (self.fill_grade(checked, &shard), checked.buyer_without_grade())
+            if let GradeLookup::Needed = self.fill_grade(checked, &shard)
+                && let Some(query) = GradeQuery::new(checked, &shard)
             {
-                let grade = Box::pin(self.look_up_grade(&buyer.0)).await?;
+                let grade = Box::pin(self.look_up_grade(query)).await?;
                 checked.set_grade(grade);
             }
             Ok(shard)
@@ -106,7 +106,8 @@ impl Api {
         // 1. Resolve the names of category and zone, which makes the engine's command.
         let info = shard.performance();
         let (buyer, coupon) = (checked.buyer().cloned(), checked.coupon);
-        let (name, account) = (std::mem::take(&mut checked.name), checked.refund_account.take());
+        let (name, account) =
+            (std::mem::take(&mut checked.name), checked.refund_account().cloned().map(Box::new));
         let command = checked
             .into_command(&info.layout)
             .map_err(|rejection| Problem::from_rejection(rejection, &info.name))?;

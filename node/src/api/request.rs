@@ -12,7 +12,9 @@ use earlybird_persistence::{CouponId, RefundAccount};
 use tonic::Status;
 
 use super::auth::Caller;
+use super::errors::Problem;
 use super::metrics::CommandKind;
+use super::wire::validate;
 
 /// A request whose fields are valid. Whether the seats and categories exist, its performance will know.
 #[derive(Debug)]
@@ -29,7 +31,15 @@ pub(crate) struct CheckedRequest {
     /// The category and zone of `HoldBestAvailable`, which become indexes once the layout is known.
     pub(super) filter: Option<Box<Filter>>,
     pub(super) coupon: Option<CouponId>,
-    pub(super) refund_account: Option<Box<RefundAccount>>,
+    store_input: Option<Box<StoreInput>>,
+}
+
+/// A rare field that is for the store, not for the engine. No request has both, so they share one pointer.
+#[derive(Debug)]
+enum StoreInput {
+    RefundAccount(RefundAccount),
+    /// The comparison key of the code.
+    AccessCode(Box<str>),
 }
 
 /// The names of a category and a zone; an empty one allows any.
@@ -87,7 +97,42 @@ impl CheckedRequest {
         }
     }
 
-    /// The buyer whose member grade may matter and is not known yet.
+    /// Checks the field `access_code`. The code is redeemed before the command is decided, and [`Self::set_grade`] gets
+    /// its grade.
+    ///
+    /// # Errors
+    /// `INVALID_FIELD`.
+    #[inline]
+    pub(super) fn set_access_code(&mut self, typed: &str) -> Result<(), Problem> {
+        if !typed.is_empty()
+            && let Some(key) = validate::access_code("access_code", typed)?
+        {
+            self.store_input = Some(Box::new(StoreInput::AccessCode(key)));
+        }
+        Ok(())
+    }
+
+    /// The comparison key of the request's access code.
+    pub(super) fn access_code(&self) -> Option<&str> {
+        match self.store_input.as_deref()? {
+            StoreInput::AccessCode(key) => Some(key),
+            StoreInput::RefundAccount(_) => None,
+        }
+    }
+
+    pub(super) fn set_refund_account(&mut self, account: Option<RefundAccount>) {
+        self.store_input = account.map(|account| Box::new(StoreInput::RefundAccount(account)));
+    }
+
+    pub(super) fn refund_account(&self) -> Option<&RefundAccount> {
+        match self.store_input.as_deref()? {
+            StoreInput::RefundAccount(account) => Some(account),
+            StoreInput::AccessCode(_) => None,
+        }
+    }
+
+    /// The buyer whose member grade may matter and is not known yet. An action with a grade needs an arm here and in
+    /// [`Self::set_grade`].
     #[must_use]
     pub(crate) fn buyer_without_grade(&self) -> Option<&BuyerId> {
         match &self.action {
@@ -142,7 +187,7 @@ impl CheckedRequest {
             action,
             filter: None,
             coupon: None,
-            refund_account: None,
+            store_input: None,
         }
     }
 }

@@ -12,6 +12,7 @@ impl Mutation for v1::HoldBestAvailableRequest {
     fn write_fingerprint(&self, body: &mut Body<'_>) {
         body.add_text(&self.performance).add_text(&self.buyer_id).add_text(&self.grade);
         body.add_number(self.count.into()).add_text(&self.category).add_text(&self.zone);
+        body.add_access_code(&self.access_code);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -21,6 +22,7 @@ impl Mutation for v1::HoldBestAvailableRequest {
         let count = self.count;
         let action = Action::HoldBestAvailable { buyer, grade, count, category: None, zone: None };
         let mut checked = Self::checked(self.performance, id_len, stamp, action);
+        checked.set_access_code(&self.access_code)?;
         if !self.category.is_empty() || !self.zone.is_empty() {
             checked.filter = Some(Box::new(Filter { category: self.category, zone: self.zone }));
         }

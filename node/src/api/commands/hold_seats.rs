@@ -12,7 +12,8 @@ impl Mutation for v1::HoldSeatsRequest {
         body.add_text(&self.performance)
             .add_text(&self.buyer_id)
             .add_text(&self.grade)
-            .add_seats(&self.seats);
+            .add_seats(&self.seats)
+            .add_access_code(&self.access_code);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -20,6 +21,9 @@ impl Mutation for v1::HoldSeatsRequest {
         let stamp = self.stamp(&self.request_id, by)?;
         let id_len = names::performance("performance", &self.performance)?.len();
         let (buyer, grade) = (validate::buyer(self.buyer_id)?, validate::grade(self.grade)?);
-        Ok(Self::checked(self.performance, id_len, stamp, Action::Hold { buyer, grade, seats }))
+        let mut checked =
+            Self::checked(self.performance, id_len, stamp, Action::Hold { buyer, grade, seats });
+        checked.set_access_code(&self.access_code)?;
+        Ok(checked)
     }
 }

@@ -11,7 +11,7 @@ impl Mutation for v1::JoinWaitlistRequest {
 
     fn write_fingerprint(&self, body: &mut Body<'_>) {
         body.add_text(&self.performance).add_number(self.seat.into());
-        body.add_text(&self.buyer_id).add_text(&self.grade);
+        body.add_text(&self.buyer_id).add_text(&self.grade).add_access_code(&self.access_code);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -19,7 +19,9 @@ impl Mutation for v1::JoinWaitlistRequest {
         let id_len = names::performance("performance", &self.performance)?.len();
         let (buyer, grade) = (validate::buyer(self.buyer_id)?, validate::grade(self.grade)?);
         let action = Action::JoinWaitlist { buyer, grade, seat: SeatIndex(self.seat) };
-        Ok(Self::checked(self.performance, id_len, stamp, action))
+        let mut checked = Self::checked(self.performance, id_len, stamp, action);
+        checked.set_access_code(&self.access_code)?;
+        Ok(checked)
     }
 }
 

@@ -11,7 +11,7 @@ impl Mutation for v1::PayHoldRequest {
     fn write_fingerprint(&self, body: &mut Body<'_>) {
         body.add_text(&self.hold).add_text(&self.buyer_id).add_number(self.amount_minor.cast_unsigned());
         body.add_text(&self.payment_key).add_later_text(&self.coupon).add_tickets(&self.tickets);
-        body.add_reference(&self.reference);
+        body.add_reference(&self.reference).add_access_code(&self.access_code);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -60,5 +60,6 @@ pub(super) fn check_payment<M: Mutation>(
     };
     let mut checked = M::checked(request.hold, id_len, stamp, action);
     checked.coupon = coupon_id;
+    checked.set_access_code(&request.access_code)?;
     Ok(checked)
 }

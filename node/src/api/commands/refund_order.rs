@@ -24,11 +24,11 @@ impl Mutation for v1::RefundOrderRequest {
         let by = validate::refund_by(self.buyer_id, self.fee_minor)?;
         let by = validate::refund_way(by, self.paid_outside, self.paid_by_provider)?;
         let note = self.reason.into();
-        let refund_account = self.refund_account.map(validate::refund_account).transpose()?.map(Box::new);
+        let refund_account = self.refund_account.map(validate::refund_account).transpose()?;
         let to_account = refund_account.is_some();
         let action = Action::BeginRefund { by, order, seats, note, to_account };
         let mut checked = Self::checked(self.name, id_len, stamp, action);
-        checked.refund_account = refund_account;
+        checked.set_refund_account(refund_account);
         Ok(checked)
     }
 }

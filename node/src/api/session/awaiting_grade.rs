@@ -1,11 +1,12 @@
-//! Commands that wait while a presale asks for the grade of a buyer.
+//! Commands that wait for the grade of a buyer, or for the redemption of an access code.
 //!
 //! ```text
 //!  hold by ann ── her grade is looked up ──┐
 //!  hold by ben ── his grade is known ──────┴─► shard, in the order sent
 //! ```
 //!
-//! The look-ups run side by side. Payments, refunds and releases do not wait: they may overtake holds anyway.
+//! The look-ups run side by side. Payments, refunds and releases wait only if they need a grade themselves:
+//! they may overtake holds anyway.
 
 use std::collections::VecDeque;
 

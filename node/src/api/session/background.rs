@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use earlybird_core::runtime::traces;
-use earlybird_engine::{BuyerId, Grade};
+use earlybird_engine::Grade;
 use earlybird_proto::v1;
 use futures::StreamExt as _;
 use tokio::time::Instant;
@@ -19,6 +19,7 @@ use super::routes::{Route, RouteState, WaitingCommand};
 use super::wire::ClientReply;
 use crate::api::Api;
 use crate::api::errors::{Problem, is_owner_change};
+use crate::api::grade::GradeQuery;
 use crate::api::owner::PerformanceOwner;
 
 /// A background task. There are at most as many as commands in flight. They are dropped with the session, but a settlement
@@ -59,8 +60,13 @@ pub(super) fn find_owner(
     })
 }
 
-pub(super) fn look_up_grade(api: Arc<Api>, route: RouteIndex, slot: u32, buyer: BuyerId) -> BackgroundTask {
-    Box::pin(async move { Completed::GradeLookup { route, slot, grade: api.look_up_grade(&buyer.0).await } })
+pub(super) fn look_up_grade(
+    api: Arc<Api>,
+    route: RouteIndex,
+    slot: u32,
+    query: GradeQuery,
+) -> BackgroundTask {
+    Box::pin(async move { Completed::GradeLookup { route, slot, grade: api.look_up_grade(query).await } })
 }
 
 /// Waits for the settlement of a payment or a refund.

@@ -34,7 +34,7 @@ use super::routes::{
 use super::wire;
 use crate::api::commands::check_session_command;
 use crate::api::errors::{Problem, Reason};
-use crate::api::grade::GradeLookup;
+use crate::api::grade::{GradeLookup, GradeQuery};
 use crate::api::metrics::CommandKind;
 use crate::api::request::CheckedRequest;
 use crate::api::wire::deadline;
@@ -284,7 +284,7 @@ impl Session {
                 "is accepted only in a unary PayHold call; leave it out in a Session",
             ));
         }
-        if checked.refund_account.is_some() {
+        if checked.refund_account().is_some() {
             return Err(Problem::invalid_field(
                 "refund_account",
                 "is accepted only in a unary RefundOrder call; a Session cannot refund a deposit",
@@ -356,7 +356,7 @@ impl Session {
         self.check_command(decode_request(&message.ok_or_else(lost)?)?.command)
     }
 
-    /// Adds a command to the batch of its shard, after a look-up of the buyer's grade if a presale needs it.
+    /// Adds a command to the batch of its shard, after a look-up of the buyer's grade if it matters.
     fn batch_command(
         &mut self,
         index: RouteIndex,
@@ -375,9 +375,9 @@ impl Session {
         if is_ready && (route.awaiting_grade.is_empty() || may_overtake_holds(kind)) {
             return self.batch_complete_command(index, slot, checked, expires_at);
         }
-        if let Some(buyer) = checked.buyer_without_grade().filter(|_| !is_ready) {
+        if !is_ready && let Some(query) = GradeQuery::new(&checked, shard) {
             let api = Arc::clone(&self.api);
-            self.background.push(background::look_up_grade(api, index, slot, buyer.clone()));
+            self.background.push(background::look_up_grade(api, index, slot, query));
         }
         route.awaiting_grade.push(CommandAwaitingGrade { slot, checked, expires_at, is_ready });
     }

@@ -79,6 +79,12 @@ impl Body<'_> {
         if reference.is_empty() { self } else { self.add_number(u64::MAX).add_text(reference) }
     }
 
+    /// Adds an access code, if there is one. Like a reference, it follows a number that is no length.
+    #[inline]
+    pub(crate) fn add_access_code(&mut self, code: &str) -> &mut Self {
+        if code.is_empty() { self } else { self.add_number(u64::MAX - 100).add_text(code) }
+    }
+
     /// Adds the fields of a message in the order of their numbers. A field that is not set adds nothing.
     pub(crate) fn add_message(&mut self, message: &impl Message) {
         self.0.extend(message.encode_to_vec());

@@ -17,6 +17,8 @@ pub const AMOUNT_MINOR_MAX: i64 = 1_000_000_000_000;
 pub const GRADE_BYTES_MAX: usize = 32;
 /// The longest spelling of a grade. Decomposed Hangul has three times the bytes of its syllables.
 const GRADE_SPELLING_BYTES_MAX: usize = 4 * GRADE_BYTES_MAX;
+/// Room for any spelling of a code of 64 characters.
+const TYPED_CODE_BYTES_MAX: usize = 1_024;
 const DISPLAY_NAME_CHARS_MAX: usize = 200;
 const PAYMENT_KEY_CHARS_MAX: usize = 200;
 /// Texts that are other resources in the provider's URLs, where a payment's key would stand.
@@ -102,6 +104,22 @@ pub fn grade_form(text: &str) -> Result<(), String> {
         return Err("must not have control characters".to_owned());
     }
     Ok(())
+}
+
+/// Checks an access code as a buyer typed it, and returns its comparison key. A blank text means none.
+///
+/// # Errors
+/// `INVALID_FIELD` for `field` when it is too long or has control characters.
+pub fn access_code(field: &'static str, typed: &str) -> Result<Option<Box<str>>, Problem> {
+    let typed = typed.trim();
+    if typed.len() > TYPED_CODE_BYTES_MAX {
+        return Err(Problem::invalid_field(field, format!("must have at most {TYPED_CODE_BYTES_MAX} bytes")));
+    }
+    let key = earlybird_text::codes::code_key(typed);
+    if has_control_characters(&key) {
+        return Err(Problem::invalid_field(field, "must not have control characters"));
+    }
+    Ok((!typed.is_empty()).then(|| key.into()))
 }
 
 /// Checks a `request_id`, which makes retries safe: a UUID with hyphens, in any case, not all zeros.
