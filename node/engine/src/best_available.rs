@@ -39,10 +39,9 @@ pub struct Wish {
 
 impl Wish {
     /// Whether a seat may be chosen for it while it is free.
-    pub(crate) fn admits(&self, state: &State, seat: SeatIndex) -> bool {
+    pub(crate) fn admits(&self, state: &State, map: &FreeMap, seat: SeatIndex) -> bool {
         let place = &state.layout.seats[seat.as_usize()];
-        let asks_for_wheelchairs =
-            || state.seats.free_map().gives_wheelchair_places(self.category, self.zone);
+        let asks_for_wheelchairs = || map.gives_wheelchair_places(self.category, self.zone);
         self.category.is_none_or(|category| category == place.category)
             && self.zone.is_none_or(|zone| zone == state.layout.rows[place.row.0 as usize].zone)
             && (!place.is_for_wheelchair || asks_for_wheelchairs())
@@ -62,7 +61,11 @@ pub struct Choice {
 /// arguments always give the same choice.
 #[must_use]
 pub fn choose(state: &State, wish: &Wish, avoided: &[SeatIndex]) -> Option<Choice> {
-    let map = state.seats.free_map();
+    choose_in(state, state.seats.free_map(), wish, avoided)
+}
+
+/// The same among the free seats of `map`, which may be those of an allotment.
+pub(crate) fn choose_in(state: &State, map: &FreeMap, wish: &Wish, avoided: &[SeatIndex]) -> Option<Choice> {
     let gives_wheelchair_places = map.gives_wheelchair_places(wish.category, wish.zone);
     let search = Search { layout: &state.layout, map, wish, gives_wheelchair_places, avoided };
     let free = map.free_count_for(wish.category, wish.zone).saturating_sub(avoided.len() as u32);

@@ -1,5 +1,6 @@
 //! The invariants that every committed state keeps, checked in full: for tests and the audit.
 
+mod allotments;
 mod claims;
 mod indexes;
 mod money;
@@ -16,13 +17,14 @@ pub struct Violation {
     pub what: String,
 }
 
-/// Checks I1, I3, I10 and I11, the structure that I6 and I7 rest on, and that all indexes agree. Reads the whole state.
+/// Checks I1, I3, I10, I11 and I15, the structure that I6 and I7 rest on, and that all indexes agree. Reads the whole state.
 ///
 /// # Errors
 /// All violations that were found.
 pub fn check_invariants(state: &State) -> Result<(), Vec<Violation>> {
     let mut findings = Findings(Vec::new());
     claims::check(state, &mut findings);
+    allotments::check(state, &mut findings);
     waiting::check(state, &mut findings);
     indexes::check(state, &mut findings);
     money::check(state, &mut findings);

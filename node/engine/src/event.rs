@@ -241,6 +241,8 @@ pub enum Event {
         /// Why, in the caller's words; may be empty.
         note: Box<str>,
     },
+    /// The seats of an allotment are public from here on. From format 9 on.
+    AllotmentReleased { id: Box<str> },
 }
 
 /// How it came that a waiter was drawn.
@@ -372,6 +374,7 @@ impl Event {
             Self::SettlementAwaited { .. } => "settlement_awaited",
             Self::OrdersForgotten { .. } => "orders_forgotten",
             Self::DepositCancelled { .. } => "deposit_cancelled",
+            Self::AllotmentReleased { .. } => "allotment_released",
         }
     }
 }

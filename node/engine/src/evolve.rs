@@ -31,6 +31,11 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     let mut application = Application { state, at: entry.at, changed };
     let (asked_for, others) = entry.events.split_first().expect("an entry has the event that was asked for");
     let answer = application.apply_event(asked_for, found);
+    // Before the other events, which may sell the hold.
+    if let (Some(extension), Event::Held { hold, .. }) = (&entry.extension, asked_for) {
+        let slot = application.hold_slot(*hold);
+        application.state.holds.get_mut(slot).origin = extension.hold_origin.clone().map(Box::new);
+    }
     for other in others {
         application.apply_event(other, Found::default());
     }
@@ -155,6 +160,11 @@ impl Application<'_> {
                 Answer::Done
             }
             Event::TermsChanged { terms } => self.terms_changed(terms),
+            Event::AllotmentReleased { id } => {
+                self.state.released_allotments.insert(id.to_string(), self.at.0);
+                self.state.update_tags(self.changed);
+                Answer::Done
+            }
         }
     }
 
@@ -166,6 +176,7 @@ impl Application<'_> {
         if limit != terms.settings.limits.seats_per_buyer_max {
             self.state.sort_all_lots();
         }
+        self.state.update_tags(self.changed);
         self.state.terms = Some(Arc::new(terms.clone()));
         // The same entry makes the withheld offers, or withholds them again.
         self.state.has_withheld_offers = false;
@@ -192,6 +203,7 @@ impl Application<'_> {
             created_at,
             paying,
             is_offer,
+            origin: None,
         });
         self.claim_all(seats, Claim::Free, Claim::Held(slot));
         self.state.buyers.get_mut(buyer).add_hold(slot, count);

@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 
+use crate::{Allotment, HoldOrigin};
+
 /// Fields of a journal entry and of its events.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct EntryExtension {
@@ -29,6 +31,9 @@ pub struct EntryExtension {
     /// The shop's own reference for the order that the entry's first event, `PaymentBegun`, creates.
     #[prost(string, optional, tag = "4")]
     pub reference: Option<String>,
+    /// How the hold was made that the entry's first event, `Held`, creates.
+    #[prost(message, optional, tag = "5")]
+    pub hold_origin: Option<HoldOrigin>,
 }
 
 /// Fields of a snapshot.
@@ -43,8 +48,23 @@ pub struct SnapshotExtension {
     /// The shop's own references, by order.
     #[prost(btree_map = "uint64, string", tag = "3")]
     pub references: BTreeMap<u64, String>,
+    /// How holds were made outside the public sale, by hold.
+    #[prost(btree_map = "uint64, message", tag = "5")]
+    pub hold_origins: BTreeMap<u64, HoldOrigin>,
+    /// When allotments were released, by id.
+    #[prost(btree_map = "string, uint64", tag = "6")]
+    pub released_allotments: BTreeMap<String, u64>,
 }
 
 /// Fields of [`crate::Settings`], in every record that stores them.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct TermsExtension {}
+pub struct TermsExtension {
+    #[prost(message, repeated, tag = "5")]
+    pub allotments: Vec<Allotment>,
+    /// From when on companion seats are sold like other seats; none for never.
+    #[prost(uint64, optional, tag = "6")]
+    pub companion_release_ms: Option<u64>,
+    /// How often a buyer may exchange seats of one order.
+    #[prost(uint32, tag = "7")]
+    pub exchanges_max: u32,
+}

@@ -12,6 +12,7 @@
 //! equals the live one (I12). There is no clock, no randomness and no IO here: time comes in as an argument, and chance with
 //! the command.
 
+mod allotment;
 mod answer;
 pub mod best_available;
 mod chance;
@@ -19,6 +20,7 @@ mod charges;
 mod check;
 mod codec;
 mod commands;
+mod companions;
 mod event;
 mod evolve;
 mod extension;
@@ -43,6 +45,7 @@ mod time;
 mod trailer;
 mod views;
 
+pub use allotment::{ALLOTMENTS_MAX, Allotment, HoldOrigin};
 pub use answer::Answer;
 pub use chance::Chance;
 pub use charges::apply_coupon;

@@ -13,6 +13,8 @@
 //! A waiter is eligible while they have fewer seats than `seats_per_buyer_max`. Waiters who are not are passed over and
 //! keep their place. Between entries, therefore, nobody who waits for a free seat is eligible (I7).
 //!
+//! Seats of an allotment are not offered before their release, and neither are companion seats.
+//!
 //! `commands/sale_end.rs` removes the offers again once the last phase has closed.
 
 use foldhash::fast::FixedState;
@@ -21,8 +23,9 @@ use smallvec::smallvec;
 
 use crate::event::Events;
 use crate::state::slots::BuyerSlot;
+use crate::state::tags::Tags;
+use crate::{Allotment, Settings, State, Timestamp};
 use crate::{CategoryIndex, Chance, Draw, Event, Form, HoldId, Millis, ReturnPolicy, SeatIndex, Seats};
-use crate::{Settings, State, Timestamp};
 
 /// So often somebody is drawn who may not have the seat, before a list is made of those who may. Where half of the waiters may, that is one draw in
 /// 65,536.
@@ -62,7 +65,7 @@ fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot,
     free.sort_unstable();
     // Nobody else who waits for them is eligible (I7), so their waitlists need no walk.
     for seat in free {
-        if promotion.is_eligible(former) {
+        if promotion.is_public(seat) && promotion.is_eligible(former) {
             promotion.offer(seat, former, None);
         }
     }
@@ -82,10 +85,26 @@ pub(crate) fn free_and_offer(
     promotion.events
 }
 
+/// The events of the release of an allotment, and of the offers of its free seats.
+pub(crate) fn release_and_offer(
+    state: &State,
+    now: Timestamp,
+    chance: Chance,
+    allotment: &Allotment,
+) -> Events {
+    let cause = Event::AllotmentReleased { id: allotment.id.as_str().into() };
+    let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
+    // Only seats of this allotment are offered, and they lose their tags.
+    promotion.tags = Tags::default();
+    promotion.offer_freed(&allotment.seats().filter(|&seat| state.seats.is_free(seat)).collect::<Vec<_>>());
+    promotion.events
+}
+
 /// The events of `cause`, after which these settings hold, and of the offers that follow from it: who had as many seats as they might have
 /// may have more now.
 pub(crate) fn limit_and_offer(state: &State, now: Timestamp, cause: Event, settings: &Settings) -> Events {
     let mut promotion = Promotion::new(state, now, Chance::default(), cause, settings);
+    promotion.tags = state.tags_under(settings);
     let waited_for = state.waitlists.iter().map(|(seat, _)| seat);
     promotion.offer_in_order(waited_for.filter(|&seat| state.seats.is_free(seat)).collect());
     promotion.events
@@ -99,6 +118,9 @@ struct Promotion<'s> {
     chance: Chance,
     seats_per_buyer_max: u32,
     deadline: Timestamp,
+    /// The allotments of seats after the cause.
+    tags: Tags,
+    binds_companions: bool,
     /// Who had the freed seats, and how many these are.
     former: Option<(BuyerSlot, u32)>,
     /// For each buyer who was offered seats so far, those whose waitlists they have left by it: one for each offer.
@@ -117,6 +139,8 @@ impl<'s> Promotion<'s> {
             chance,
             seats_per_buyer_max: limits.seats_per_buyer_max,
             deadline: state.hold_time(now).plus(limits.offer_ttl_ms.min(limits.hold_total_ms_max)),
+            tags: state.seats.tags().clone(),
+            binds_companions: settings.binds_companions(now),
             former: None,
             offered: HashMap::with_hasher(FixedState::with_seed(0)),
             remaining: HashMap::with_hasher(FixedState::with_seed(0)),
@@ -142,6 +166,7 @@ impl<'s> Promotion<'s> {
         if !self.state.settings().returns.is_drawn || self.state.next_form() < Form::V4 {
             return self.offer_in_order(seats);
         }
+        seats.retain(|seat| self.is_public(*seat));
         seats.sort_unstable();
         for seat in seats {
             if let Some((slot, draw)) = self.draw_waiter(seat) {
@@ -152,6 +177,7 @@ impl<'s> Promotion<'s> {
 
     /// Offers each seat to the first of its waitlist who may have it.
     fn offer_in_order(&mut self, mut seats: Seats) {
+        seats.retain(|seat| self.is_public(*seat));
         seats.sort_unstable();
         for seat in seats {
             let Some(waitlist) = self.state.waitlists.find(seat) else { continue };
@@ -226,6 +252,12 @@ impl<'s> Promotion<'s> {
         self.former.is_some_and(|(former, _)| former == slot)
             || record
                 .is_some_and(|record| record.barred_seats(self.now, &limits).any(|(other, _)| other == seat))
+    }
+
+    /// Whether any waiter may be offered the seat.
+    fn is_public(&self, seat: SeatIndex) -> bool {
+        self.tags.of(seat).is_none()
+            && !(self.binds_companions && self.state.layout.companion_of(seat).is_some())
     }
 
     fn is_eligible(&self, slot: BuyerSlot) -> bool {

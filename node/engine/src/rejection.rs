@@ -31,6 +31,15 @@ pub enum Rejection {
     /// These of the named seats are blocked by an administrator.
     #[error("seats are blocked")]
     SeatBlocked(SeatList),
+    /// These companion seats need their wheelchair places: each pair has the seat and then its place.
+    #[error("companion seats need their wheelchair places")]
+    CompanionAlone(Box<[(SeatIndex, SeatIndex)]>),
+    /// The terms have no such allotment.
+    #[error("no such allotment")]
+    AllotmentNotFound,
+    /// The buyer cannot hold seats of the allotment now.
+    #[error("the allotment is closed")]
+    AllotmentClosed(AllotmentRefusal),
     /// Best available found no seats that fit.
     #[error("not enough seats are free")]
     NotEnoughSeats {
@@ -232,6 +241,8 @@ impl Rejection {
             | Self::AlreadyWaiting
             | Self::NotWaiting
             | Self::AlreadyHolder
+            | Self::CompanionAlone(_)
+            | Self::AllotmentClosed(AllotmentRefusal::Released)
             | Self::RequestIdReused => true,
             // These follow from the request, from the rules of the performance, or from what others have, who are not named.
             Self::NoSeats
@@ -239,6 +250,8 @@ impl Rejection {
             | Self::SeatOutOfRange { .. }
             | Self::SeatTaken(_)
             | Self::SeatBlocked(_)
+            | Self::AllotmentNotFound
+            | Self::AllotmentClosed(_)
             | Self::NotEnoughSeats { .. }
             | Self::UnknownFilter { .. }
             | Self::SaleNotOpen { .. }
@@ -267,6 +280,18 @@ impl Rejection {
             | Self::NotDue => false,
         }
     }
+}
+
+/// Why an allotment is closed to a buyer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AllotmentRefusal {
+    NotOpen {
+        opens_at: Timestamp,
+    },
+    /// Its seats are public now.
+    Released,
+    /// The buyer has neither one of its grades nor a token that names it.
+    NotForBuyer,
 }
 
 /// Which limit was reached.

@@ -3,9 +3,10 @@
 use earlybird_text::names::find_name;
 use serde::{Deserialize, Serialize};
 
+use crate::allotment::check_allotments;
 use crate::{
-    CategoryIndex, Grade, InvalidSetup, Layout, Millis, RefundPolicy, Rejection, ReturnPolicy, SeatIndex,
-    SeatPrice, TermsExtension, TicketType, Timestamp,
+    Allotment, CategoryIndex, Grade, InvalidSetup, Layout, Millis, RefundPolicy, Rejection, ReturnPolicy,
+    SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
 };
 
 /// The rules of one performance. They change by [`crate::Event::TermsChanged`] alone.
@@ -75,8 +76,39 @@ impl Settings {
         if self.phases.windows(2).any(|pair| pair[0].closes_at > pair[1].opens_at) {
             return fault("phases overlap or are out of order".to_owned());
         }
+        check_allotments(self.allotments(), layout)?;
         self.returns.check()?;
         self.refunds.check()
+    }
+
+    /// The allotments, released ones included.
+    #[must_use]
+    pub fn allotments(&self) -> &[Allotment] {
+        self.extension.as_ref().map_or(&[], |extension| &extension.allotments)
+    }
+
+    /// When the sale of an allotment opens: at its own time, or with the first phase.
+    #[must_use]
+    pub fn opening_of(&self, allotment: &Allotment) -> Timestamp {
+        allotment.opens_at_ms.map_or_else(|| self.phases[0].opens_at, Timestamp)
+    }
+
+    /// From when on companion seats are sold like other seats; none for never.
+    #[must_use]
+    pub fn companion_release_time(&self) -> Option<Timestamp> {
+        self.extension.as_ref()?.companion_release_ms.map(Timestamp)
+    }
+
+    /// Whether a companion seat needs its wheelchair place at `now`.
+    #[must_use]
+    pub fn binds_companions(&self, now: Timestamp) -> bool {
+        self.companion_release_time().is_none_or(|release| now < release)
+    }
+
+    /// How often a buyer may exchange seats of one order.
+    #[must_use]
+    pub fn exchanges_max(&self) -> u32 {
+        self.extension.as_ref().map_or(0, |extension| extension.exchanges_max)
     }
 
     /// What one buyer may do over time. Who gives a seat back leaves it to others for as long as it may rest, and then for the usual pause. How

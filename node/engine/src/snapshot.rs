@@ -191,7 +191,11 @@ impl State {
         let cancelled = self.orders.iter().filter(|(_, order)| order.is_deposit_cancelled);
         let references =
             self.orders.iter().filter_map(|(id, order)| Some((id.0, order.reference.as_deref()?.into())));
+        let origins =
+            self.holds.iter().filter_map(|(_, hold)| Some((hold.id.0, hold.origin.as_deref()?.clone())));
         let extension = SnapshotExtension {
+            hold_origins: origins.collect(),
+            released_allotments: self.released_allotments.clone(),
             has_withheld_offers: self.has_withheld_offers,
             cancelled_deposits: cancelled.map(|(id, _)| id.0).collect(),
             references: references.collect(),
@@ -245,8 +249,10 @@ impl State {
         restoration.state.pause = snapshot.pause;
         restoration.state.last_paused_hold = HoldId(snapshot.last_paused_hold);
         restoration.add_orders(snapshot.orders, &snapshot.order_jumps)?;
-        restoration.add_extension(&snapshot.extension.unwrap_or_default())?;
+        let extension = snapshot.extension.unwrap_or_default();
+        restoration.add_extension(&extension)?;
         restoration.add_holds(snapshot.holds)?;
+        restoration.add_allotments(&extension)?;
         restoration.add_waitlists(&snapshot.waitlists)?;
         ensure(snapshot.blocked.is_sorted_by(|a, b| a < b), "blocked seats are not in order")?;
         for seat in snapshot.blocked {
@@ -348,6 +354,22 @@ impl Restoration {
         Ok(())
     }
 
+    /// Comes after the holds.
+    fn add_allotments(&mut self, extension: &SnapshotExtension) -> Result<(), CorruptSnapshot> {
+        self.state.released_allotments.clone_from(&extension.released_allotments);
+        self.state.update_tags(&mut Vec::new());
+        ensure(
+            self.state.released_allotments == extension.released_allotments,
+            "a release has no allotment",
+        )?;
+        for (&id, origin) in &extension.hold_origins {
+            let slot = self.state.holds.slot_of(HoldId(id));
+            let slot = slot.ok_or_else(|| CorruptSnapshot("an origin has no hold".into()))?;
+            self.state.holds.get_mut(slot).origin = Some(Box::new(origin.clone()));
+        }
+        Ok(())
+    }
+
     fn add_holds(&mut self, holds: Vec<SnapshotHold>) -> Result<(), CorruptSnapshot> {
         ensure(holds.is_sorted_by(|a, b| a.id < b.id), "holds are not in order")?;
         for hold in holds {
@@ -365,6 +387,7 @@ impl Restoration {
                 created_at: hold.created_at,
                 paying,
                 is_offer: hold.is_offer,
+                origin: None,
             });
             self.state.buyers.get_mut(buyer).add_hold(slot, seats.len() as u32);
             self.claim(&seats, if paying.is_some() { Claim::Paying(slot) } else { Claim::Held(slot) })?;

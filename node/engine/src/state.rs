@@ -1,5 +1,6 @@
 //! The state of one performance. It changes by [`crate::evolve`] alone, but for the names of buyers who are erased.
 
+mod allotments;
 pub(crate) mod buyers;
 pub(crate) mod free_map;
 pub(crate) mod holds;
@@ -11,10 +12,12 @@ pub(crate) mod seats;
 mod shareable;
 mod slab;
 pub(crate) mod slots;
+pub(crate) mod tags;
 pub(crate) mod track_records;
 pub(crate) mod waiting;
 pub(crate) mod waitlist;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -23,7 +26,9 @@ use buyers::Buyers;
 use holds::Holds;
 use orders::Orders;
 use requests::Requests;
-use seats::SeatTable;
+use seats::{Claim, SeatTable};
+use slots::BuyerSlot;
+use tags::Tags;
 use track_records::TrackRecords;
 use waiting::Waitlists;
 
@@ -31,8 +36,8 @@ pub use orders::RefundState;
 pub use seats::{Counts, SeatStatus};
 
 use crate::{
-    BuyerId, Form, Grade, HoldId, Layout, OrderId, RefundId, Rejection, SalePhase, Sequence, Settings, Terms,
-    TermsInForce, Timestamp,
+    BuyerId, Form, Grade, HoldId, Layout, OrderId, RefundId, Rejection, SalePhase, SeatIndex, Sequence,
+    Settings, Terms, TermsInForce, Timestamp,
 };
 
 /// Everything that is known of one performance.
@@ -64,6 +69,8 @@ pub struct State {
     pub(crate) terms: Option<Arc<Terms>>,
     /// Whether free seats may have eligible waiters, because the sale was over when the seats came back. From format 9 on.
     pub(crate) has_withheld_offers: bool,
+    /// When allotments of the terms were released, in milliseconds, by id. From format 9 on.
+    pub(crate) released_allotments: BTreeMap<String, u64>,
 }
 
 /// An interruption of the sale: nobody can hold seats or join a waitlist.
@@ -193,12 +200,28 @@ impl State {
         now: Timestamp,
         grade: Option<&Grade>,
     ) -> Result<&SalePhase, Rejection> {
+        self.require_running_sale()?;
+        self.settings().require_open_phase(now, grade)
+    }
+
+    /// Rejects every buyer if the performance is cancelled, or its sale is paused or has ended.
+    #[inline(always)]
+    pub(crate) fn require_running_sale(&self) -> Result<(), Rejection> {
         match (self.cancelled_at, &self.pause) {
             (Some(_), _) => Err(Rejection::PerformanceCancelled),
             (None, Some(pause)) => Err(Rejection::SalePaused { reason: pause.reason.clone() }),
             // A clock that is set back must not reopen the sale: a buyer could take a free seat ahead of its waiters.
             (None, None) if self.has_withheld_offers => Err(Rejection::SaleNotOpen { opens_at: None }),
-            (None, None) => self.settings().require_open_phase(now, grade),
+            (None, None) => Ok(()),
+        }
+    }
+
+    /// The buyer who holds a seat, pays it or has bought it.
+    pub(crate) fn buyer_of_seat(&self, seat: SeatIndex) -> Option<BuyerSlot> {
+        match self.seats.claim(seat) {
+            Claim::Held(hold) | Claim::Paying(hold) => Some(self.holds.get(hold).buyer),
+            Claim::Sold(order) => self.orders.find(order.into()).map(|order| order.buyer),
+            Claim::Free | Claim::Blocked => None,
         }
     }
 
@@ -212,11 +235,17 @@ impl State {
     ) -> Self {
         let checked = layout.check().and_then(|()| settings.check(&layout));
         assert_eq!(checked, Ok(()), "layouts and settings are checked where they come in");
+        let (mut seats, allotments) = (SeatTable::new(&layout), settings.allotments());
+        seats.set_tags(
+            Tags::new(allotments, layout.capacity(), |_| false),
+            allotments.len(),
+            &mut Vec::new(),
+        );
         Self {
             form: Form::OLDEST,
             written_form: Form::NEWEST,
             sequence,
-            seats: SeatTable::new(&layout),
+            seats,
             holds: Holds::new(seed, holds_accepted),
             buyers: Buyers::new(seed),
             orders: Orders::new(seed),
@@ -229,6 +258,7 @@ impl State {
             last_paused_hold: HoldId(0),
             terms: None,
             has_withheld_offers: false,
+            released_allotments: BTreeMap::new(),
             layout,
             terms_in_force: TermsInForce { settings, past: Arc::default() },
         }

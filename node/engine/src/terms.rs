@@ -69,7 +69,9 @@ impl TermsInForce {
             && old.booking_fee_minor == self.settings.booking_fee_minor
             && old.refunds == self.settings.refunds;
         if known != (last_hold, last_order) && !is_same {
-            let settings = Arc::unwrap_or_clone(old);
+            let mut settings = Arc::unwrap_or_clone(old);
+            // Past terms are read only for prices and refunds, and lists of seats can be long.
+            settings.extension.iter_mut().for_each(|extension| extension.allotments = Vec::new());
             let past = PastTerms { last_hold, last_order, settings };
             Arc::make_mut(&mut self.past).push(Arc::new(past));
         }

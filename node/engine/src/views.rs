@@ -124,13 +124,17 @@ impl State {
         &self.layout
     }
 
-    /// Whether something is to happen without a caller: a hold lapses, a rest ends, or a payment or refund is settled.
+    /// Whether something is to happen without a caller: a hold lapses, a rest ends, a payment or refund is settled, or an allotment
+    /// is released.
     ///
     /// Without it a performance rests: it leaves the memory, and no start loads it. So all that is to happen by itself counts here.
     #[must_use]
     pub fn has_deadlines(&self) -> bool {
         let (holds, _) = self.holds.lengths();
-        holds > 0 || !self.orders.paying().is_empty() || !self.orders.pending_refunds().is_empty()
+        holds > 0
+            || !self.orders.paying().is_empty()
+            || !self.orders.pending_refunds().is_empty()
+            || self.next_release().is_some()
     }
 
     /// From when on [`Action::ForgetRequests`](crate::Action::ForgetRequests) is due; none if few requests are remembered. A performance

@@ -132,7 +132,7 @@ impl ListedSale {
         Self {
             is_cancelled: state.cancelled_at().is_some(),
             is_deleted: state.is_deleted(),
-            ..Self::new(state.sequence(), seats, state.settings(), start_time, state.counts().free)
+            ..Self::new(state.sequence(), seats, state.settings(), start_time, state.public_counts().free)
         }
     }
 

@@ -99,6 +99,10 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
     };
     let holds_waited = Millis(entry.extension.as_ref().map_or(0, |extension| extension.holds_waited_ms));
     let id = format!("{performance}/changes/{}-{place}", entry.sequence);
+    let mut change = describe_event(performance, event, holds_waited)?;
+    if let (Event::Held { .. }, Some(extension)) = (event, &entry.extension) {
+        change.allotment = extension.hold_origin.clone().unwrap_or_default().allotment;
+    }
     Some(Change {
         // A database that was restored from a backup gives its places out again, but at other times. Entries of older forms keep the ids by
         // which their readers know them.
@@ -106,7 +110,7 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
         change_time: Some(time::timestamp(entry.at.0)),
         performance: performance.to_owned(),
         caused_by: cause.to_owned(),
-        ..describe_event(performance, event, holds_waited)?
+        ..change
     })
 }
 
@@ -231,6 +235,9 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::SaleResumed => {
             let hold_shift = (holds_waited.0 > 0).then(|| time::duration(holds_waited.0.cast_signed()));
             Change { hold_shift, ..of_type(Type::Resumed) }
+        }
+        Event::AllotmentReleased { id } => {
+            Change { allotment: id.to_string(), ..of_type(Type::AllotmentReleased) }
         }
         Event::TermsChanged { .. } => of_type(Type::Updated),
         Event::PerformanceDeleted => of_type(Type::Deleted),

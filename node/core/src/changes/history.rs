@@ -148,6 +148,7 @@ impl HistorySearch {
             | Event::SalePaused { .. }
             | Event::SaleResumed
             | Event::TermsChanged { .. }
+            | Event::AllotmentReleased { .. }
             | Event::PerformanceDeleted => return None,
         };
         self.claims.get(&claim).cloned()

@@ -56,7 +56,7 @@ fn check_counts(state: &State, claimed: usize, findings: &mut Findings) {
     let mut seen = [0_u32; SeatStatus::KINDS];
     for (seat, claim) in state.seats.iter() {
         seen[claim.status() as usize] += 1;
-        let free = state.seats.free_map().is_free(seat);
+        let free = state.seats.free_map_of(state.seats.tags().of(seat)).is_free(seat);
         findings.require(free == (claim == Claim::Free), "I11", || {
             format!("seat {seat} is {claim:?}, and the free map says {free}")
         });
@@ -70,7 +70,7 @@ fn check_counts(state: &State, claimed: usize, findings: &mut Findings) {
     let taken = (counts.held + counts.paying + counts.sold) as usize;
     findings
         .require(taken == claimed, "I1", || format!("{taken} seats are taken, and {claimed} are claimed"));
-    let free_by_group = state.seats.free_map().free_count();
+    let free_by_group = state.seats.free_map().free_count() + state.seats.free_allotted();
     findings.require(free_by_group == counts.free, "I11", || {
         format!("{free_by_group} free seats by zone and category, {} in all", counts.free)
     });

@@ -71,7 +71,11 @@ fn check_waiter(
     findings.require(owner != Some(slot), "I6", || format!("the owner of seat {seat} waits for it"));
     let claims = state.buyers.find_slot(slot).map_or(0, |buyer| buyer.claims);
     let eligible = claims < state.settings().limits.seats_per_buyer_max;
-    findings.require(!(claim == Claim::Free && eligible) || state.has_withheld_offers, "I7", || {
-        format!("seat {seat} is free although a waiter with {claims} seats may have it")
-    });
+    // Whether a companion seat may be offered depends on the time, which the state does not have.
+    let is_public = state.allotment_of(seat).is_none() && state.layout.companion_of(seat).is_none();
+    findings.require(
+        !(claim == Claim::Free && eligible && is_public) || state.has_withheld_offers,
+        "I7",
+        || format!("seat {seat} is free although a waiter with {claims} seats may have it"),
+    );
 }

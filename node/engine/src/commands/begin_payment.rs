@@ -46,7 +46,7 @@ pub(super) fn decide(
         return Err(Rejection::LimitReached { limit: LimitKind::PaymentAttempts, max: u64::from(max) });
     }
     let max = state.settings().limits.orders_per_buyer_max();
-    if state.buyers.get(hold.buyer).orders >= max {
+    if state.buyers.get(hold.buyer).orders >= max && !hold.is_box_office() {
         return Err(Rejection::LimitReached { limit: LimitKind::OrdersPerBuyer, max: u64::from(max) });
     }
     let (order, payment_key) = (state.next_order(), payment.payment_key.into());

@@ -16,6 +16,7 @@
 //! A pause of the sale changes nothing of it. It keeps out who wants seats, and lets be paid what was asked for before.
 
 use super::begin_refund::refund;
+use crate::companions::require_wheelchair_places;
 use crate::event::Events;
 use crate::state::holds::Hold;
 use crate::state::orders::Order;
@@ -80,6 +81,9 @@ fn may_have_seats(state: &State, now: Timestamp, id: OrderId, order: &Order, cou
     let claims = state.buyers.get(order.buyer).claims as usize + order.seats.len();
     could_hold
         && (order.seats.iter().all(|&seat| state.seats.is_free(seat)) || rest_of(state, order).is_some())
+        && order.seats.iter().all(|&seat| state.allotment_of(seat).is_none())
+        && require_wheelchair_places(state, now, &state.buyers.get(order.buyer).name, &order.seats, &[])
+            .is_ok()
         && claims <= state.settings().limits.seats_per_buyer_max as usize
         && !has_bought_since(state, id, order)
 }

@@ -5,18 +5,22 @@
 
 use super::over_time::Past;
 use super::shape;
+use crate::companions::require_wheelchair_places;
 use crate::event::Events;
 use crate::state::buyers::Buyer;
 use crate::state::seats::Claim;
 use crate::{BuyerId, Event, LimitKind, Rejection, RequestId, SeatIndex, SeatList, Seats, State, Timestamp};
 
+/// `allotment` is the position in the terms of the allotment that all seats must be in; none for the public sale.
 pub(super) fn decide(
     state: &State,
     now: Timestamp,
     buyer: &BuyerId,
     seats: &Seats,
+    allotment: Option<usize>,
 ) -> Result<Events, Rejection> {
-    require_free(state, seats)?;
+    require_available(state, seats, |seat| state.seats.tags().of(seat) == allotment)?;
+    require_wheelchair_places(state, now, buyer, seats, &[])?;
     let known = state.buyers.find(buyer);
     require_buyer_quota(state, known, seats.len() as u32)?;
     let past = Past::of(state, now, known);
@@ -35,7 +39,7 @@ pub fn find_taken_seats(
     seats: &[SeatIndex],
 ) -> Option<SeatList> {
     shape::check_hold(state, seats).ok()?;
-    let Err(Rejection::SeatTaken(taken)) = require_free(state, seats) else { return None };
+    let Err(Rejection::SeatTaken(taken)) = require_available(state, seats, |_| true) else { return None };
     // A phase that admits a buyer without a grade admits every buyer.
     let is_open = !state.is_deleted && state.require_open_phase(true_time, None).is_ok();
     (is_open && state.requests.find_sent(request).is_none()).then_some(taken)
@@ -64,24 +68,29 @@ pub(super) fn require_buyer_quota(state: &State, buyer: Option<&Buyer>, more: u3
     Ok(())
 }
 
-/// Rejects a request for seats that are not free. The rejection names all that are taken, or else all that are blocked.
-fn require_free(state: &State, seats: &[SeatIndex]) -> Result<(), Rejection> {
-    if seats.iter().all(|&seat| state.seats.is_free(seat)) {
+/// Rejects a request for seats that are not free. The rejection names all that are taken, or else all that are blocked. A free seat
+/// counts as blocked unless the caller `may_have` it, which depends on its allotment.
+#[inline]
+pub(super) fn require_available(
+    state: &State,
+    seats: &[SeatIndex],
+    may_have: impl Fn(SeatIndex) -> bool,
+) -> Result<(), Rejection> {
+    let is_available = |seat| state.seats.is_free(seat) && may_have(seat);
+    if seats.iter().all(|&seat| is_available(seat)) {
         return Ok(());
     }
     // Most requests of an on-sale end here, and `collect` would take longer than all the rest.
-    let claimed = |is_wanted: fn(Claim) -> bool| {
-        let mut claimed = SeatList::new();
-        for &seat in seats.iter().filter(|&&seat| is_wanted(state.seats.claim(seat))) {
-            claimed.push(seat);
-        }
-        claimed
-    };
-    let taken = claimed(|claim| !matches!(claim, Claim::Free | Claim::Blocked));
+    let mut taken = SeatList::new();
+    for &seat in
+        seats.iter().filter(|&&seat| !matches!(state.seats.claim(seat), Claim::Free | Claim::Blocked))
+    {
+        taken.push(seat);
+    }
     if !taken.is_empty() {
         return Err(Rejection::SeatTaken(taken));
     }
-    Err(Rejection::SeatBlocked(claimed(|claim| claim == Claim::Blocked)))
+    Err(Rejection::SeatBlocked(seats.iter().copied().filter(|&seat| !is_available(seat)).collect()))
 }
 
 #[cfg(test)]

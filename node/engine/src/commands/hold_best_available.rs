@@ -4,17 +4,21 @@ use smallvec::smallvec;
 
 use super::hold::{held, require_buyer_quota};
 use super::over_time::Past;
-use crate::best_available::{Wish, choose};
+use crate::best_available::Wish;
+use crate::companions::Candidates;
 use crate::event::Events;
 use crate::{BuyerId, Rejection, State, Timestamp};
 
+/// `allotment` is a position in the terms; none for the public sale.
 pub(super) fn decide(
     state: &State,
     now: Timestamp,
     buyer: &BuyerId,
     wish: &Wish,
+    allotment: Option<usize>,
 ) -> Result<Events, Rejection> {
-    let free = state.seats.free_map().free_count_for(wish.category, wish.zone);
+    let candidates = Candidates::new(state, now, state.seats.free_map_of(allotment), wish);
+    let free = candidates.count();
     if free < wish.count {
         return Err(Rejection::NotEnoughSeats { free });
     }
@@ -23,11 +27,12 @@ pub(super) fn decide(
     require_buyer_quota(state, known, wish.count)?;
     let past = Past::of(state, now, known);
     past.require_within_limits()?;
-    let barred = past.barred(|seat| state.seats.is_free(seat) && wish.admits(state, seat));
+    let barred = past.barred(|seat| candidates.contains(seat));
     if free - (barred.seats.len() as u32) < wish.count {
         return Err(barred.into_rejection());
     }
-    let choice = choose(state, wish, &barred.seats).ok_or(Rejection::NotEnoughSeats { free })?;
+    // A barred wheelchair place takes its companion seats with it, so the choice can still fail.
+    let choice = candidates.choose(&barred.seats).ok_or_else(|| barred.into_rejection())?;
     Ok(smallvec![held(state, now, buyer, choice.seats, Some(choice.together))])
 }
 

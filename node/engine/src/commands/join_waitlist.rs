@@ -17,6 +17,12 @@ pub(super) fn decide(
     if !phase.waitlist_open {
         return Err(Rejection::WaitlistNotOpen);
     }
+    if state.allotment_of(seat).is_some() {
+        return Err(Rejection::SeatBlocked(smallvec![seat]));
+    }
+    if let Some(place) = state.layout.companion_of(seat).filter(|_| state.settings().binds_companions(now)) {
+        return Err(Rejection::CompanionAlone([(seat, place)].into()));
+    }
     let limits = &state.settings().limits;
     let slot = state.buyers.slot_of(name);
     let buyer = slot.map(|slot| state.buyers.get(slot));

@@ -20,11 +20,13 @@ mod forget_orders;
 mod forget_requests;
 mod hold;
 mod hold_best_available;
+mod hold_with_access;
 mod join_waitlist;
 mod leave_waitlist;
 mod over_time;
 mod pause_sale;
 mod refund_account;
+mod release_allotment;
 mod release_hold;
 mod renew_offer;
 mod resume_sale;
@@ -36,6 +38,7 @@ mod unblock;
 pub use forget_orders::OldOrders;
 
 pub use hold::find_taken_seats;
+pub use hold_with_access::{AccessHold, BOX_OFFICE_SEATS_MAX, SeatChoice};
 
 use std::mem::take;
 
@@ -128,6 +131,10 @@ fn write_extension(
         } else {
             0
         },
+        hold_origin: match action {
+            Action::HoldWithAccess { request, .. } => Some(request.origin.clone()),
+            _ => None,
+        },
         reference: match action {
             Action::BeginPayment { reference, .. } | Action::BeginOutsidePayment { reference, .. } => {
                 reference.as_deref().map(str::to_owned)
@@ -148,13 +155,17 @@ fn decide_events(
     match &command.action {
         Action::Hold { buyer, grade, seats } => {
             state.require_open_phase(true_time, grade.as_ref())?;
-            hold::decide(state, now, buyer, seats)
+            hold::decide(state, now, buyer, seats, None)
         }
         Action::HoldBestAvailable { buyer, grade, count, category, zone } => {
             let wish = crate::best_available::Wish { count: *count, category: *category, zone: *zone };
             state.require_open_phase(true_time, grade.as_ref())?;
-            hold_best_available::decide(state, now, buyer, &wish)
+            hold_best_available::decide(state, now, buyer, &wish, None)
         }
+        Action::HoldWithAccess { buyer, grade, request } => {
+            hold_with_access::decide(state, now, true_time, buyer, grade.as_ref(), request)
+        }
+        Action::ReleaseAllotment { id } => release_allotment::decide(state, now, chance, id),
         Action::ExtendHold { buyer, hold } => extend_hold::decide(state, now, buyer, *hold),
         Action::ReleaseHold { buyer, hold } => release_hold::decide(state, now, chance, buyer, *hold),
         Action::ExpireHold { hold } => expire_hold::decide(state, now, chance, *hold),
@@ -268,6 +279,15 @@ pub enum Action {
         /// Only this zone.
         zone: Option<ZoneIndex>,
     },
+    /// Hold seats of an allotment, or hold seats at the box office. Needs format 9.
+    HoldWithAccess {
+        buyer: BuyerId,
+        /// The buyer's member grade, if any.
+        grade: Option<Grade>,
+        request: Box<AccessHold>,
+    },
+    /// Give the seats of an allotment to the public, for an administrator or at its release time.
+    ReleaseAllotment { id: Box<str> },
     /// Give a hold a new life of `hold_ttl_ms` from now, within `hold_total_ms_max`.
     ExtendHold {
         /// Who asks.
@@ -419,6 +439,7 @@ macro_rules! buyer_of {
         match $action {
             Action::Hold { buyer, .. }
             | Action::HoldBestAvailable { buyer, .. }
+            | Action::HoldWithAccess { buyer, .. }
             | Action::ExtendHold { buyer, .. }
             | Action::ReleaseHold { buyer, .. }
             | Action::BeginPayment { buyer, .. }
@@ -469,9 +490,11 @@ impl Action {
             | Action::ResumeSale
             | Action::DeletePerformance
             | Action::ChangeTerms { .. }
+            | Action::ReleaseAllotment { .. }
             | Action::Unblock { .. } => Urgency::Urgent,
             Action::Hold { .. }
             | Action::HoldBestAvailable { .. }
+            | Action::HoldWithAccess { .. }
             | Action::ExtendHold { .. }
             | Action::JoinWaitlist { .. }
             // Behind the joins that were sent before it: else who joins and leaves at once stays in line.

@@ -2,22 +2,16 @@
 
 use smallvec::SmallVec;
 
-use super::Action;
+use super::{Action, SeatChoice};
+use crate::best_available::Wish;
 use crate::{LimitKind, Rejection, SeatIndex, State};
 
 pub(super) fn check(state: &State, action: &Action) -> Result<(), Rejection> {
     match action {
         Action::Hold { seats, .. } => check_hold(state, seats),
         Action::HoldBestAvailable { count, category, zone, .. } => {
-            check_count(state, u64::from(*count))?;
-            let layout = state.layout();
-            if category.is_some_and(|category| usize::from(category.0) >= layout.categories.len()) {
-                return Err(Rejection::UnknownFilter { what: "category" });
-            }
-            if zone.is_some_and(|zone| usize::from(zone.0) >= layout.zones.len()) {
-                return Err(Rejection::UnknownFilter { what: "zone" });
-            }
-            Ok(())
+            let wish = Wish { count: *count, category: *category, zone: *zone };
+            check_wish(state, &wish, state.settings().limits.seats_per_hold_max)
         }
         Action::JoinWaitlist { seat, .. } | Action::LeaveWaitlist { seat, .. } => {
             check_range(state, &[*seat])
@@ -30,20 +24,44 @@ pub(super) fn check(state: &State, action: &Action) -> Result<(), Rejection> {
             check_distinct(seats)?;
             check_range(state, seats)
         }
-        // The other commands name no seats.
+        // The other commands name no seats, or check them with `check_choice`.
         _ => Ok(()),
     }
 }
 
 pub(super) fn check_hold(state: &State, seats: &[SeatIndex]) -> Result<(), Rejection> {
-    check_count(state, seats.len() as u64)?;
+    check_named(state, seats, state.settings().limits.seats_per_hold_max)
+}
+
+/// Checks a request for at most `max` seats.
+pub(super) fn check_choice(state: &State, choice: &SeatChoice, max: u32) -> Result<(), Rejection> {
+    match choice {
+        SeatChoice::Named(seats) => check_named(state, seats, max),
+        SeatChoice::Best(wish) => check_wish(state, wish, max),
+    }
+}
+
+#[inline(always)]
+pub(super) fn check_named(state: &State, seats: &[SeatIndex], max: u32) -> Result<(), Rejection> {
+    check_count(seats.len() as u64, max)?;
     check_distinct(seats)?;
     check_range(state, seats)
 }
 
+fn check_wish(state: &State, wish: &Wish, max: u32) -> Result<(), Rejection> {
+    check_count(u64::from(wish.count), max)?;
+    let layout = state.layout();
+    if wish.category.is_some_and(|category| usize::from(category.0) >= layout.categories.len()) {
+        return Err(Rejection::UnknownFilter { what: "category" });
+    }
+    if wish.zone.is_some_and(|zone| usize::from(zone.0) >= layout.zones.len()) {
+        return Err(Rejection::UnknownFilter { what: "zone" });
+    }
+    Ok(())
+}
+
 /// Comes before the look at each seat, so that the work per command is bounded by the limit.
-fn check_count(state: &State, count: u64) -> Result<(), Rejection> {
-    let max = state.settings().limits.seats_per_hold_max;
+fn check_count(count: u64, max: u32) -> Result<(), Rejection> {
     if count == 0 {
         return Err(Rejection::NoSeats);
     }

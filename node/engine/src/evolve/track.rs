@@ -28,7 +28,8 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) -> Found {
         _ => None,
     };
     let ended_hold = ended.map(|slot| holds.get(slot));
-    if let Some(hold) = ended_hold {
+    // A hold that the box office gives back is not the buyer's doing.
+    if let Some(hold) = ended_hold.filter(|hold| !hold.is_box_office()) {
         let kept = time_to_pay(orders, hold, entry, hold_time);
         // A pause is the house's doing, and buyers who see one wait for its end.
         let has_met_pause = entry.form >= Form::V6 && (pause.is_some() || hold.id <= *last_paused_hold);

@@ -29,6 +29,8 @@ struct Group {
     category: CategoryIndex,
     is_for_wheelchair: bool,
     free: u32,
+    /// False in the map of an allotment that has no seat of this group.
+    has_members: bool,
 }
 
 impl Group {
@@ -90,6 +92,24 @@ impl FreeMap {
         map
     }
 
+    /// No seat is free.
+    pub(crate) fn take_all(&mut self) {
+        self.words.fill(0);
+        self.groups.iter_mut().for_each(|group| group.free = 0);
+    }
+
+    /// A copy for an allotment that has no seats yet.
+    pub(crate) fn without_members(&self) -> Self {
+        let mut map = self.clone();
+        map.groups.iter_mut().for_each(|group| group.has_members = false);
+        map
+    }
+
+    /// The seat belongs to this map's allotment. So an allotment of wheelchair places alone gives them to best available.
+    pub(crate) fn add_member(&mut self, seat: SeatIndex) {
+        self.groups[self.spots[seat.as_usize()].group as usize].has_members = true;
+    }
+
     /// The seat is free no more.
     pub(crate) fn take(&mut self, seat: SeatIndex) {
         let Spot { bit, group } = self.spots[seat.as_usize()];
@@ -132,7 +152,8 @@ impl FreeMap {
         zone: Option<ZoneIndex>,
     ) -> impl Iterator<Item = &Group> {
         self.groups.iter().filter(move |group| {
-            category.is_none_or(|category| category == group.category)
+            group.has_members
+                && category.is_none_or(|category| category == group.category)
                 && zone.is_none_or(|zone| zone == group.zone)
         })
     }
@@ -157,7 +178,7 @@ impl FreeMap {
         self.words_of(block).get(offset as usize / 64).is_some_and(|bits| bits >> (offset % 64) & 1 == 1)
     }
 
-    /// Whether the map says that the seat is free: for checks.
+    /// Whether the map says that the seat is free.
     pub(crate) fn is_free(&self, seat: SeatIndex) -> bool {
         let bit = self.spots[seat.as_usize()].bit;
         self.words[bit as usize / 64] >> (bit % 64) & 1 == 1
@@ -240,6 +261,12 @@ fn empty_groups(layout: &Layout) -> Box<[Group]> {
     let mut keys: Vec<_> = keys.collect();
     keys.sort_unstable();
     keys.dedup();
-    let group = |(zone, category, is_for_wheelchair)| Group { zone, category, is_for_wheelchair, free: 0 };
+    let group = |(zone, category, is_for_wheelchair)| Group {
+        zone,
+        category,
+        is_for_wheelchair,
+        free: 0,
+        has_members: true,
+    };
     keys.into_iter().map(group).collect()
 }

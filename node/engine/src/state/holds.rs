@@ -3,7 +3,7 @@
 use super::key_index::KeyIndex;
 use super::slab::Slab;
 use super::slots::{BuyerSlot, HoldSlot, OrderSlot};
-use crate::{HoldId, Seats, Timestamp};
+use crate::{HoldId, HoldOrigin, Seats, Timestamp};
 
 /// A buyer's claim on seats until a deadline.
 #[derive(Clone, Debug)]
@@ -18,6 +18,15 @@ pub(crate) struct Hold {
     pub(crate) paying: Option<OrderSlot>,
     /// Whether it was made by an offer to a waiter.
     pub(crate) is_offer: bool,
+    /// None for a hold of the public sale. From format 9 on.
+    pub(crate) origin: Option<Box<HoldOrigin>>,
+}
+
+impl Hold {
+    /// Whether the box office made it, so that the buyer's limits do not apply.
+    pub(crate) fn is_box_office(&self) -> bool {
+        self.origin.as_ref().is_some_and(|origin| origin.is_box_office)
+    }
 }
 
 #[derive(Clone, Debug)]

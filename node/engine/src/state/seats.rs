@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::free_map::FreeMap;
 use super::slots::{HoldSlot, OrderSlot};
+use super::tags::Tags;
 use crate::{Layout, SeatIndex};
 
 /// What everybody may know of a seat. The numbers are part of the wire format.
@@ -66,7 +67,11 @@ impl Claim {
 pub(crate) struct SeatTable {
     claims: Box<[Claim]>,
     counts: [u32; SeatStatus::KINDS],
+    /// The free seats that are in no allotment.
     free_map: FreeMap,
+    tags: Tags,
+    /// The free seats of each allotment, in the order of the terms.
+    allotted: Vec<FreeMap>,
 }
 
 impl SeatTable {
@@ -75,7 +80,7 @@ impl SeatTable {
         let mut counts = [0; SeatStatus::KINDS];
         counts[SeatStatus::Free as usize] = layout.seats.len() as u32;
         let claims = vec![Claim::Free; layout.seats.len()].into_boxed_slice();
-        Self { claims, counts, free_map: FreeMap::new(layout) }
+        Self { claims, counts, free_map: FreeMap::new(layout), tags: Tags::default(), allotted: Vec::new() }
     }
 
     pub(crate) fn claim(&self, seat: SeatIndex) -> Claim {
@@ -98,14 +103,57 @@ impl SeatTable {
         self.counts[old as usize] -= 1;
         self.counts[new as usize] += 1;
         match (old == SeatStatus::Free, new == SeatStatus::Free) {
-            (true, false) => self.free_map.take(seat),
-            (false, true) => self.free_map.give_back(seat),
+            (true, false) => self.free_map_mut(seat).take(seat),
+            (false, true) => self.free_map_mut(seat).give_back(seat),
             _ => {}
         }
     }
 
+    /// The free seats of the public sale.
     pub(crate) fn free_map(&self) -> &FreeMap {
         &self.free_map
+    }
+
+    /// The free seats of the allotment at this position in the terms, or those of the public sale.
+    pub(crate) fn free_map_of(&self, allotment: Option<usize>) -> &FreeMap {
+        allotment.map_or(&self.free_map, |position| &self.allotted[position])
+    }
+
+    #[inline]
+    fn free_map_mut(&mut self, seat: SeatIndex) -> &mut FreeMap {
+        match self.tags.of(seat) {
+            Some(position) => &mut self.allotted[position],
+            None => &mut self.free_map,
+        }
+    }
+
+    pub(crate) fn tags(&self) -> &Tags {
+        &self.tags
+    }
+
+    /// The free seats of all allotments together.
+    pub(crate) fn free_allotted(&self) -> u32 {
+        self.allotted.iter().map(FreeMap::free_count).sum()
+    }
+
+    /// Sorts the free seats by new tags, for so many allotments. Adds to `changed` the free seats that enter or leave the public sale.
+    pub(crate) fn set_tags(&mut self, tags: Tags, allotments: usize, changed: &mut Vec<SeatIndex>) {
+        if tags == self.tags && allotments == self.allotted.len() {
+            return;
+        }
+        let old = std::mem::replace(&mut self.tags, tags);
+        self.free_map.take_all();
+        self.allotted = vec![self.free_map.without_members(); allotments];
+        for seat in (0..self.capacity()).map(SeatIndex) {
+            let tag = self.tags.of(seat);
+            if let Some(position) = tag {
+                self.allotted[position].add_member(seat);
+            }
+            if self.is_free(seat) {
+                self.free_map_mut(seat).give_back(seat);
+                changed.extend((tag.is_some() != old.of(seat).is_some()).then_some(seat));
+            }
+        }
     }
 
     pub(crate) fn capacity(&self) -> u32 {

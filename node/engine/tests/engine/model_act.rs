@@ -70,6 +70,9 @@ impl Model {
             Action::CompleteRefund { refund } => self.complete_refund(now, *refund),
             Action::FailRefund { refund, reason } => self.fail_refund(now, *refund, reason),
             Action::CancelPerformance => self.cancel(now),
+            Action::HoldWithAccess { .. } | Action::ReleaseAllotment { .. } => {
+                unreachable!("allotments.rs has their model")
+            }
             // The model remembers few. These commands have tests of their own.
             Action::ForgetRequests | Action::ForgetOrders { .. } => Err(Rejection::NotDue),
             Action::PauseSale { .. } | Action::ChangeTerms { .. } | Action::DeletePerformance

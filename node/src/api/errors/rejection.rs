@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use earlybird_core::runtime::time::rfc3339;
 use earlybird_engine::{
-    LimitKind, LimitOverTimeKind, OrderStateName, Rejection, SeatIndex, SeatList, Timestamp,
+    AllotmentRefusal, LimitKind, LimitOverTimeKind, OrderStateName, Rejection, SeatIndex, SeatList, Timestamp,
 };
 use earlybird_proto::names;
 use smallvec::smallvec;
@@ -21,6 +21,11 @@ impl Problem {
             Rejection::SeatBlocked(seats) => {
                 Self::new(Reason::SeatBlocked, "seats are blocked").with_seats(seats)
             }
+            Rejection::CompanionAlone(pairs) => companion_alone(&pairs),
+            Rejection::AllotmentNotFound => {
+                Self::new(Reason::AllotmentNotFound, "the performance has no such allotment")
+            }
+            Rejection::AllotmentClosed(refusal) => allotment_closed(refusal),
             Rejection::SeatNotFree(seats) => {
                 Self::new(Reason::SeatNotFree, "seats are not free").with_seats(seats)
             }
@@ -185,6 +190,27 @@ fn out_of_range(seat: SeatIndex, capacity: u32) -> Problem {
         None => format!("there is no seat {seat}: the performance has no seats"),
     };
     invalid_seats(what, smallvec![seat]).with_fact("capacity", capacity.to_string())
+}
+
+/// Uses the reason `SEAT_BLOCKED`, which released clients know.
+fn companion_alone(pairs: &[(SeatIndex, SeatIndex)]) -> Problem {
+    let places: Vec<String> = pairs.iter().map(|(_, place)| place.to_string()).collect();
+    Problem::new(Reason::SeatBlocked, "a companion seat can be held only with its wheelchair place")
+        .with_seats(pairs.iter().map(|(seat, _)| *seat).collect())
+        .with_fact("wheelchair_seats", places.join(","))
+}
+
+fn allotment_closed(refusal: AllotmentRefusal) -> Problem {
+    let (cause, message, opens_at) = match refusal {
+        AllotmentRefusal::NotOpen { opens_at } => {
+            ("NOT_OPEN", "the allotment has not opened yet", Some(opens_at))
+        }
+        AllotmentRefusal::Released => {
+            ("RELEASED", "the allotment was released: hold its seats without `allotment`", None)
+        }
+        AllotmentRefusal::NotForBuyer => ("NOT_FOR_BUYER", "the allotment is not for this buyer", None),
+    };
+    with_open_time(Problem::new(Reason::AllotmentClosed, message).with_fact("cause", cause), opens_at)
 }
 
 fn given_back(seats: SeatList) -> Problem {

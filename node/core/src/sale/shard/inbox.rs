@@ -38,7 +38,10 @@ impl QueuedCommand {
     /// Whether it may touch all holds or waitlists, which takes longer than a batch of other commands. It is a batch by itself.
     pub(crate) fn may_take_long(&self) -> bool {
         match &self.command.action {
-            Action::CancelPerformance | Action::ResumeSale | Action::ChangeTerms { .. } => true,
+            Action::CancelPerformance
+            | Action::ResumeSale
+            | Action::ChangeTerms { .. }
+            | Action::ReleaseAllotment { .. } => true,
             Action::Unblock { seats } => seats.len() > FEW_SEATS_MAX,
             _ => false,
         }

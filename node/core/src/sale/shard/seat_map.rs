@@ -158,7 +158,7 @@ impl SeatMapFeed {
             generation,
             free_seats: count_free_seats(state.layout(), &states),
             states,
-            counts: state.counts(),
+            counts: state.public_counts(),
             pause: state.pause().cloned(),
             terms_revision: state.terms_revision(),
             phases: state.settings().phases.as_slice().into(),
@@ -216,7 +216,7 @@ impl SeatMapFeed {
             version,
             generation: before.generation,
             states: states.into(),
-            counts: state.counts(),
+            counts: state.public_counts(),
             free_seats,
             pause: delta.pause.clone(),
             terms_revision: delta.terms_revision,
@@ -260,7 +260,7 @@ impl SeatMapFeed {
 }
 
 fn status_byte(state: &State, seat: u32) -> u8 {
-    state.seat_status(SeatIndex(seat)).map_or(0, |status| status as u8)
+    state.public_status(SeatIndex(seat)).map_or(0, |status| status as u8)
 }
 
 /// A watch of one seat map. All watches share the same deltas.

@@ -1,0 +1,107 @@
+//! Companion seats. Until `companion_release_time`, such a seat goes only to the buyer of its wheelchair place (I15), and has no waitlist.
+
+use std::borrow::Cow;
+
+use crate::best_available::{Choice, Wish, choose_in};
+use crate::state::free_map::FreeMap;
+use crate::{BuyerId, Layout, Rejection, SeatIndex, Seats, State, Timestamp};
+
+/// Whether the performance has companion seats to which the rule applies now.
+#[inline]
+fn are_bound(state: &State, now: Timestamp) -> bool {
+    !state.layout.companions.is_empty() && state.settings().binds_companions(now)
+}
+
+/// Rejects companion seats whose wheelchair place is neither among `seats` nor the buyer's. `given_back` are seats that the buyer loses
+/// in the same entry.
+#[inline]
+pub(crate) fn require_wheelchair_places(
+    state: &State,
+    now: Timestamp,
+    buyer: &BuyerId,
+    seats: &[SeatIndex],
+    given_back: &[SeatIndex],
+) -> Result<(), Rejection> {
+    if !are_bound(state, now) {
+        return Ok(());
+    }
+    let slot = state.buyers.slot_of(buyer);
+    let keeps = |place| slot.is_some() && state.buyer_of_seat(place) == slot && !given_back.contains(&place);
+    let pairs = seats.iter().filter_map(|&seat| Some((seat, state.layout.companion_of(seat)?)));
+    let alone: Box<[_]> = pairs.filter(|&(_, place)| !seats.contains(&place) && !keeps(place)).collect();
+    if alone.is_empty() { Ok(()) } else { Err(Rejection::CompanionAlone(alone)) }
+}
+
+/// The free seats that best available may choose for a wish: no companion seat, except with its wheelchair place.
+pub(crate) struct Candidates<'s> {
+    state: &'s State,
+    wish: &'s Wish,
+    /// Without the companion seats that are bound.
+    map: Cow<'s, FreeMap>,
+    /// Free wheelchair places, the best first, once with each of their free companion seats. Empty unless the wish asks for such places.
+    pairs: Vec<(SeatIndex, SeatIndex)>,
+}
+
+impl<'s> Candidates<'s> {
+    /// `free` has the free seats of the public sale or of one allotment.
+    pub(crate) fn new(state: &'s State, now: Timestamp, free: &'s FreeMap, wish: &'s Wish) -> Self {
+        let (mut map, mut pairs) = (Cow::Borrowed(free), Vec::new());
+        if are_bound(state, now) {
+            let asks_for_places = free.gives_wheelchair_places(wish.category, wish.zone);
+            for &(seat, place) in state.layout.companions.iter().filter(|(seat, _)| free.is_free(*seat)) {
+                map.to_mut().take(seat);
+                if asks_for_places && free.is_free(place) && wish.admits(state, free, place) {
+                    pairs.push((place, seat));
+                }
+            }
+            pairs.sort_by_key(|&(place, _)| (score_of(&state.layout, place), place));
+        }
+        Self { state, wish, map, pairs }
+    }
+
+    /// The number of seats that could be chosen.
+    pub(crate) fn count(&self) -> u32 {
+        self.map.free_count_for(self.wish.category, self.wish.zone) + self.pairs.len() as u32
+    }
+
+    /// Whether the seat could be chosen.
+    pub(crate) fn contains(&self, seat: SeatIndex) -> bool {
+        self.is_single(seat) || self.pairs.iter().any(|&(_, companion)| companion == seat)
+    }
+
+    fn is_single(&self, seat: SeatIndex) -> bool {
+        self.map.is_free(seat) && self.wish.admits(self.state, &self.map, seat)
+    }
+
+    /// Chooses wheelchair places with their companion seats first, and then other seats. None if too few remain without `avoided`.
+    pub(crate) fn choose(&self, avoided: &[SeatIndex]) -> Option<Choice> {
+        if self.pairs.is_empty() {
+            return choose_in(self.state, &self.map, self.wish, avoided);
+        }
+        let (mut seats, count) = (Seats::new(), self.wish.count as usize);
+        for &(place, companion) in &self.pairs {
+            let added: &[_] = if seats.contains(&place) { &[companion] } else { &[place, companion] };
+            if seats.len() + added.len() <= count && !added.iter().any(|seat| avoided.contains(seat)) {
+                seats.extend_from_slice(added);
+            }
+        }
+        if seats.len() < count {
+            let passed_over = avoided.iter().chain(&seats).copied().filter(|&seat| self.is_single(seat));
+            let wish = Wish { count: (count - seats.len()) as u32, ..*self.wish };
+            seats.extend(choose_in(self.state, &self.map, &wish, &passed_over.collect::<Seats>())?.seats);
+        }
+        let together = are_side_by_side(&self.state.layout, &seats);
+        Some(Choice { seats, together })
+    }
+}
+
+fn score_of(layout: &Layout, seat: SeatIndex) -> u64 {
+    let place = &layout.seats[seat.as_usize()];
+    u64::from(layout.rows[place.row.0 as usize].front_distance) + u64::from(place.centre_distance)
+}
+
+fn are_side_by_side(layout: &Layout, seats: &[SeatIndex]) -> bool {
+    let row = &layout.rows[layout.seats[seats[0].as_usize()].row.0 as usize];
+    let mut runs = row.blocks.iter().flat_map(|block| block.windows(seats.len()));
+    runs.any(|run| run.iter().all(|seat| seats.contains(seat)))
+}
