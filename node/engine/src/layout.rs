@@ -34,6 +34,11 @@ pub struct StandingArea {
 }
 
 impl StandingArea {
+    /// Its places, by entry number.
+    pub fn places(&self) -> impl Iterator<Item = SeatIndex> + use<> {
+        (self.first_seat.0..self.first_seat.0.saturating_add(self.capacity)).map(SeatIndex)
+    }
+
     /// Whether `seat` is one of its places.
     #[must_use]
     pub fn contains(&self, seat: SeatIndex) -> bool {
@@ -90,6 +95,24 @@ impl Layout {
         self.standing_area_of(seat).map(|area| seat.0 - area.first_seat.0 + 1)
     }
 
+    /// The seat that names the waitlist of `seat`: the first place of its standing area, or else the seat itself.
+    #[must_use]
+    pub fn waitlist_of(&self, seat: SeatIndex) -> SeatIndex {
+        self.standing_area_of(seat).map_or(seat, |area| area.first_seat)
+    }
+
+    /// The number of seats that are not standing places. They have the lowest indexes.
+    #[must_use]
+    pub fn seated_capacity(&self) -> usize {
+        self.standing_areas.first().map_or(self.seats.len(), |area| area.first_seat.as_usize())
+    }
+
+    /// The rows that are not standing areas. They have the lowest indexes.
+    #[must_use]
+    pub fn seated_rows(&self) -> &[Row] {
+        &self.rows[..self.rows.len().saturating_sub(self.standing_areas.len())]
+    }
+
     /// The wheelchair place that a companion seat belongs to.
     #[must_use]
     pub fn companion_of(&self, seat: SeatIndex) -> Option<SeatIndex> {
@@ -132,8 +155,35 @@ impl Layout {
         }
         match stands.iter().position(|stands| !stands) {
             Some(seat) => fault(format!("seat {seat} stands in no row")),
-            None => Ok(()),
+            None => self.check_areas_and_companions(),
         }
+    }
+
+    fn check_areas_and_companions(&self) -> Result<(), InvalidSetup> {
+        let fault = |what: &str| Err(InvalidSetup(what.into()));
+        let (seated, mut next) = (self.seated_capacity(), self.seated_capacity());
+        for (area, row) in self.standing_areas.iter().zip(&self.rows[self.seated_rows().len()..]) {
+            let is_row = matches!(&row.blocks[..], [places] if area.places().eq(places.iter().copied()));
+            let has_own_zone = self.rows.iter().filter(|other| other.zone == area.zone).count() == 1;
+            if !(is_row && has_own_zone && row.zone == area.zone && area.first_seat.as_usize() == next)
+                || area.capacity == 0
+                || area.places().any(|place| self.category_of(place) != area.category)
+            {
+                return fault(
+                    "a standing area is not one of the last rows, with its own zone and one category",
+                );
+            }
+            next += area.capacity as usize;
+        }
+        if next != self.seats.len() || self.standing_areas.len() > self.rows.len() {
+            return fault("seats follow the standing areas");
+        }
+        let is_tie =
+            |&(seat, place): &(SeatIndex, SeatIndex)| seat != place && seat.max(place).as_usize() < seated;
+        if !self.companions.iter().all(is_tie) || !self.companions.is_sorted_by(|one, next| one.0 < next.0) {
+            return fault("the companion seats are not in order, or name a seat that does not exist");
+        }
+        Ok(())
     }
 }
 

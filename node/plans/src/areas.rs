@@ -79,6 +79,12 @@ pub(crate) fn read_areas(plan: &Plan, warnings: &mut Warnings) -> Result<Vec<Ven
     Ok(areas)
 }
 
+/// The corners of an area in the plan. Empty if it has no shape that can be drawn.
+pub(crate) fn read_outline(zone: Point, area: &plan::Area) -> Vec<Point> {
+    let corners = read_area(zone, area, ROUND_CORNERS).ok().flatten().map(|area| area.corners);
+    corners.unwrap_or_default().into_iter().map(Point::from_hundredths).collect()
+}
+
 /// None for an area with neither a shape nor a text.
 fn read_area(zone: Point, area: &plan::Area, round_corners: u32) -> Result<Option<VenueArea>, String> {
     let origin = zone.offset_by(area.position.unwrap_or_default());

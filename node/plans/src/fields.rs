@@ -5,7 +5,7 @@ use std::marker::PhantomData;
 use std::ops::Deref;
 
 use serde::de::value::MapAccessDeserializer;
-use serde::de::{Error, MapAccess, SeqAccess, Visitor};
+use serde::de::{Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
 /// A text on one line. A number is read as its digits, and `null` as empty.
@@ -147,5 +147,66 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for TextOrVisitor<T> {
 
     fn visit_map<A: MapAccess<'de>>(self, fields: A) -> Result<TextOr<T>, A::Error> {
         T::deserialize(MapAccessDeserializer::new(fields)).map(TextOr::Object)
+    }
+}
+
+/// A value of any type. Earlier releases ignored the fields of this type, so no value of them may make a plan unreadable.
+#[derive(Debug)]
+pub(crate) enum AnyValue {
+    /// A string, or a number or boolean as it is written.
+    Text(Label),
+    Other,
+}
+
+impl AnyValue {
+    /// The text without surrounding spaces, unless it is empty.
+    pub(crate) fn text(&self) -> Option<&str> {
+        let Self::Text(text) = self else { return None };
+        Some(text.trim()).filter(|text| !text.is_empty())
+    }
+}
+
+impl<'de> Deserialize<'de> for AnyValue {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(AnyValueVisitor)
+    }
+}
+
+struct AnyValueVisitor;
+
+impl<'de> Visitor<'de> for AnyValueVisitor {
+    type Value = AnyValue;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("any value")
+    }
+
+    fn visit_str<E: Error>(self, text: &str) -> Result<AnyValue, E> {
+        Ok(AnyValue::Text(text.into()))
+    }
+
+    fn visit_bool<E: Error>(self, value: bool) -> Result<AnyValue, E> {
+        self.visit_str(&value.to_string())
+    }
+
+    fn visit_u64<E: Error>(self, number: u64) -> Result<AnyValue, E> {
+        self.visit_str(&number.to_string())
+    }
+
+    fn visit_i64<E: Error>(self, number: i64) -> Result<AnyValue, E> {
+        self.visit_str(&number.to_string())
+    }
+
+    /// The text of a fraction, such as 1.125, could be read as grouped thousands.
+    fn visit_f64<E: Error>(self, number: f64) -> Result<AnyValue, E> {
+        if number.fract() == 0.0 { self.visit_str(&number.to_string()) } else { Ok(AnyValue::Other) }
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<AnyValue, A::Error> {
+        IgnoredAny.visit_seq(items).map(|_| AnyValue::Other)
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, fields: A) -> Result<AnyValue, A::Error> {
+        IgnoredAny.visit_map(fields).map(|_| AnyValue::Other)
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::hash::Hash;
+use std::sync::Arc;
 
 use earlybird_engine::{CategoryIndex, Layout, Row, RowIndex, SeatIndex, SeatPlace, ZoneIndex};
 use earlybird_text::names::{Matching, comparison_key};
@@ -10,8 +11,9 @@ use crate::areas::read_areas;
 use crate::bounds::{
     SEATS_MAX, check_count, check_label, check_names_together, check_point, find_label_fault, is_in_range,
 };
+use crate::companions::tie_companions;
 use crate::error::PlanError;
-use crate::fields::TextOr;
+use crate::fields::{AnyValue, TextOr};
 use crate::file::read_plan;
 use crate::front::find_front;
 use crate::geometry::{RowLine, lower_median};
@@ -19,6 +21,7 @@ use crate::hints::{FrontPoint, NamedFront, SeatingHints};
 use crate::name_index::NameIndex;
 use crate::plan::{self, Plan, Point};
 use crate::ranking::{check_hints, rank_seats};
+use crate::standing::{NewStandingArea, add_places, collect_areas};
 use crate::venue::{RowLabels, SeatLabel, Venue, VenueExtension};
 use crate::warnings::{Warning, Warnings};
 use crate::wheelchairs::mark_wheelchair_places;
@@ -43,15 +46,36 @@ pub struct ImportedPlan {
 /// # Errors
 /// The first field that is wrong, by its path.
 pub fn import_plan(file: &[u8], named: &SeatingHints) -> Result<ImportedPlan, PlanError> {
+    import_venue(file, named, &[])
+}
+
+/// As [`import_plan`], with standing areas in addition to those of the file. With at least one, the file may be empty.
+///
+/// # Errors
+/// As [`import_plan`]. The path of a fault in one of these areas starts with `standing_areas`.
+pub fn import_venue(
+    file: &[u8],
+    named: &SeatingHints,
+    standing_areas: &[NewStandingArea],
+) -> Result<ImportedPlan, PlanError> {
     let mut importer = Importer::default();
-    let plan = read_plan(file, &mut importer.warnings)?;
+    let has_plan = !file.is_empty() || standing_areas.is_empty();
+    let mut plan = if has_plan { read_plan(file, &mut importer.warnings)? } else { Plan::default() };
+    let standing_areas = collect_areas(&mut plan, standing_areas, &mut importer.warnings)?;
     check_label("name", &plan.name)?;
     importer.declare_categories(&plan)?;
     for (index, zone) in plan.zones.iter().enumerate() {
         importer.add_zone(&format!("zones[{index}]"), zone)?;
     }
+    if importer.places.is_empty() && standing_areas.is_empty() {
+        return Err(PlanError::at("zones", "the plan has no seats; at least one is needed"));
+    }
+    let stated_companions = std::mem::take(&mut importer.stated_companions);
     let (mut venue, mut warnings) = importer.build_venue(&plan)?;
     warn_of_repeated_seats(&venue, &mut warnings);
+    if !standing_areas.is_empty() {
+        add_places(&mut venue, &standing_areas, &mut warnings)?;
+    }
     warn_of_similar_names(&venue.layout.0.zones, &mut warnings);
     warn_of_similar_names(&venue.layout.0.categories, &mut warnings);
 
@@ -62,6 +86,12 @@ pub fn import_plan(file: &[u8], named: &SeatingHints) -> Result<ImportedPlan, Pl
     sort_rows(&mut layout, &mut venue.row_labels);
     mark_wheelchair_places(&mut layout, &venue.row_labels, &hints.wheelchair_categories);
     venue.layout = layout.into();
+    tie_companions(&mut venue, &stated_companions, &mut warnings);
+    mark_wheelchair_places(
+        Arc::make_mut(&mut venue.layout.0),
+        &venue.row_labels,
+        &hints.wheelchair_categories,
+    );
     if hints != SeatingHints::default() {
         venue.extension.get_or_insert_default().hints = Some(hints);
     }
@@ -99,6 +129,8 @@ struct Importer {
     rows: Vec<Row>,
     row_labels: Vec<Box<str>>,
     worded_labels: Vec<RowLabels>,
+    /// For each seat, whether it is a companion seat, if the file says so.
+    stated_companions: Vec<Option<bool>>,
     warnings: Warnings,
 }
 
@@ -186,6 +218,14 @@ impl Importer {
         if is_new && has_category {
             self.warnings.add(Warning::UndeclaredCategory, || format!("{:?}", &*seat.category));
         }
+        let companion = seat.companion.as_deref().and_then(AnyValue::text);
+        let stated = companion.and_then(earlybird_tables::parse_yes_or_no);
+        if let (Some(text), None) = (companion, stated) {
+            self.warnings.add(Warning::UnclearCompanion, || {
+                format!("{:?}", text.chars().take(40).collect::<String>())
+            });
+        }
+        self.stated_companions.push(stated);
         let (x_hundredths, y_hundredths) = origin.offset_by(seat.position).in_hundredths();
         let guid = if seat.seat_guid.is_empty() {
             format!("seat-{}", self.places.len()).into()
@@ -209,9 +249,6 @@ impl Importer {
 
     /// The venue before its seats are ranked.
     fn build_venue(mut self, plan: &Plan) -> Result<(Venue, Warnings), PlanError> {
-        if self.places.is_empty() {
-            return Err(PlanError::at("zones", "the plan has no seats; at least one is needed"));
-        }
         check_names_together(&self.zones.names, &self.categories.names)?;
         let layout = Layout {
             categories: self.categories.names,
@@ -227,7 +264,8 @@ impl Importer {
             row_labels: self.row_labels,
             seat_labels: self.seat_labels,
             areas: read_areas(plan, &mut self.warnings)?,
-            extension: (!labels.is_empty()).then(|| Box::new(VenueExtension { hints: None, labels })),
+            extension: (!labels.is_empty())
+                .then(|| Box::new(VenueExtension { labels, ..VenueExtension::default() })),
         };
         Ok((venue, self.warnings))
     }
@@ -248,8 +286,9 @@ fn split_into_blocks(first_seat: usize, line: &RowLine, usual_gap: f64) -> Vec<V
 
 /// Puts the rows of each zone front first, as [`Layout::rows`] has them.
 fn sort_rows(layout: &mut Layout, row_labels: &mut Vec<Box<str>>) {
+    let seated_rows = layout.seated_rows().len();
     let mut rows: Vec<(Row, Box<str>)> = layout.rows.drain(..).zip(row_labels.drain(..)).collect();
-    rows.sort_by_key(|(row, _)| (row.zone, row.front_distance));
+    rows[..seated_rows].sort_by_key(|(row, _)| (row.zone, row.front_distance));
     (layout.rows, *row_labels) = rows.into_iter().unzip();
     for (index, row) in (0..).zip(&layout.rows) {
         for seat in row.blocks.iter().flatten() {

@@ -5,9 +5,12 @@
 //!                                 ├─► Plan ── import.rs ──► Venue ── front.rs, ranking.rs ──► Venue with ranked seats
 //! CSV or xlsx ───── seat_list.rs ─┘
 //! ```
+//!
+//! `standing.rs` adds the standing places, and `companions.rs` ties companion seats to wheelchair places.
 
 mod areas;
 mod bounds;
+mod companions;
 mod error;
 mod fields;
 mod file;
@@ -22,6 +25,8 @@ mod plan;
 mod ranking;
 mod seat_list;
 mod seat_search;
+mod standing;
+mod standing_grid;
 mod tiers;
 mod unlabelled_front;
 mod venue;
@@ -32,8 +37,11 @@ pub use areas::{AreaText, VenueArea};
 pub use bounds::{PLAN_BYTES_MAX, SEATS_MAX};
 pub use error::PlanError;
 pub use hints::{FrontPoint, NamedFront, SeatingHints};
-pub use import::{ImportedPlan, import_plan};
+pub use import::{ImportedPlan, import_plan, import_venue};
 pub use ranking::{apply_hints, check_hints, seat_score};
 pub use seat_search::SeatFilter;
-pub use venue::{RowLabels, SeatLabel, SeatView, SharedLayout, Venue, VenueExtension};
+pub use standing::NewStandingArea;
+pub use venue::{
+    Companion, RowLabels, SeatLabel, SeatView, SharedLayout, StandingShape, Venue, VenueExtension,
+};
 pub use wheelchairs::mark_wheelchair_places;

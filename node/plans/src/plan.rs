@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::fields::{Label, List, TextOr};
+use crate::fields::{AnyValue, Label, List, TextOr};
 
 #[derive(Debug, Default, Deserialize)]
 pub(crate) struct Plan {
@@ -15,6 +15,24 @@ pub(crate) struct Plan {
     pub(crate) front: Option<TextOr<Point>>,
     #[serde(default)]
     pub(crate) wheelchair_categories: Vec<Label>,
+    /// The standing areas of a seat list. Those of a JSON plan are among its drawn areas.
+    #[serde(skip)]
+    pub(crate) listed_standing_areas: Vec<AreaDraft>,
+}
+
+/// A standing area from any source, before its places exist.
+#[derive(Debug)]
+pub(crate) struct AreaDraft {
+    /// Names the area in an error: its path, or its line in a seat list.
+    pub(crate) source: String,
+    /// Whether the name may be changed if a zone has it. A plan that an earlier release imported must not be refused for it.
+    pub(crate) may_be_renamed: bool,
+    pub(crate) zone: String,
+    pub(crate) category: String,
+    pub(crate) capacity: u32,
+    pub(crate) corners: Vec<Point>,
+    /// The middle of the rectangle that is chosen if there are no corners.
+    pub(crate) centre: Option<Point>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -61,6 +79,8 @@ pub(crate) struct Seat {
     /// Name of one of the plan's categories.
     #[serde(default)]
     pub(crate) category: Label,
+    /// Whether it is a companion seat. This field is earlybird's own.
+    pub(crate) companion: Option<Box<AnyValue>>,
 }
 
 /// Hundredths in one unit of the plan.
@@ -111,6 +131,10 @@ pub(crate) struct Area {
     pub(crate) ellipse: Option<Ellipse>,
     /// Corners of a polygon, relative to the area.
     pub(crate) polygon: Option<Polygon>,
+    /// With a capacity and a category, it is a standing area. These fields and its name are earlybird's own.
+    pub(crate) capacity: Option<Box<AnyValue>>,
+    pub(crate) category: Option<Box<AnyValue>>,
+    pub(crate) name: Option<Box<AnyValue>>,
 }
 
 #[derive(Debug, Default, Deserialize)]

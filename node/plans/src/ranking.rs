@@ -65,7 +65,8 @@ pub fn apply_hints(venue: &Venue, hints: &SeatingHints) -> Result<Layout, PlanEr
 pub(crate) fn rank_seats(layout: &mut Layout, venue: &Venue, front: &Front) {
     let points = place_tiers(venue, Some(front.bounds));
     let (front, axis) = (front.bounds, find_axis(front.bounds, &points));
-    for row in &mut layout.rows {
+    let seated_rows = layout.seated_rows().len();
+    for row in &mut layout.rows[..seated_rows] {
         let seats = || row.blocks.iter().flatten().map(|seat| (seat.as_usize(), points[seat.as_usize()]));
         let nearest = seats().map(|(_, point)| front.distance_to(point)).fold(f64::MAX, f64::min);
         for (seat, point) in seats() {

@@ -2,13 +2,13 @@
 //!
 //! Without positions, zones stand one below the other, rows are centred, and a missing seat number is a gap.
 
-use earlybird_tables::{ListedSeat, SeatList};
+use earlybird_tables::{ListedArea, ListedSeat, SeatList};
 
 use crate::bounds::{SEATS_MAX, find_label_fault, is_in_range};
 use crate::error::PlanError;
-use crate::fields::{Label, List};
+use crate::fields::{AnyValue, Label, List};
 use crate::name_index::NameIndex;
-use crate::plan::{Category, Plan, Point, Row, Seat, Zone};
+use crate::plan::{AreaDraft, Category, Plan, Point, Row, Seat, Zone};
 use crate::unlabelled_front::row_ordinal;
 use crate::warnings::{Warning, Warnings};
 
@@ -18,11 +18,12 @@ const ROW_GAP: f64 = 30.0;
 const ZONE_GAP: f64 = 30.0;
 
 pub(crate) fn read_seat_list(file: &[u8], warnings: &mut Warnings) -> Result<Plan, PlanError> {
-    let SeatList { mut seats, ignored_columns } =
+    let SeatList { mut seats, standing_areas, ignored_columns } =
         earlybird_tables::read_seat_list(file, SEATS_MAX).map_err(|error| {
             PlanError::document(format!("the file is not JSON, so it is read as a seat list: {error}"))
         })?;
     seats.iter().try_for_each(check_seat)?;
+    let listed_standing_areas = standing_areas.into_iter().map(check_area).collect::<Result<_, _>>()?;
     for heading in ignored_columns {
         warnings.add(Warning::IgnoredColumn, || format!("{heading:?}"));
     }
@@ -54,7 +55,7 @@ pub(crate) fn read_seat_list(file: &[u8], warnings: &mut Warnings) -> Result<Pla
         zones.push(Zone { name, rows: List(rows), ..Zone::default() });
     }
     let categories = categories.names.iter().map(|name| Category { name: Label::from(&**name) }).collect();
-    Ok(Plan { categories: List(categories), zones: List(zones), ..Plan::default() })
+    Ok(Plan { categories: List(categories), zones: List(zones), listed_standing_areas, ..Plan::default() })
 }
 
 /// Checks here what the import would name by a JSON path, so that the error names the line.
@@ -72,11 +73,36 @@ fn check_seat(seat: &ListedSeat) -> Result<(), PlanError> {
     Ok(())
 }
 
+fn check_area(area: ListedArea) -> Result<AreaDraft, PlanError> {
+    let ListedArea { line, zone, category, capacity, position } = area;
+    let refuse = |what: String| PlanError::document(format!("line {line}: {what}"));
+    for (column, text) in [("zone", &zone), ("category", &category)] {
+        find_label_fault(text).map_err(|fault| refuse(format!("the {column} {fault}")))?;
+    }
+    let centre = position.map(|(x, y)| Point { x, y });
+    if centre.is_some_and(|centre| !is_in_range(centre)) {
+        return Err(refuse("x and y must be between -1000000 and 1000000".to_owned()));
+    }
+    let zone = if zone.is_empty() { category.clone() } else { zone };
+    Ok(AreaDraft {
+        source: format!("line {line}"),
+        may_be_renamed: false,
+        zone,
+        category,
+        capacity,
+        corners: Vec::new(),
+        centre,
+    })
+}
+
 fn warn_of_doubtful_seats(seats: &[ListedSeat], warnings: &mut Warnings) {
     let has_zones = seats.iter().any(|seat| !seat.zone.is_empty());
     for seat in seats {
         if has_zones && seat.zone.is_empty() {
             warnings.add(Warning::NoZone, || format!("line {}", seat.line));
+        }
+        if seat.has_capacity {
+            warnings.add(Warning::SeatWithCapacity, || format!("line {}", seat.line));
         }
         let number = |text: &str| text.trim().parse::<u32>().ok();
         let ends =
@@ -124,6 +150,8 @@ fn lay_out_row(mut seats: Vec<&ListedSeat>, y: f64) -> Row {
             seat_number: seat.seat.as_str().into(),
             position,
             category: seat.category.as_str().into(),
+            companion: (!seat.companion.is_empty())
+                .then(|| Box::new(AnyValue::Text(seat.companion.as_str().into()))),
         }
     };
     Row { row_number, seats: List(seats.into_iter().zip(columns).map(place).collect()), ..Row::default() }

@@ -15,7 +15,8 @@ pub struct SeatFilter {
     pub zone: String,
     pub row: String,
     pub number: String,
-    /// Zone, row and number in one text, such as `Stalls/A/3` or `Stalls, row A, seat 3`. The only zone of a venue may be left out.
+    /// Zone, row and number in one text, such as `Stalls/A/3` or `Stalls, row A, seat 3`; for a standing place,
+    /// `Floor/123` or `Floor, entry 123`. The only zone of a venue may be left out.
     pub label: String,
 }
 
@@ -63,8 +64,10 @@ impl SeatFilter {
             if !matches(&row, row_name) || (label.is_some() && after_row.is_empty()) {
                 continue;
             }
+            let is_standing = layout.standing_areas.iter().any(|area| area.zone == layout_row.zone);
+            let keyword = if is_standing { "entry" } else { "seat" };
             let ends_label = |number: &str| {
-                strip_name(&after_row, "seat", number, to_key).iter().any(|rest| rest.is_empty())
+                strip_name(&after_row, keyword, number, to_key).iter().any(|rest| rest.is_empty())
             };
             seats.extend(layout_row.blocks.iter().flatten().filter(|seat| {
                 venue.seat_labels.get(seat.as_usize()).is_some_and(|seat| {

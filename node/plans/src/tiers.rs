@@ -60,7 +60,7 @@ fn group_by_tier(venue: &Venue, points: &[Point]) -> BTreeMap<Option<String>, Ti
     let layout = &venue.layout.0;
     let zones: Vec<(Option<String>, bool)> = layout.zones.iter().map(|name| read_zone_name(name)).collect();
     let mut tiers: BTreeMap<Option<String>, Tier> = BTreeMap::new();
-    for row in &layout.rows {
+    for row in layout.seated_rows() {
         let (key, is_side) = &zones[usize::from(row.zone.0)];
         let tier = tiers.entry(key.clone()).or_default();
         let first = tier.seats.len();

@@ -16,6 +16,9 @@ const PITCH_SHARE_MIN: f64 = 0.2;
 /// Returns the front and words for it.
 pub(crate) fn guess_front(venue: &Venue) -> (Rectangle, &'static str) {
     let points = place_tiers(venue, None);
+    if points.is_empty() {
+        return (Rectangle::around([Point::default()]), "the top of the plan");
+    }
     let hall = Rectangle::around(points.iter().copied());
     let steps = find_row_steps(venue, &points);
     let agreement = |front: Rectangle| {
@@ -48,7 +51,7 @@ fn find_row_steps(venue: &Venue, points: &[Point]) -> Vec<(Point, Point)> {
     let layout = &venue.layout.0;
     let mut first_seat = 0;
     // A row's seats follow each other, so this is the order of the file.
-    let rows = layout.seats.chunk_by(|place, next| place.row == next.row).map(|seats| {
+    let rows = layout.seats[..points.len()].chunk_by(|place, next| place.row == next.row).map(|seats| {
         let (row, middle) = (seats[0].row.0 as usize, mean_point(&points[first_seat..][..seats.len()]));
         first_seat += seats.len();
         (layout.rows[row].zone, row_ordinal(&venue.row_labels[row]), middle)
@@ -84,7 +87,8 @@ pub(crate) fn row_ordinal(label: &str) -> Option<u32> {
 
 /// The usual distance between neighbours.
 fn seat_gap(venue: &Venue, points: &[Point]) -> f64 {
-    let pairs = venue.layout.0.rows.iter().flat_map(|row| &row.blocks).flat_map(|block| block.windows(2));
+    let pairs =
+        venue.layout.0.seated_rows().iter().flat_map(|row| &row.blocks).flat_map(|block| block.windows(2));
     lower_median(pairs.map(|pair| distance(points[pair[0].as_usize()], points[pair[1].as_usize()])).collect())
 }
 

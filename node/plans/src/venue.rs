@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-use earlybird_engine::{Layout, SeatIndex};
+use earlybird_engine::{InvalidSetup, Layout, SeatIndex, StandingArea};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
 use crate::areas::VenueArea;
 use crate::hints::SeatingHints;
 use crate::plan::Point;
+use crate::wheelchairs::mark_wheelchair_places;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Venue {
@@ -70,6 +71,43 @@ pub struct VenueExtension {
     /// Of the rows that have any, by their first seat.
     #[prost(message, repeated, tag = "2")]
     pub labels: Vec<RowLabels>,
+    /// In the order of their places.
+    #[prost(message, repeated, tag = "20")]
+    pub standing_areas: Vec<StandingShape>,
+    /// Ascending by seat.
+    #[prost(message, repeated, tag = "21")]
+    pub companions: Vec<Companion>,
+}
+
+/// A standing area with its names and its shape.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct StandingShape {
+    #[prost(string, tag = "1")]
+    pub zone: String,
+    #[prost(string, tag = "2")]
+    pub category: String,
+    #[prost(uint32, tag = "3")]
+    pub first_seat: u32,
+    #[prost(uint32, tag = "4")]
+    pub capacity: u32,
+    /// x and y of each corner in turn.
+    #[prost(sint32, repeated, tag = "5")]
+    pub corners_hundredths: Vec<i32>,
+}
+
+/// A companion seat and its wheelchair place.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct Companion {
+    #[prost(uint32, tag = "1")]
+    pub seat: u32,
+    #[prost(uint32, tag = "2")]
+    pub wheelchair_seat: u32,
+}
+
+impl Companion {
+    pub(crate) fn indexes(&self) -> (SeatIndex, SeatIndex) {
+        (SeatIndex(self.seat), SeatIndex(self.wheelchair_seat))
+    }
 }
 
 /// How a ticket names a row and its seats. `%s` stands for the number.
@@ -101,10 +139,42 @@ impl Venue {
         Some(SeatView {
             label: self.seat_labels.get(index)?,
             is_for_wheelchair: place.is_for_wheelchair,
+            is_standing: index >= layout.seated_capacity(),
+            companion_of: layout.companion_of(seat),
             zone: layout.zones.get(usize::from(row.zone.0))?,
             row: self.row_labels.get(place.row.0 as usize)?,
             category: layout.categories.get(usize::from(place.category.0))?,
         })
+    }
+
+    /// The standing areas, in the order of their places.
+    #[must_use]
+    pub fn standing_areas(&self) -> &[StandingShape] {
+        self.extension.as_ref().map_or(&[], |extension| &extension.standing_areas)
+    }
+
+    /// Sets the fields of the layout that are not stored with it. Each seat must have its row, zone and category.
+    ///
+    /// # Errors
+    /// The extension does not fit the layout.
+    pub fn complete_layout(&mut self) -> Result<(), InvalidSetup> {
+        let find_area = |shape: &StandingShape| {
+            let place = self.layout.0.seats.get(shape.first_seat as usize)?;
+            let zone = self.layout.0.rows.get(place.row.0 as usize)?.zone;
+            let (first_seat, capacity) = (SeatIndex(shape.first_seat), shape.capacity);
+            Some(StandingArea { zone, category: place.category, first_seat, capacity })
+        };
+        let areas: Option<Vec<_>> = self.standing_areas().iter().map(find_area).collect();
+        let named = self.hints().wheelchair_categories;
+        let layout = Arc::make_mut(&mut self.layout.0);
+        layout.standing_areas = areas.ok_or_else(|| InvalidSetup("a standing area has no places".into()))?;
+        let companions = self.extension.iter().flat_map(|extension| &extension.companions);
+        layout.companions = companions.map(Companion::indexes).collect();
+        if !layout.standing_areas.is_empty() || !layout.companions.is_empty() {
+            layout.check()?;
+        }
+        mark_wheelchair_places(layout, &self.row_labels, &named);
+        Ok(())
     }
 
     /// The front and the wheelchair categories that were named for the import.
@@ -127,9 +197,9 @@ impl Venue {
         }
     }
 
-    /// The position of each seat.
+    /// The position of each seat. Standing places are left out, so that they do not change the front or the ranking.
     pub(crate) fn points(&self) -> Vec<Point> {
-        self.seat_labels
+        self.seat_labels[..self.layout.0.seated_capacity()]
             .iter()
             .map(|seat| Point::from_hundredths((seat.x_hundredths, seat.y_hundredths)))
             .collect()
@@ -145,13 +215,18 @@ pub struct SeatView<'venue> {
     pub row: &'venue str,
     pub category: &'venue str,
     pub is_for_wheelchair: bool,
+    /// Whether it is a standing place. Then its number is its entry number.
+    pub is_standing: bool,
+    /// The wheelchair place of a companion seat.
+    pub companion_of: Option<SeatIndex>,
 }
 
 impl SeatView<'_> {
-    /// Zone, row and number in one text, such as "Stalls, row A, seat 3". Empty names are left out.
+    /// Zone, row and number in one text, such as "Stalls, row A, seat 3" or "Floor, entry 123". Empty names are left out.
     #[must_use]
     pub fn full_label(&self) -> String {
-        let parts = [("", self.zone), ("row ", self.row), ("seat ", &*self.label.number)];
+        let keyword = if self.is_standing { "entry " } else { "seat " };
+        let parts = [("", self.zone), ("row ", self.row), (keyword, &*self.label.number)];
         let named = parts.into_iter().filter(|(_, name)| !name.is_empty());
         named.map(|(keyword, name)| format!("{keyword}{name}")).collect::<Vec<_>>().join(", ")
     }

@@ -17,6 +17,12 @@ pub(crate) enum Warning {
     RepeatedCategory,
     SimilarNames,
     AreaLeftOut,
+    NoStandingArea,
+    RenamedStandingArea,
+    SeatWithCapacity,
+    UnclearCompanion,
+    LoneCompanion,
+    TooManyCompanions,
 }
 
 impl Warning {
@@ -38,6 +44,18 @@ impl Warning {
                 "zones or categories that differ only in punctuation, accents or width; each is kept"
             }
             Self::AreaLeftOut => "areas that cannot be drawn and are left out",
+            Self::NoStandingArea => "areas with a capacity that are not sold as standing areas",
+            Self::RenamedStandingArea => "standing areas with the name of another zone; each gets a number",
+            Self::SeatWithCapacity => {
+                "lines with a seat and a capacity; each is one seat, so leave row and seat empty for a standing area"
+            }
+            Self::UnclearCompanion => "values of companion that are neither yes nor no; each is ignored",
+            Self::LoneCompanion => {
+                "companion seats without a wheelchair place; each is sold like other seats"
+            }
+            Self::TooManyCompanions => {
+                "too many companion seats to find their wheelchair places; they are sold like other seats"
+            }
         }
     }
 }

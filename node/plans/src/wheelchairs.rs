@@ -61,9 +61,13 @@ pub fn mark_wheelchair_places(layout: &mut Layout, row_labels: &[Box<str>], name
         let zone = usize::from(layout.rows[row].zone.0);
         place.is_for_wheelchair = rows[row] || zones[zone] || categories[usize::from(place.category.0)];
     }
+    // A category such as "Wheelchair companion" names wheelchairs too.
+    for (companion, _) in &layout.companions {
+        layout.seats[companion.as_usize()].is_for_wheelchair = false;
+    }
 }
 
-fn names_wheelchairs(name: &str) -> bool {
+pub(crate) fn names_wheelchairs(name: &str) -> bool {
     let key = comparison_key(name, Matching::Search);
     let joined = key.replace([' ', '-', '_'], "");
     let has_any = |parts: &[&str]| parts.iter().any(|part| joined.contains(part));

@@ -89,7 +89,7 @@ impl HoldParts<'_> {
             amount_minor: amount_minor(&info.layout, terms.settings_of(self.hold), self.seats),
             offer: self.offer,
             together: None,
-            ..Default::default()
+            entry_numbers: entry_numbers(&info.layout, self.seats),
         }
     }
 }
@@ -101,6 +101,14 @@ pub(crate) fn wire_hold(shard: &Shard, now: Timestamp, hold: &HoldView<'_>) -> v
     let HoldView { hold: id, buyer, seats, deadline, is_offer: offer, .. } = *hold;
     let parts = HoldParts { hold: id, seats, deadline, offer, state };
     parts.to_wire(shard.performance(), &shard.terms(), now, buyer.0.to_string())
+}
+
+/// Empty if none of the seats is a standing place.
+fn entry_numbers(layout: &Layout, seats: &[SeatIndex]) -> Vec<u32> {
+    if seats.iter().all(|seat| seat.as_usize() < layout.seated_capacity()) {
+        return Vec::new();
+    }
+    seats.iter().map(|&seat| layout.entry_number(seat).unwrap_or(0)).collect()
 }
 
 /// What all seats cost together as ordinary tickets. A held seat exists, and no sum of prices overflows: see `AMOUNT_MINOR_MAX`.

@@ -48,6 +48,21 @@ impl Cell {
     }
 }
 
+/// Reads the ways in which people tick a cell, or leave it unticked.
+#[must_use]
+pub fn parse_yes_or_no(text: &str) -> Option<bool> {
+    match text.to_lowercase().as_str() {
+        "yes" | "y" | "true" | "1" | "1.0" | "o" | "○" | "✓" | "✔" | "ja" | "wahr" | "예" | "네" | "참" => {
+            Some(true)
+        }
+        "no" | "n" | "false" | "0" | "0.0" | "-" | "nein" | "falsch" | "아니오" | "아니요" | "거짓" => {
+            Some(false)
+        }
+        // "x" means yes in Europe, and no in Korea.
+        _ => None,
+    }
+}
+
 /// Whether a spreadsheet wrote this text in place of a formula's result, such as `#N/A` or `#REF!`.
 fn is_formula_error(text: &str) -> bool {
     let Some(name) = text.strip_prefix('#') else { return false };

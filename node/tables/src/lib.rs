@@ -15,10 +15,11 @@ mod table;
 mod tests;
 mod xlsx_file;
 
-pub use cell::{Cell, TableRow};
+pub use cell::{Cell, TableRow, parse_yes_or_no};
 pub use code_page::TextEncoding;
 pub use error::{RowFault, TableError};
 pub use escape::{escape_controls, is_terminal_control, quote_csv_text};
 pub use header::{Column, Header};
-pub use seat_list::{ListedSeat, SeatList, read_seat_list};
+pub use numbers::parse_count;
+pub use seat_list::{ListedArea, ListedSeat, SeatList, read_seat_list};
 pub use table::{TableOptions, read_table};

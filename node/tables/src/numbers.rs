@@ -1,5 +1,7 @@
 //! Reads decimal numbers with a point or a comma.
 
+use earlybird_text::names::{Matching, comparison_key};
+
 /// The decimal mark that a number proves. `1,250` and `1.250` prove none: the mark may group thousands.
 fn proven_mark(text: &str) -> Option<char> {
     let (whole, fraction) = text.rsplit_once(['.', ','])?;
@@ -33,4 +35,16 @@ pub(crate) fn parse_number(text: &str, common_mark: Option<char>) -> Result<f64,
     number
         .filter(|number| number.is_finite() && is_grouped_well)
         .ok_or_else(|| format!("{text:?} is not a number"))
+}
+
+/// Reads a number of people, such as `1500`, `1,500`, `1.500`, `1500.0` or `1500명`. A count has no fraction, so a mark before three
+/// digits groups thousands.
+#[must_use]
+pub fn parse_count(text: &str) -> Option<u32> {
+    let text = comparison_key(text, Matching::Search);
+    let text = text.trim_end_matches(['명', '석']).trim();
+    let decimal_mark = if text.contains(',') { '.' } else { ',' };
+    let number = parse_number(text, Some(decimal_mark)).ok()?;
+    // A number that is too large is left to the caller's limit.
+    (number >= 0.0 && number.fract() == 0.0).then_some(number as u32)
 }

@@ -49,6 +49,9 @@ pub struct OrderDetails {
 pub struct ChargeDetails {
     /// Name of the seat's category.
     pub category: Box<str>,
+    /// The entry number of a standing place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entry_number: Option<u32>,
     /// Empty where the performance has no ticket types.
     #[serde(default, skip_serializing_if = "str::is_empty")]
     pub ticket_type: Box<str>,

@@ -23,6 +23,7 @@ fn full_details() -> OrderDetails {
     };
     let charge = ChargeDetails {
         category: "로얄 \"R\"".into(),
+        entry_number: None,
         ticket_type: "".into(),
         price_minor: i64::MAX,
         fee_minor: 0,

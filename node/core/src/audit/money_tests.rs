@@ -271,6 +271,7 @@ fn check(rows: &[OrderRow], last_sequence: u64, expected: Option<&str>) {
 fn details() -> OrderDetails {
     let charge = ChargeDetails {
         category: "standard".into(),
+        entry_number: None,
         ticket_type: "".into(),
         price_minor: 100,
         fee_minor: 0,

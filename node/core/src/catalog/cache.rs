@@ -10,7 +10,8 @@ use earlybird_persistence::{
     PerformanceChangesRow, PerformanceId, PerformanceRow, StoreError, UnixMillis, VenueChangesRow, VenueId,
     VenueRow,
 };
-use earlybird_plans::{SeatingHints, Venue, VenueArea};
+use earlybird_plans::{NamedFront, SeatingHints, StandingShape, Venue, VenueArea};
+use prost::Message;
 use quick_cache::Weighter;
 use quick_cache::sync::Cache;
 use tokio::time::Instant;
@@ -67,6 +68,18 @@ pub struct VenueSummary {
     pub areas: Vec<VenueArea>,
     /// As named for the import.
     pub hints: SeatingHints,
+    pub standing_areas: Vec<StandingShape>,
+}
+
+/// The fields of a stored summary that format 8 does not have: those of [`SeatingHints`] under their tags, and the standing areas.
+#[derive(Clone, PartialEq, Message)]
+struct SummaryExtension {
+    #[prost(oneof = "NamedFront", tags = "1, 2")]
+    front: Option<NamedFront>,
+    #[prost(string, repeated, tag = "3")]
+    wheelchair_categories: Vec<String>,
+    #[prost(message, repeated, tag = "20")]
+    standing_areas: Vec<StandingShape>,
 }
 
 impl VenueSummary {
@@ -82,25 +95,41 @@ impl VenueSummary {
             zones: layout.zones.clone(),
             areas: venue.areas.clone(),
             hints: venue.hints(),
+            standing_areas: venue.standing_areas().to_vec(),
         }
     }
 
     fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        let Self { id: _, created_at, display_name, capacity, categories, zones, areas, hints } = self;
+        let Self {
+            id: _,
+            created_at,
+            display_name,
+            capacity,
+            categories,
+            zones,
+            areas,
+            hints,
+            standing_areas,
+        } = self;
         let body = (created_at.0, display_name, capacity, categories, zones, areas);
+        let SeatingHints { front, wheelchair_categories } = hints.clone();
+        let extension =
+            SummaryExtension { front, wheelchair_categories, standing_areas: standing_areas.clone() };
         encode_extended(
             SUMMARY_VERSION,
             &body,
-            Some(hints).filter(|hints| **hints != SeatingHints::default()),
+            Some(&extension).filter(|set| **set != SummaryExtension::default()),
         )
     }
 
     fn decode(id: &VenueId, body: &[u8]) -> Result<Self, BodyError> {
-        let ((created_at_ms, display_name, capacity, categories, zones, areas), hints) =
+        let ((created_at_ms, display_name, capacity, categories, zones, areas), extension) =
             decode_extended(SUMMARY_VERSION, body)?;
-        let hints = *hints.unwrap_or_default();
+        let SummaryExtension { front, wheelchair_categories, standing_areas } =
+            *extension.unwrap_or_default();
+        let hints = SeatingHints { front, wheelchair_categories };
         let (id, created_at) = (id.clone(), UnixMillis(created_at_ms));
-        Ok(Self { id, created_at, display_name, capacity, categories, zones, areas, hints })
+        Ok(Self { id, created_at, display_name, capacity, categories, zones, areas, hints, standing_areas })
     }
 }
 
@@ -152,7 +181,10 @@ impl Weighter<VenueId, Arc<VenueSummary>> for ByBytes {
                 + size_of_val(&*area.corners)
                 + area.text.as_ref().map_or(0, |text| text.text.len())
         });
-        (size_of::<VenueSummary>() + names.chain(areas).sum::<usize>()) as u64
+        let standing = summary.standing_areas.iter().map(|area| {
+            size_of_val(area) + size_of_val(&*area.corners_hundredths) + area.zone.len() + area.category.len()
+        });
+        (size_of::<VenueSummary>() + names.chain(areas).chain(standing).sum::<usize>()) as u64
     }
 }
 

@@ -13,7 +13,7 @@ mod venue;
 pub use body::BodyError;
 pub use cache::{Catalog, ListedPerformance, StoredVenue, VenueSummary};
 pub use changes::PerformanceChanges;
-pub use earlybird_plans::{PLAN_BYTES_MAX, SEATS_MAX, SeatLabel, SeatView, Venue, VenueArea};
+pub use earlybird_plans::{PLAN_BYTES_MAX, SEATS_MAX, SeatLabel, SeatView, StandingShape, Venue, VenueArea};
 pub use info::PerformanceInfo;
 pub use show::{CategorySeats, ListedSale, ShowDate, ShowSpec};
 pub use spec::PerformanceSpec;

@@ -1,9 +1,7 @@
 //! The stored bytes of a venue.
 
-use std::sync::Arc;
-
 use earlybird_engine::SeatIndex;
-use earlybird_plans::{Venue, mark_wheelchair_places};
+use earlybird_plans::Venue;
 
 use super::body::{BodyError, decode_body, decode_extended, encode_body, encode_extended};
 
@@ -50,8 +48,9 @@ impl VenueBytes for Venue {
         if (0..seats as u32).any(|seat| venue.seat(SeatIndex(seat)).is_none()) {
             return Err(BodyError::Contradiction("a seat has no place in the layout"));
         }
-        let named = venue.hints().wheelchair_categories;
-        mark_wheelchair_places(Arc::make_mut(&mut venue.layout.0), &venue.row_labels, &named);
+        venue
+            .complete_layout()
+            .map_err(|_| BodyError::Contradiction("the extension does not fit the layout"))?;
         Ok(venue)
     }
 }
@@ -62,9 +61,11 @@ mod tests {
 
     use super::*;
 
-    const PLAN: &str = r#"{"zones": [{"areas": [{"text": "Stage"}], "rows": [{"row_number": "1", "seat_label": "Seat %s", "seats": [
+    const PLAN: &str = r#"{"zones": [{"areas": [{"text": "Stage"}, {"capacity": 3, "category": "Floor"}],
+        "rows": [{"row_number": "1", "seat_label": "Seat %s", "seats": [
         {"seat_number": "1", "position": {"x": 0, "y": 9}, "category": "Box"},
-        {"seat_number": "2", "position": {"x": 9, "y": 9}, "category": "휠체어석"}]}]}]}"#;
+        {"seat_number": "2", "position": {"x": 9, "y": 9}, "category": "휠체어석"},
+        {"seat_number": "3", "position": {"x": 18, "y": 9}, "category": "동반석"}]}]}]}"#;
 
     #[test]
     fn stored_venue_reads_back_and_garbage_does_not() {

@@ -3,9 +3,11 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says where")]
 
 mod best_seats;
+mod companions;
 mod json_plans;
 mod seat_lists;
 mod seat_search;
+mod standing_areas;
 
 use earlybird_engine::SeatIndex;
 use earlybird_plans::{ImportedPlan, SeatingHints, Venue, import_plan, seat_score};

@@ -158,6 +158,7 @@ fn wire_charge((seat, charge): (u32, &ChargeDetails)) -> v1::SeatCharge {
         price_minor: charge.price_minor,
         fee_minor: charge.fee_minor,
         discount_minor: charge.discount_minor,
+        entry_number: charge.entry_number.unwrap_or(0),
         ..Default::default()
     }
 }

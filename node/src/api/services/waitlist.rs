@@ -41,7 +41,7 @@ impl Waitlist for Services {
         let buyer = validate::buyer(request.buyer_id)?;
         caller.may_act_in(id, &buyer.0)?;
         let shard = self.0.find_shard(id).await?;
-        let seat = SeatIndex(request.seat);
+        let seat = shard.performance().layout.waitlist_of(SeatIndex(request.seat));
         let position = self.0.read_durably(&shard, |state| state.waitlist_position(&buyer, seat)).await?;
         let position = position
             .ok_or_else(|| Problem::from_rejection(Rejection::NotWaiting, &shard.performance().name))?;

@@ -32,6 +32,7 @@ fn charge_details(state: &State, order: &OrderView<'_>) -> Vec<ChargeDetails> {
     let charges = state.charges_of(order).into_iter();
     let charges = order.seats.iter().zip(charges).map(|(seat, charge)| ChargeDetails {
         category: category(seat).unwrap_or_default(),
+        entry_number: layout.entry_number(*seat),
         ticket_type: charge.ticket_type,
         price_minor: charge.price_minor,
         fee_minor: charge.fee_minor,

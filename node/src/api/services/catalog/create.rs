@@ -7,7 +7,7 @@ use earlybird_persistence::{
     Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, RequestId, StoreError,
     VenueId,
 };
-use earlybird_plans::{ImportedPlan, PlanError, SeatingHints, import_plan};
+use earlybird_plans::{ImportedPlan, NewStandingArea, PlanError, SeatingHints, import_venue};
 use earlybird_proto::v1;
 use prost::Message;
 use tonic::Status;
@@ -71,9 +71,11 @@ impl CatalogService {
         let permit = self.imports.clone().acquire_owned().await.map_err(|_| internal_error())?;
         let (plan, id) = (request.seating_plan.clone(), request.venue_id.clone());
         let form = self.node.cluster.journal_form().form_to_write();
+        let standing_areas: Vec<_> = request.standing_areas.iter().map(read_standing_area).collect();
         let work = move || {
             let _permit = permit;
-            let mut imported = import_plan(&plan, &named).map_err(|error| plan_error(&error, &named))?;
+            let mut imported =
+                import_venue(&plan, &named, &standing_areas).map_err(|error| plan_error(&error, &named))?;
             if form < Form::V9 {
                 drop_extension(&mut imported)?;
             }
@@ -85,6 +87,10 @@ impl CatalogService {
             hash.update(id.as_bytes());
             hash.update(&plan);
             hash.update(&named.encode_to_vec());
+            for NewStandingArea { zone, category, capacity, corners } in standing_areas {
+                let area = v1::StandingArea { zone, category, first_seat: 0, capacity, corners };
+                hash.update(&area.encode_length_delimited_to_vec());
+            }
             Ok((imported, bodies, Fingerprint(hash.digest())))
         };
         tokio::task::spawn_blocking(work).await.map_err(|_| internal_error())?
@@ -179,12 +185,24 @@ impl CatalogService {
     }
 }
 
+fn read_standing_area(area: &v1::StandingArea) -> NewStandingArea {
+    let v1::StandingArea { zone, category, first_seat: _, capacity, corners } = area.clone();
+    NewStandingArea { zone, category, capacity, corners }
+}
+
 /// Keeps a venue readable for nodes without format 9. Its seats stay ranked from the front that was named.
 fn drop_extension(imported: &mut ImportedPlan) -> Result<(), Status> {
-    if !imported.venue.hints().wheelchair_categories.is_empty() {
+    if !imported.venue.hints().wheelchair_categories.is_empty() || !imported.venue.standing_areas().is_empty()
+    {
         return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
     }
-    if imported.venue.extension.take().is_some_and(|extension| !extension.labels.is_empty()) {
+    let extension = imported.venue.extension.take().unwrap_or_default();
+    if !extension.companions.is_empty() {
+        imported
+            .warnings
+            .push("companion seats are sold like other seats, because format 9 has not begun".to_owned());
+    }
+    if !extension.labels.is_empty() {
         imported
             .warnings
             .push("row_label and seat_label are not stored, because format 9 has not begun".to_owned());
@@ -195,10 +213,16 @@ fn drop_extension(imported: &mut ImportedPlan) -> Result<(), Status> {
 /// Names the field of the request if that has the fault, and otherwise the field of the plan.
 fn plan_error(error: &PlanError, named: &SeatingHints) -> Status {
     let is_of_request = (error.path == "front" && named.front.is_some())
+        || error.path.starts_with("standing_areas")
         || (error.path.starts_with("wheelchair_categories") && !named.wheelchair_categories.is_empty());
     let field = match error.path.as_str() {
         path if is_of_request => path.to_owned(),
         "" => "seating_plan".to_owned(),
+        path if path.starts_with("line ") => {
+            return Problem::new(Reason::InvalidVenue, "")
+                .with_field("seating_plan", error.to_string())
+                .into();
+        }
         path => format!("seating_plan.{path}"),
     };
     Problem::new(Reason::InvalidVenue, "").with_field(field, error.message.clone()).into()

@@ -43,7 +43,10 @@ impl CatalogService {
             let message = format!("there is a venue named venues/{id} already, or there was one");
             return Err(Problem::new(Reason::VenueExists, message).into());
         }
-        if wanted.front.is_some() || !wanted.wheelchair_categories.is_empty() {
+        if wanted.front.is_some()
+            || !wanted.wheelchair_categories.is_empty()
+            || !wanted.standing_areas.is_empty()
+        {
             self.require_form(Form::V9)?;
         }
         Ok(())

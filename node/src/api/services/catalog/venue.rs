@@ -1,6 +1,6 @@
 //! Writes the messages of venues and seats.
 
-use earlybird_core::catalog::{Venue, VenueArea, VenueSummary};
+use earlybird_core::catalog::{StandingShape, Venue, VenueArea, VenueSummary};
 use earlybird_core::runtime::time::from_store;
 use earlybird_engine::SeatIndex;
 use earlybird_persistence::VenueChangesRow;
@@ -20,6 +20,7 @@ pub(super) fn wire_venue(venue: &VenueSummary) -> v1::Venue {
         zones: venue.zones.iter().map(ToString::to_string).collect(),
         create_time: Some(wire_time(from_store(venue.created_at))),
         areas: venue.areas.iter().map(wire_area).collect(),
+        standing_areas: venue.standing_areas.iter().map(wire_standing_area).collect(),
         time_zone: String::new(),
         etag: "0".to_owned(),
         ..v1::Venue::default()
@@ -51,6 +52,12 @@ fn wire_area(area: &VenueArea) -> v1::VenueArea {
     }
 }
 
+fn wire_standing_area(area: &StandingShape) -> v1::StandingArea {
+    let StandingShape { zone, category, first_seat, capacity, corners_hundredths } = area.clone();
+    let corners = corners_hundredths.into_iter().map(in_units).collect();
+    v1::StandingArea { zone, category, first_seat, capacity, corners }
+}
+
 fn in_units(hundredths: i32) -> f64 {
     f64::from(hundredths) / 100.0
 }
@@ -71,6 +78,7 @@ pub(super) fn wire_seat(seat: SeatIndex, venue: &Venue) -> Option<v1::Seat> {
         category: view.category.to_owned(),
         x: in_units(view.label.x_hundredths),
         y: in_units(view.label.y_hundredths),
-        ..Default::default()
+        standing: view.is_standing,
+        companion_of: view.companion_of.map(|place| place.0),
     })
 }

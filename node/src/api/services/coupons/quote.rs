@@ -75,6 +75,7 @@ fn wire_charge(info: &PerformanceInfo, seat: SeatIndex, charge: SeatCharge) -> v
         price_minor: charge.price_minor,
         fee_minor: charge.fee_minor,
         discount_minor: charge.discount_minor,
+        entry_number: info.layout.entry_number(seat).unwrap_or(0),
         ..Default::default()
     }
 }

@@ -157,6 +157,7 @@ fn charges_of(order: &OrderRow) -> Vec<ChargeDetails> {
     let discount_minor = order.details.discount_minor;
     let all = ChargeDetails {
         category: "".into(),
+        entry_number: None,
         ticket_type: "".into(),
         price_minor: order.amount_minor.saturating_add(discount_minor),
         fee_minor: 0,
@@ -176,6 +177,7 @@ mod tests {
     fn charge(category: &str, price_minor: i64, discount_minor: i64) -> ChargeDetails {
         ChargeDetails {
             category: category.into(),
+            entry_number: None,
             ticket_type: "".into(),
             price_minor,
             fee_minor: 10,
