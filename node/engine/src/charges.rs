@@ -1,5 +1,7 @@
 //! What each seat of an order is sold for.
 
+use std::cmp::Reverse;
+
 use earlybird_text::names::find_name;
 use smallvec::SmallVec;
 
@@ -20,7 +22,8 @@ fn spread(amount_minor: i64, weights: impl Iterator<Item = i64> + Clone) -> impl
     })
 }
 
-/// Takes what a coupon is worth off the seats of its categories. Booking fees stay as they are.
+/// Takes what a coupon is worth off the most expensive seats of its categories, and their booking fees if it waives them. Among seats
+/// of one price, those with a fee come first, and then the earlier ones.
 ///
 /// # Errors
 /// [`Rejection::InvalidDiscount`] if that is more than the seats cost, or less than nothing.
@@ -34,7 +37,14 @@ pub fn apply_coupon(
         let place = layout.seats.get(seat.as_usize());
         place.is_some_and(|place| coupon.categories.contains(&place.category))
     };
-    let is_for: SmallVec<[bool; 8]> = seats.iter().map(is_for).collect();
+    let mut is_for: SmallVec<[bool; 8]> = seats.iter().map(is_for).collect();
+    if coupon.seats_max > 0 {
+        let mut ranked: Vec<_> = charges.iter().zip(&mut is_for).filter(|(_, is_for)| **is_for).collect();
+        ranked.sort_by_key(|(charge, _)| Reverse((charge.price_minor, charge.fee_minor)));
+        for (_, is_for) in ranked.into_iter().skip(coupon.seats_max as usize) {
+            *is_for = false;
+        }
+    }
     let discounted = charges.iter().zip(&is_for).filter(|(_, is_for)| **is_for);
     let price_minor: i64 = discounted.map(|(charge, _)| charge.price_minor).sum();
     let discount_minor = coupon.applied.discount_minor;
@@ -42,6 +52,11 @@ pub fn apply_coupon(
         return Err(Rejection::InvalidDiscount { discount_minor, price_minor });
     }
     discount_seats(charges, discount_minor, &is_for);
+    if coupon.waives_booking_fee {
+        for (charge, _) in charges.iter_mut().zip(is_for).filter(|(_, is_for)| *is_for) {
+            charge.fee_minor = 0;
+        }
+    }
     Ok(())
 }
 
@@ -86,7 +101,7 @@ impl State {
             let Some(price_minor) = settings.seat_price(seat, place.category, &ticket_type) else {
                 return Err(Rejection::TicketTypeUnknown { seat, ticket_type });
             };
-            let fee_minor = settings.booking_fee_minor;
+            let fee_minor = settings.booking_fee_of(&ticket_type);
             Ok(SeatCharge { ticket_type, price_minor, fee_minor, discount_minor: 0 })
         };
         let charges = seats.iter().map(price).collect::<Result<Box<[SeatCharge]>, _>>()?;
@@ -95,6 +110,12 @@ impl State {
         };
         charges.iter().try_fold(0, add).ok_or(Rejection::AmountOverflow)?;
         Ok(charges)
+    }
+
+    /// Whether the box office has made this hold, and so may sell it as every ticket type.
+    #[must_use]
+    pub fn is_box_office_hold(&self, hold: HoldId) -> bool {
+        self.holds.find(hold).is_some_and(|hold| hold.is_box_office())
     }
 
     /// What each seat of an order was sold for, in their order. An order of form 2 does not say it: its discount is spread over all

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 
-use crate::{Allotment, HoldOrigin};
+use crate::{Allotment, HoldOrigin, TicketRules};
 
 /// Fields of a journal entry and of its events.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -67,4 +67,7 @@ pub struct TermsExtension {
     /// How often a buyer may exchange seats of one order.
     #[prost(uint32, tag = "7")]
     pub exchanges_max: u32,
+    /// The rules of ticket types, by name. A type with the default rules is left out.
+    #[prost(btree_map = "string, message", tag = "15")]
+    pub ticket_rules: BTreeMap<String, TicketRules>,
 }

@@ -40,6 +40,7 @@ mod state;
 mod terms;
 #[cfg(test)]
 mod testing;
+mod ticket_rules;
 mod tickets;
 mod time;
 mod trailer;
@@ -69,7 +70,8 @@ pub use stamp::RequestStamp;
 pub use state::{Counts, RefundState, SalePause, SeatStatus, State};
 pub use terms::v4::{SettingsV4, TermsV4};
 pub use terms::{Terms, TermsInForce};
-pub use tickets::{Chooser, SeatPrice, Ticket, TicketType};
+pub use ticket_rules::TicketRules;
+pub use tickets::{Chooser, SeatPrice, Ticket, TicketChoice, TicketType};
 pub use time::*;
 pub use trailer::{ExtensionError, decode_extension};
 pub use views::*;

@@ -134,6 +134,13 @@ pub enum Rejection {
         /// What was chosen.
         ticket_type: Box<str>,
     },
+    /// The ticket type is only for the box office, or for other grades.
+    #[error("the buyer may not choose {ticket_type:?} for seat {seat}")]
+    TicketTypeRestricted {
+        seat: SeatIndex,
+        /// Its name, as the terms spell it.
+        ticket_type: Box<str>,
+    },
     /// The sum of the prices does not fit.
     #[error("the amount overflows")]
     AmountOverflow,
@@ -265,6 +272,7 @@ impl Rejection {
             | Self::NotHolder
             | Self::AmountMismatch { .. }
             | Self::TicketTypeUnknown { .. }
+            | Self::TicketTypeRestricted { .. }
             | Self::AmountOverflow
             | Self::InvalidDiscount { .. }
             | Self::VirtualAccountNotAllowed

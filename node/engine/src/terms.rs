@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{HoldId, OrderId, RefundPolicy, Settings, Timestamp};
+use crate::{HoldId, OrderId, RefundPolicy, Settings, TicketType, Timestamp};
 
 /// The terms of a performance after they were changed. Until then those of its creation hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,8 +63,11 @@ impl TermsInForce {
         let known =
             self.past.last().map_or((HoldId(0), OrderId(0)), |past| (past.last_hold, past.last_order));
         let old = std::mem::replace(&mut self.settings, Arc::new(settings));
+        let has_same_rules =
+            |known: &TicketType| old.ticket_rules(&known.name) == self.settings.ticket_rules(&known.name);
         let is_same = old.price_minor_by_category == self.settings.price_minor_by_category
             && old.ticket_types == self.settings.ticket_types
+            && old.ticket_types.iter().all(has_same_rules)
             && old.seat_prices == self.settings.seat_prices
             && old.booking_fee_minor == self.settings.booking_fee_minor
             && old.refunds == self.settings.refunds;

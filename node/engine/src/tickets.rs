@@ -30,6 +30,22 @@ pub struct Ticket {
     pub ticket_type: Box<str>,
 }
 
+/// The ticket types that a buyer has chosen for the seats of a hold.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TicketChoice {
+    /// A seat that is not named gets an ordinary ticket.
+    pub tickets: Box<[Ticket]>,
+    /// The buyer's grade, which a restricted type asks for.
+    pub grade: Option<Grade>,
+}
+
+/// The choice of a buyer without a grade.
+impl FromIterator<Ticket> for Box<TicketChoice> {
+    fn from_iter<I: IntoIterator<Item = Ticket>>(tickets: I) -> Self {
+        Self::new(TicketChoice { tickets: tickets.into_iter().collect(), grade: None })
+    }
+}
+
 /// The party that chooses the ticket types of a payment. A type can be restricted to some parties.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chooser<'g> {

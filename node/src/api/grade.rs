@@ -49,6 +49,13 @@ fn grade_matters(action: &Action, shard: &Shard) -> bool {
         Action::Hold { .. } | Action::HoldBestAvailable { .. } | Action::JoinWaitlist { .. } => {
             shard.asks_for_grade()
         }
+        Action::BeginPayment { hold, tickets, .. } | Action::BeginOutsidePayment { hold, tickets, .. } => {
+            !tickets.tickets.is_empty() && {
+                let terms = shard.terms();
+                let settings = terms.settings_of(*hold);
+                tickets.tickets.iter().any(|ticket| settings.ticket_asks_for_grade(&ticket.ticket_type))
+            }
+        }
         _ => true,
     }
 }
@@ -59,7 +66,6 @@ impl Api {
     ///
     /// # Errors
     /// `INVALID_FIELD`, `ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`, `LIMIT_REACHED`, `OVERLOADED` or `STORE_UNAVAILABLE`.
-    #[allow(dead_code, reason = "the methods that call it are not implemented yet")]
     pub(super) async fn resolve_grade(
         &self,
         caller: &Caller,
@@ -79,7 +85,11 @@ impl Api {
     /// Sets the grade of a mutation that needs one, if it is in memory.
     pub(super) fn fill_grade(&self, checked: &mut CheckedRequest, shard: &Shard) -> GradeLookup {
         if checked.access_code().is_some() {
-            return GradeLookup::Needed;
+            // A code that was revoked after the hold must not stop a payment that needs no grade.
+            let is_payment =
+                matches!(checked.action, Action::BeginPayment { .. } | Action::BeginOutsidePayment { .. });
+            let is_needed = !is_payment || grade_matters(&checked.action, shard);
+            return if is_needed { GradeLookup::Needed } else { GradeLookup::NotNeeded };
         }
         let Some(buyer) = checked.buyer_without_grade() else { return GradeLookup::NotNeeded };
         if !grade_matters(&checked.action, shard) {

@@ -139,6 +139,12 @@ impl CheckedRequest {
             Action::Hold { buyer, grade: None, .. }
             | Action::HoldBestAvailable { buyer, grade: None, .. }
             | Action::JoinWaitlist { buyer, grade: None, .. } => Some(buyer),
+            Action::BeginPayment { buyer, tickets, .. }
+            | Action::BeginOutsidePayment { buyer, tickets, .. }
+                if tickets.grade.is_none() =>
+            {
+                Some(buyer)
+            }
             _ => None,
         }
     }
@@ -151,6 +157,10 @@ impl CheckedRequest {
         | Action::JoinWaitlist { grade, .. } = &mut self.action
         {
             *grade = known;
+        } else if let Action::BeginPayment { tickets, .. } | Action::BeginOutsidePayment { tickets, .. } =
+            &mut self.action
+        {
+            tickets.grade = known;
         }
     }
 

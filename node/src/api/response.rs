@@ -5,7 +5,7 @@ use earlybird_core::changes::seat_numbers;
 use earlybird_core::sale::shard::{FreeSeats, SeatMapSnapshot, Shard};
 use earlybird_engine::{
     Answer, Audience, BuyerId, HoldId, HoldView, Layout, SalePause, SalePhase, SeatIndex, Settings,
-    TermsInForce, TicketType, Timestamp,
+    TermsInForce, TicketRules, TicketType, Timestamp,
 };
 use earlybird_proto::v1;
 use earlybird_proto::v1::sale_phase::Kind;
@@ -156,18 +156,23 @@ fn wire_free_seats(layout: &Layout, counts: &FreeSeats) -> v1::FreeSeats {
 }
 
 /// The ticket types of a price list. `categories` are the names that its prices belong to.
-pub(crate) fn wire_ticket_types(
-    ticket_types: &[TicketType],
-    categories: &[impl AsRef<str>],
-) -> Vec<v1::TicketType> {
+pub(crate) fn wire_ticket_types(settings: &Settings, categories: &[impl AsRef<str>]) -> Vec<v1::TicketType> {
     let wire = |ticket_type: &TicketType| {
         let prices = categories.iter().zip(&ticket_type.price_minor_by_category);
         let prices = prices.filter_map(|(category, amount_minor)| {
             Some(v1::Price { category: category.as_ref().to_owned(), amount_minor: (*amount_minor)? })
         });
-        v1::TicketType { name: ticket_type.name.to_string(), prices: prices.collect(), ..Default::default() }
+        let TicketRules { box_office_only, grades, waives_booking_fee } =
+            settings.ticket_rules(&ticket_type.name).cloned().unwrap_or_default();
+        v1::TicketType {
+            name: ticket_type.name.to_string(),
+            prices: prices.collect(),
+            box_office_only,
+            grades,
+            waives_booking_fee,
+        }
     };
-    ticket_types.iter().map(wire).collect()
+    settings.ticket_types.iter().map(wire).collect()
 }
 
 pub(crate) fn wire_pause(pause: &SalePause) -> v1::SalePause {

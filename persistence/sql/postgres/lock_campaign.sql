@@ -1,6 +1,6 @@
 -- Held until the batch is committed: batches of a campaign follow one another, so none sells stock that another sold.
 SELECT campaign_id, request_id, fingerprint, display_name, terms, stock, issued, per_member_max, opens_at_ms, ends_at_ms,
-    returns_on_refund, is_birthday, created_at_ms, updated_at_ms
+    returns_on_refund, is_birthday, created_at_ms, updated_at_ms, promo_key
 FROM coupon_campaign
 WHERE campaign_id = $1
 FOR UPDATE

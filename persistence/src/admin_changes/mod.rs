@@ -103,7 +103,7 @@ pub trait AdminChangeStore: Debug + Send + Sync {
     ) -> Result<ChangeOutcome, StoreError>;
 
     /// Changes the name, terms, limits and times of a campaign that had last changed at `read_at`. Its stock must be enough for the coupons
-    /// that were issued.
+    /// that were issued, and no other campaign may have its promo key. Otherwise the outcome is [`ChangeOutcome::Outdated`].
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]: repeat it with the same request.

@@ -172,10 +172,15 @@ macro_rules! admin_change_queries {
                 .bind(campaign.ends_at.map(|at| saturating(at.0)))
                 .bind(saturating(row.updated_at.0))
                 .bind(saturating(read_at.0))
+                .bind(campaign.promo_key.as_deref())
                 .execute(&mut *transaction)
-                .await
-                .map_err(store_error)?;
-            end_change(transaction, changed.rows_affected()).await
+                .await;
+            let rows_changed = match changed {
+                // Another campaign has the promo key.
+                Err(sqlx::Error::Database(refusal)) if refusal.is_unique_violation() => 0,
+                changed => changed.map_err(store_error)?.rows_affected(),
+            };
+            end_change(transaction, rows_changed).await
         }
 
         pub(crate) async fn revoke_coupon(

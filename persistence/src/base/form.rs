@@ -76,7 +76,8 @@ macro_rules! additions {
             "outbox_order",
             "venue_hints",
             "commit_shift",
-            "order_references"
+            "order_references",
+            "promo_codes"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

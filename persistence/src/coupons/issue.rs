@@ -13,6 +13,8 @@ pub(crate) struct Before {
     pub(crate) by_request: HashMap<RequestId, CouponRow>,
     /// By member and occasion.
     pub(crate) by_occasion: HashMap<(BuyerId, Box<str>), CouponRow>,
+    /// An unused coupon of each member whose wish reuses one.
+    pub(crate) unused: HashMap<BuyerId, CouponRow>,
     /// How many each member has had of the campaign.
     pub(crate) counts: HashMap<BuyerId, u64>,
 }
@@ -33,9 +35,11 @@ pub(crate) fn decide(campaign: &CampaignRow, before: &Before, batch: &IssueBatch
     let mut counts: HashMap<&BuyerId, u64> = HashMap::new();
     let mut by_request: HashMap<RequestId, usize> = HashMap::new();
     let mut by_occasion: HashMap<(&BuyerId, &str), usize> = HashMap::new();
+    let mut by_member: HashMap<&BuyerId, usize> = HashMap::new();
     let mut verdicts = Vec::with_capacity(batch.wishes.len());
     for (place, wish) in batch.wishes.iter().enumerate() {
-        if let Some(verdict) = repeated(before, batch, wish, &by_request, &by_occasion) {
+        let verdict = repeated(before, batch, wish, &by_request, &by_occasion);
+        if let Some(verdict) = verdict.or_else(|| find_unused(before, wish, &by_member)) {
             verdicts.push(verdict);
             continue;
         }
@@ -48,6 +52,7 @@ pub(crate) fn decide(campaign: &CampaignRow, before: &Before, batch: &IssueBatch
         }
         *count += 1;
         stock_left = stock_left.map(|left| left - 1);
+        by_member.insert(&wish.member, place);
         by_occasion.insert((&wish.member, &wish.occasion), place);
         if let Some((request, _)) = wish.request {
             by_request.insert(request, place);
@@ -89,6 +94,17 @@ fn repeated(
         return Some(Verdict::Done(IssueOutcome::Repeated(Box::new(row.clone()))));
     }
     by_occasion.get(&(&wish.member, &*wish.occasion)).map(|&place| Verdict::As(place))
+}
+
+/// The answer to a wish that reuses a coupon, if the member has an unused one or gets one earlier in the batch.
+fn find_unused(before: &Before, wish: &IssueWish, by_member: &HashMap<&BuyerId, usize>) -> Option<Verdict> {
+    if !wish.reuses_unused {
+        return None;
+    }
+    match before.unused.get(&wish.member) {
+        Some(row) => Some(Verdict::Done(IssueOutcome::Repeated(Box::new(row.clone())))),
+        None => by_member.get(&wish.member).map(|&place| Verdict::As(place)),
+    }
 }
 
 /// Why a wish of a member who has had `count` is not granted, if so.
@@ -140,6 +156,7 @@ mod tests {
             ends_at: Some(UnixMillis(20)),
             returns_on_refund: false,
             is_birthday: false,
+            promo_key: None,
             created_at: UnixMillis(0),
         };
         CampaignRow { campaign, issued: 0, updated_at: UnixMillis(0) }
@@ -148,7 +165,15 @@ mod tests {
     fn wish(member: &str, occasion: &str, request: u8) -> IssueWish {
         let request = (request > 0).then_some((RequestId([request; 16]), Fingerprint(7)));
         let (member, occasion, expires_at) = (member.into(), occasion.into(), UnixMillis(99));
-        IssueWish { member, occasion, request, expires_at, is_allowed: true, by: "caller".into() }
+        IssueWish {
+            member,
+            occasion,
+            request,
+            expires_at,
+            is_allowed: true,
+            reuses_unused: false,
+            by: "caller".into(),
+        }
     }
 
     fn decided(campaign: &CampaignRow, now: u64, wishes: Vec<IssueWish>) -> Vec<Verdict> {

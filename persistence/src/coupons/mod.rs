@@ -41,6 +41,8 @@ pub struct NewCampaign {
     pub returns_on_refund: bool,
     /// Whether members are issued one on their birthday.
     pub is_birthday: bool,
+    /// Finds the campaign by its promo code. It is unique among campaigns, and opaque to the store.
+    pub promo_key: Option<Box<str>>,
     /// When it was created.
     pub created_at: UnixMillis,
 }
@@ -117,6 +119,8 @@ pub struct IssueWish {
     /// Whether the campaign lets the member have it. A repetition of a wish that was granted is answered as before (I8), even
     /// if it would not be granted now.
     pub is_allowed: bool,
+    /// Whether an unused coupon that the member has of this campaign answers the wish, in place of a new one.
+    pub reuses_unused: bool,
     /// See [`PersonChange::by`](crate::PersonChange::by).
     pub by: Box<str>,
 }
@@ -139,7 +143,7 @@ pub struct IssueBatch {
 pub enum IssueOutcome {
     /// Here it is.
     Issued(Box<CouponRow>),
-    /// It was issued before: for the same occasion, or to the same request.
+    /// It was issued before: for the same occasion, or to the same request. Or the wish [reuses](IssueWish::reuses_unused) it.
     Repeated(Box<CouponRow>),
     /// The request id belongs to another request.
     RequestIdReused,
@@ -162,7 +166,7 @@ pub enum IssueOutcome {
 
 #[async_trait]
 pub trait CouponStore: Debug + Send + Sync {
-    /// Creates a campaign, once per request id (I8).
+    /// Creates a campaign, once per request id (I8). [`CreateOutcome::AlreadyExists`] means that its name or its promo key is taken.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]: repeat it with the same request id. [`StoreError::Invalid`].
@@ -174,6 +178,12 @@ pub trait CouponStore: Debug + Send + Sync {
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn campaign(&self, id: &CampaignId) -> Result<Option<CampaignRow>, StoreError>;
+
+    /// The campaign with that [`NewCampaign::promo_key`].
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn campaign_by_promo_key(&self, key: &str) -> Result<Option<CampaignRow>, StoreError>;
 
     /// Up to `limit` campaigns by id, those after the given one (exclusive).
     ///

@@ -20,6 +20,7 @@ macro_rules! campaign_queries {
                 .bind(new.returns_on_refund)
                 .bind(new.is_birthday)
                 .bind(saturating(new.created_at.0))
+                .bind(new.promo_key.as_deref())
                 .execute(&mut *connection)
                 .await
                 .map_err(store_error)?;
@@ -41,6 +42,14 @@ macro_rules! campaign_queries {
             id: &CampaignId,
         ) -> Result<Option<CampaignRow>, StoreError> {
             let query = sqlx::query_as(include_str!("../../sql/shared/campaign.sql")).bind(id.as_str());
+            query.fetch_optional(connection).await.map_err(store_error)?.map(rows::campaign).transpose()
+        }
+
+        pub(crate) async fn campaign_by_promo_key(
+            connection: &mut $connection,
+            key: &str,
+        ) -> Result<Option<CampaignRow>, StoreError> {
+            let query = sqlx::query_as(include_str!("../../sql/shared/campaign_by_promo_key.sql")).bind(key);
             query.fetch_optional(connection).await.map_err(store_error)?.map(rows::campaign).transpose()
         }
 
@@ -147,6 +156,19 @@ macro_rules! issue_queries {
             for columns in query.fetch_all(&mut *connection).await.map_err(store_error)? {
                 let (occasion, row) = rows::coupon_of_occasion(columns)?;
                 before.by_occasion.insert((row.member.clone(), occasion), row);
+            }
+            let reusing = batch.wishes.iter().filter(|wish| wish.reuses_unused);
+            let members: BTreeSet<&str> = reusing.map(|wish| wish.member.as_str()).collect();
+            if !members.is_empty() {
+                let sql = include_str!(concat!("../../sql/", $dialect, "/unused_coupons_of_members.sql"));
+                let query = sqlx::query_as(sql)
+                    .bind(batch.campaign.as_str())
+                    .bind(serde_json::Value::from_iter(members).to_string())
+                    .bind(saturating(batch.now.0));
+                for columns in query.fetch_all(&mut *connection).await.map_err(store_error)? {
+                    let row = rows::coupon(columns)?;
+                    before.unused.insert(row.member.clone(), row);
+                }
             }
             if campaign.campaign.per_member_max.is_some() {
                 // Each member once, or it would be counted as often as it is named.

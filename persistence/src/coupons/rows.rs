@@ -28,6 +28,7 @@ pub(crate) type CampaignColumns = (
     bool,
     i64,
     i64,
+    Option<String>,
 );
 pub(crate) type CouponColumns = (
     i64,
@@ -67,7 +68,7 @@ pub(crate) type OccasionColumns = (
 pub(crate) fn campaign(columns: CampaignColumns) -> Result<CampaignRow, StoreError> {
     let (id, request, fingerprint, display_name, terms, stock, issued, per_member_max, opens_at, ..) =
         columns;
-    let (.., ends_at, returns_on_refund, is_birthday, created_at, updated_at) = columns;
+    let (.., ends_at, returns_on_refund, is_birthday, created_at, updated_at, promo_key) = columns;
     let millis = |number| unsigned(number, &id).map(UnixMillis);
     let per_member_max = per_member_max.map(|max| {
         u32::try_from(max).map_err(|_| corrupt(&id, format_args!("grants {max} coupons to a member")))
@@ -83,6 +84,7 @@ pub(crate) fn campaign(columns: CampaignColumns) -> Result<CampaignRow, StoreErr
         ends_at: ends_at.map(millis).transpose()?,
         returns_on_refund,
         is_birthday,
+        promo_key: promo_key.map(Into::into),
         created_at: millis(created_at)?,
         id: id.as_str().into(),
     };

@@ -22,6 +22,10 @@ for_both_stores!(
             on!(self.readers, |connection| queries::campaign(connection, id))
         }
 
+        async fn campaign_by_promo_key(&self, key: &str) -> Result<Option<CampaignRow>, StoreError> {
+            on!(self.readers, |connection| queries::campaign_by_promo_key(connection, key))
+        }
+
         async fn list_campaigns(
             &self,
             after: Option<&CampaignId>,

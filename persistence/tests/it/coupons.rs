@@ -5,8 +5,8 @@ use std::slice;
 
 use bytes::Bytes;
 use earlybird_persistence::{
-    CampaignId, CampaignRow, CouponId, CouponRow, CouponState, CreateOutcome, Fingerprint, HoldId, HoldToken,
-    IssueBatch, IssueOutcome, IssueWish, NewCampaign, UnixMillis,
+    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponId, CouponRow, CouponState, CreateOutcome,
+    Fingerprint, HoldId, HoldToken, IssueBatch, IssueOutcome, IssueWish, NewCampaign, UnixMillis,
 };
 
 use crate::support::{Fixture, request_id};
@@ -27,6 +27,7 @@ pub(crate) fn campaign(id: &str, request: u8) -> NewCampaign {
         ends_at: None,
         returns_on_refund: false,
         is_birthday: false,
+        promo_key: None,
         created_at: NOW,
     }
 }
@@ -38,6 +39,7 @@ fn wish(member: &str, request: u8) -> IssueWish {
         request: Some((request_id(request), Fingerprint(7))),
         expires_at: LATER,
         is_allowed: true,
+        reuses_unused: false,
         by: "bff:web".into(),
     }
 }
@@ -251,4 +253,52 @@ pub(crate) async fn a_date_ends_a_coupon_but_not_one_being_paid_with(fixture: &F
     assert_eq!(store.give_back_stale_coupons(NOW, 10).await.unwrap(), 0);
     assert_eq!(store.give_back_stale_coupons(again, 10).await.unwrap(), 1);
     assert_eq!(store.expire_coupons(LATER, 10, "admin:kim").await.unwrap(), 1);
+}
+
+pub(crate) async fn promo_key_belongs_to_one_campaign(fixture: &Fixture) {
+    let store = &fixture.store;
+    let with_key =
+        |id, request, key: &str| NewCampaign { promo_key: Some(key.into()), ..campaign(id, request) };
+    let owner = async |key| store.campaign_by_promo_key(key).await.unwrap().map(|row| row.campaign);
+    let (spring, autumn) = (with_key("spring", 1, "/SPRING"), with_key("autumn", 2, "/AUTUMN"));
+    for new in [&spring, &autumn] {
+        assert_eq!(store.create_campaign(new).await.unwrap(), CreateOutcome::Created);
+    }
+    let taken = store.create_campaign(&with_key("winter", 3, "/SPRING")).await.unwrap();
+    assert_eq!(taken, CreateOutcome::AlreadyExists);
+    assert_eq!((owner("/SPRING").await, owner("/WINTER").await), (Some(spring), None));
+
+    let request = ChangeRequest { id: request_id(4), fingerprint: Fingerprint(4), at: NOW };
+    for (key, expected) in [("/SPRING", ChangeOutcome::Outdated), ("/FALL", ChangeOutcome::Made)] {
+        let row = CampaignRow { campaign: with_key("autumn", 2, key), issued: 0, updated_at: LATER };
+        assert_eq!(store.update_campaign(&request, &row, NOW).await.unwrap(), expected);
+    }
+    assert_eq!((owner("/AUTUMN").await, owner("/FALL").await), (None, Some(with_key("autumn", 2, "/FALL"))));
+}
+
+pub(crate) async fn unused_coupon_is_returned_again(fixture: &Fixture) {
+    let store = &fixture.store;
+    store.create_campaign(&NewCampaign { per_member_max: Some(3), ..campaign("summer", 1) }).await.unwrap();
+    let issue = async |now: UnixMillis, wishes: &[(&str, u8)]| {
+        let expires_at = UnixMillis(now.0 + 1_000);
+        let reusing = |&(member, request): &(&str, u8)| IssueWish {
+            reuses_unused: true,
+            expires_at,
+            ..wish(member, request)
+        };
+        let batch = IssueBatch { now, ..batch("summer", wishes.iter().map(reusing).collect()) };
+        let id = |outcome| match outcome {
+            IssueOutcome::Issued(row) | IssueOutcome::Repeated(row) => row.id,
+            other => panic!("{other:?}"),
+        };
+        store.issue_coupons(&batch).await.unwrap().into_iter().map(id).collect::<Vec<_>>()
+    };
+    let first = issue(NOW, &[("ann", 2), ("ben", 3), ("ann", 4)]).await;
+    assert!(first[0] == first[2] && first[0] != first[1], "{first:?}");
+    assert_eq!(issue(NOW, &[("ann", 5), ("ben", 6)]).await, first[..2]);
+    // Neither a reserved coupon nor an expired one is returned.
+    store.reserve_coupon(first[0], &"ann".into(), &token(1), NOW).await.unwrap().unwrap();
+    assert_ne!(issue(NOW, &[("ann", 7)]).await, [first[0]]);
+    assert_ne!(issue(LATER, &[("ben", 8)]).await, [first[1]]);
+    assert_eq!(store.campaign(&"summer".into()).await.unwrap().unwrap().issued, 4);
 }

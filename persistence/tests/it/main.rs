@@ -139,6 +139,8 @@ conformance! {
     coupons::{
         a_campaign_is_created_once,
         a_campaign_ends_when_it_is_told_to,
+        promo_key_belongs_to_one_campaign,
+        unused_coupon_is_returned_again,
         a_coupon_is_issued_once_per_request,
         numbers_of_coupons_can_be_left_out,
         an_occasion_has_one_coupon,

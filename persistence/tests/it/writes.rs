@@ -197,6 +197,7 @@ impl<'a> Write<'a> {
             request: None,
             expires_at: LATER,
             is_allowed: true,
+            reuses_unused: false,
             by: "admin:test".into(),
         };
         IssueBatch { campaign: self.id.as_str().into(), wishes: vec![wish], now: NOW, due_at: NOW }

@@ -62,11 +62,14 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
         45..53 => {
             let seats = hold.map_or(&[][..], |hold| hold.seats);
             let tickets = tickets(random, state, seats);
-            let charges = state.price_tickets(id, seats, &tickets).expect("they are sold so");
+            let mut charges = state.price_tickets(id, seats, &tickets.tickets).expect("they are sold so");
             let price_minor = charges.iter().map(|charge| charge.price_minor).sum();
             let coupon = random.random_bool(0.3).then(|| coupon(random, state, price_minor));
-            let discount_minor = coupon.as_ref().map_or(0, |coupon| coupon.applied.discount_minor);
-            let amount_minor = charges.iter().map(SeatCharge::paid_minor).sum::<i64>() - discount_minor;
+            if let Some(coupon) = &coupon {
+                // The engine refuses a discount that is too large for the same reason.
+                drop(earlybird_engine::apply_coupon(state.layout(), seats, &mut charges, coupon));
+            }
+            let amount_minor = charges.iter().map(SeatCharge::paid_minor).sum();
             let (buyer, hold, payment_key) = (holder, id, "key".into());
             let (coupon, reference) =
                 (coupon.map(Box::new), id.0.is_multiple_of(2).then(|| format!("A-{id}").into()));
@@ -137,7 +140,7 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
 }
 
 /// Tickets for some of the seats, of the types that there are.
-fn tickets(random: &mut StdRng, state: &State, seats: &[SeatIndex]) -> Box<[Ticket]> {
+fn tickets(random: &mut StdRng, state: &State, seats: &[SeatIndex]) -> Box<earlybird_engine::TicketChoice> {
     let types = &state.settings().ticket_types;
     let chosen = seats.iter().filter_map(|&seat| {
         let ticket_type = types.choose(random).filter(|_| random.random_bool(0.3))?;
@@ -158,7 +161,8 @@ fn any_order(random: &mut StdRng, state: &State, wanted: OrderStateName) -> Orde
 fn coupon(random: &mut StdRng, state: &State, price_minor: i64) -> ReservedCoupon {
     let fresh = format!("coupon-{}", state.orders().count() + 1);
     let applied = CouponUse { coupon: fresh.into(), discount_minor: random.random_range(0..=price_minor) };
-    ReservedCoupon { applied, categories: [CategoryIndex(0)].into() }
+    let waives_booking_fee = applied.discount_minor % 3 == 0;
+    ReservedCoupon { applied, categories: [CategoryIndex(0)].into(), seats_max: 0, waives_booking_fee }
 }
 
 fn free_seats(random: &mut StdRng, state: &State) -> Seats {

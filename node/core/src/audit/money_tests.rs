@@ -121,6 +121,36 @@ fn tickets_are_charged_as_the_price_list_has_them() {
     }
 }
 
+#[test]
+fn fee_is_waived_only_by_a_ticket_type_or_a_coupon() {
+    let child = TicketType { name: "child".into(), price_minor_by_category: vec![Some(100)] };
+    let mut settings = Settings { ticket_types: vec![child], booking_fee_minor: 7, ..(*settings()).clone() };
+    let rules = earlybird_engine::TicketRules { waives_booking_fee: true, ..Default::default() };
+    settings.add_ticket_rules("child", rules);
+    let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings };
+    let bought = |ticket_type: &str, fee_minor: i64, has_coupon: bool| {
+        let mut event = begun(1, 1, 100 + fee_minor);
+        if let Event::PaymentBegun { charges, .. } = &mut event {
+            *charges = [SeatCharge {
+                ticket_type: ticket_type.into(),
+                price_minor: 100,
+                fee_minor,
+                discount_minor: 0,
+            }]
+            .into();
+        }
+        let mut script = Script::new();
+        script.entry([Event::TermsChanged { terms: Box::new(terms.clone()) }]).hold("ann", &[1]);
+        script.entry([if has_coupon { begun_with("c", 0, event) } else { event }]);
+        script
+    };
+    bought("child", 0, false).assert_clean();
+    bought("", 0, true).assert_clean();
+    for (ticket_type, fee_minor, has_coupon) in [("", 0, false), ("", 3, true), ("child", 7, false)] {
+        bought(ticket_type, fee_minor, has_coupon).assert_violates(Rule::Money, 2, "are charged");
+    }
+}
+
 /// Three seats would share unevenly; two at 150 do not, and the fee is a tenth.
 #[test]
 fn a_refund_is_what_was_paid_for_its_seats_less_the_fee_of_the_policy() {

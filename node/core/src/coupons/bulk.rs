@@ -113,6 +113,7 @@ impl Issuer {
             request: None,
             expires_at: terms.expires_at_late(due_at, now),
             is_allowed: true,
+            reuses_unused: false,
             by: job.job.id.as_cause(),
         });
         let batch = IssueBatch { campaign, wishes: wishes.collect(), now, due_at };

@@ -49,14 +49,23 @@ pub enum IssueError {
     Unavailable,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ClaimKind {
+    /// The member has named the campaign, which is not enough for a campaign with a promo code.
+    Named,
+    /// The member has typed the campaign's promo code.
+    Typed,
+    /// An administrator may issue coupons of every campaign to every member.
+    Granted,
+}
+
 struct QueuedClaim {
     campaign: CampaignId,
     member: BuyerId,
     request: (RequestId, Fingerprint),
     /// Who asks for it, as readers of changes are told.
     by: Box<str>,
-    /// Whether an administrator issues it, who may do so for every campaign and member.
-    is_by_administrator: bool,
+    kind: ClaimKind,
     reply: oneshot::Sender<Result<CouponRow, IssueError>>,
 }
 
@@ -87,7 +96,22 @@ impl Coupons {
         request: (RequestId, Fingerprint),
         by: &str,
     ) -> Result<CouponRow, IssueError> {
-        self.queue_claim(campaign, member, request, by, false).await
+        self.queue_claim(campaign, member, request, by, ClaimKind::Named).await
+    }
+
+    /// Like [`Coupons::claim_coupon`], for a campaign that [`Coupons::find_promo_code`] has found. A member who has an unused
+    /// coupon of it gets that one again.
+    ///
+    /// # Errors
+    /// See [`IssueError`].
+    pub async fn claim_promo_coupon(
+        &self,
+        campaign: CampaignId,
+        member: BuyerId,
+        request: (RequestId, Fingerprint),
+        by: &str,
+    ) -> Result<CouponRow, IssueError> {
+        self.queue_claim(campaign, member, request, by, ClaimKind::Typed).await
     }
 
     /// Issues a coupon for an administrator, who may issue coupons of every campaign to every member.
@@ -101,7 +125,7 @@ impl Coupons {
         request: (RequestId, Fingerprint),
         by: &str,
     ) -> Result<CouponRow, IssueError> {
-        self.queue_claim(campaign, member, request, by, true).await
+        self.queue_claim(campaign, member, request, by, ClaimKind::Granted).await
     }
 
     async fn queue_claim(
@@ -110,10 +134,10 @@ impl Coupons {
         member: BuyerId,
         request: (RequestId, Fingerprint),
         by: &str,
-        is_by_administrator: bool,
+        kind: ClaimKind,
     ) -> Result<CouponRow, IssueError> {
         let (reply, answer) = oneshot::channel();
-        let claim = QueuedClaim { campaign, member, request, by: by.into(), is_by_administrator, reply };
+        let claim = QueuedClaim { campaign, member, request, by: by.into(), kind, reply };
         self.claims.sender.try_send(claim).map_err(|_| IssueError::Overloaded)?;
         answer.await.unwrap_or(Err(IssueError::Unavailable))
     }
@@ -166,6 +190,7 @@ impl Coupons {
         }
         let grades = self.grades_of_claimants(&terms, claims).await?;
         let now = to_store(self.clock.now());
+        let lacks_code = |claim: &QueuedClaim| claim.kind == ClaimKind::Named && terms.promo_code.is_some();
         let wishes = claims.iter().map(|claim| IssueWish {
             member: claim.member.clone(),
             // A member has one coupon for each occasion, so every claim needs an occasion of its own.
@@ -173,13 +198,21 @@ impl Coupons {
             request: Some(claim.request),
             by: claim.by.clone(),
             expires_at: terms.expires_at(now),
-            is_allowed: claim.is_by_administrator
-                || terms.claimable_by.includes(grades.get(&claim.member).map(|grade| &**grade)),
+            is_allowed: claim.kind == ClaimKind::Granted
+                || (!lacks_code(claim)
+                    && terms.claimable_by.includes(grades.get(&claim.member).map(|grade| &**grade))),
+            reuses_unused: claim.kind == ClaimKind::Typed,
         });
         let batch = IssueBatch { campaign, wishes: wishes.collect(), now, due_at: now };
         let outcomes = self.store.issue_coupons(&batch).await?;
         metrics::histogram!("earlybird_coupon_claims_entries").record(claims.len() as f64);
-        Ok(outcomes.into_iter().map(|outcome| read_outcome(outcome, &terms, is_birthday)).collect())
+        let read = |(outcome, claim)| match outcome {
+            IssueOutcome::NotAllowed if lacks_code(claim) => Err(IssueError::NotClaimable(
+                "coupons of this campaign can be claimed only with its promo_code".to_owned(),
+            )),
+            outcome => read_outcome(outcome, &terms, is_birthday),
+        };
+        Ok(outcomes.into_iter().zip(claims).map(read).collect())
     }
 
     /// The grades of the members who claim, where the campaign asks for them. They are read from the store, not from the

@@ -85,6 +85,7 @@ impl House {
             ends_at: None,
             returns_on_refund: false,
             is_birthday: false,
+            promo_key: None,
             created_at: UnixMillis(0),
         };
         change(&mut campaign);
@@ -133,6 +134,9 @@ fn terms() -> Terms {
         categories: Vec::new(),
         performances: Vec::new(),
         claimable_by: ClaimableBy::Everyone,
+        promo_code: None,
+        discounted_seats_max: 0,
+        waives_booking_fee: false,
     }
 }
 
@@ -281,7 +285,7 @@ async fn a_coupon_is_one_payments_at_a_time(house: Option<House>) {
         performance: "carmen",
         currency: "KRW",
         categories: &[],
-        lines: vec![PriceLine { index: CategoryIndex(0), category: "A", amount_minor: 12_000 }],
+        lines: vec![PriceLine { index: CategoryIndex(0), amount_minor: 12_000, fee_minor: 0 }],
     };
     let now = house.clock.now();
     let reserve = async |buyer: &str, hold: u64, now: Timestamp| {
@@ -469,6 +473,7 @@ async fn dates_end_coupons_but_not_payments(house: Option<House>) {
         request: None,
         expires_at: UnixMillis(issued_at.0 + 60_000),
         is_allowed: true,
+        reuses_unused: false,
         by: "bff:web".into(),
     };
     let batch = IssueBatch {

@@ -17,6 +17,7 @@ mod expiry;
 mod hold_locks;
 mod old_campaigns;
 mod price;
+mod promo_codes;
 mod terms;
 
 use std::sync::Arc;
@@ -122,9 +123,10 @@ impl Coupons {
             _ => {}
         }
         let discount_minor = terms.discount_minor(price)?;
-        let categories = terms.discounted_lines(price).map(|line| line.index).collect();
+        let categories = terms.eligible_lines(price).map(|line| line.index).collect();
         let applied = CouponUse { coupon: coupon.to_string().into(), discount_minor };
-        Ok(ReservedCoupon { applied, categories })
+        let (seats_max, waives_booking_fee) = (terms.discounted_seats_max, terms.waives_booking_fee);
+        Ok(ReservedCoupon { applied, categories, seats_max, waives_booking_fee })
     }
 
     /// Locks a hold against other requests that reserve or give back its coupon, or name the account of a refund. Keep the lock

@@ -20,7 +20,7 @@ async fn coupons_of_an_organiser_are_for_its_own_performances(house: Option<Hous
         let claimed =
             people.coupons.claim_coupon(campaign.into(), performance.into(), request(), "caller").await;
         let coupon = claimed.expect("a coupon").id;
-        let line = PriceLine { index: CategoryIndex(0), category: "A", amount_minor: 12_000 };
+        let line = PriceLine { index: CategoryIndex(0), amount_minor: 12_000, fee_minor: 0 };
         let price = Price { performance, currency: "KRW", categories: &[], lines: vec![line] };
         let token = HoldToken { performance: performance.into(), hold: HoldId(1) };
         people.coupons.quote_discount(coupon, &performance.into(), &token, &price, now).await

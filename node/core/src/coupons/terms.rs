@@ -1,5 +1,7 @@
 //! The terms of a campaign, and the discount that a coupon of it gives on a price.
 
+use std::cmp::Reverse;
+
 use earlybird_engine::CategoryIndex;
 use earlybird_persistence::UnixMillis;
 use earlybird_proto::names::{is_organiser, organiser_of, organiser_prefix};
@@ -31,6 +33,15 @@ pub struct Terms {
     /// Campaigns that were stored before this field existed can be claimed by nobody.
     #[serde(default)]
     pub claimable_by: ClaimableBy,
+    /// The text that a claim must name, as the administrator has spelled it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub promo_code: Option<Box<str>>,
+    /// The most seats of an order that a coupon discounts, the most expensive first; 0 for no limit.
+    #[serde(default)]
+    pub discounted_seats_max: u32,
+    /// Whether the discounted seats have no booking fee.
+    #[serde(default)]
+    pub waives_booking_fee: bool,
 }
 
 /// Who may claim coupons of a campaign. Administrators may issue them to anybody.
@@ -55,6 +66,8 @@ pub enum Discount {
         /// In minor units; 1 or more.
         amount_minor: i64,
     },
+    /// The coupon only waives the booking fee.
+    Nothing,
 }
 
 impl ClaimableBy {
@@ -79,12 +92,13 @@ pub enum Validity {
     Days(u32),
 }
 
-/// The price of all seats of one category.
+/// The price of one seat.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PriceLine<'a> {
+pub struct PriceLine {
     pub index: CategoryIndex,
-    pub category: &'a str,
+    /// Without the booking fee.
     pub amount_minor: i64,
+    pub fee_minor: i64,
 }
 
 /// The price of some seats without a coupon.
@@ -95,7 +109,7 @@ pub struct Price<'a> {
     pub currency: &'a str,
     /// All categories of the venue.
     pub categories: &'a [Box<str>],
-    pub lines: Vec<PriceLine<'a>>,
+    pub lines: Vec<PriceLine>,
 }
 
 impl Terms {
@@ -125,57 +139,77 @@ impl Terms {
             && self.performances.iter().all(|id| organiser_of(id) == Some(organiser))
     }
 
-    /// The lines of a price that a coupon takes something off.
-    pub(super) fn discounted_lines<'p, 'a>(
-        &self,
-        price: &'p Price<'a>,
-    ) -> impl Iterator<Item = &'p PriceLine<'a>> {
+    /// Whether the terms have a field that releases before format 9 ignore. Such a release would misprice the coupons, or issue
+    /// them without the code.
+    #[must_use]
+    pub fn needs_format_9(&self) -> bool {
+        self.promo_code.is_some() || self.discounted_seats_max > 0 || self.waives_booking_fee
+    }
+
+    /// Whether coupons are valid for the performance with this id.
+    pub(super) fn is_for_performance(&self, id: &str) -> bool {
+        let mut prefixes = self.performances.iter().filter(|own| is_organiser_prefix(own));
+        is_named(&self.performances, id) || prefixes.any(|own| id.starts_with(&**own))
+    }
+
+    /// The lines of a price that are of the coupon's categories.
+    pub(super) fn eligible_lines<'p>(&self, price: &'p Price<'_>) -> impl Iterator<Item = &'p PriceLine> {
         let named = self.categories.iter().filter_map(|name| find_name(price.categories, name));
         let named: Vec<usize> = named.collect();
         let is_for_all = self.categories.is_empty();
         price.lines.iter().filter(move |line| is_for_all || named.contains(&usize::from(line.index.0)))
     }
 
-    /// The discount that a coupon gives on a price, in minor units: more than zero, and at most the price of the seats that
-    /// the coupon is valid for.
+    /// The discount that a coupon gives on a price, in minor units: at most the price of the seats that it discounts, and zero only
+    /// if it waives a booking fee.
     ///
     /// # Errors
     /// [`CouponError::NotApplicable`], [`CouponError::MinimumSpend`], [`CouponError::AmountOverflow`].
     pub fn discount_minor(&self, price: &Price<'_>) -> Result<i64, CouponError> {
-        let mut prefixes = self.performances.iter().filter(|own| is_organiser_prefix(own));
-        if !is_named(&self.performances, price.performance)
-            && !prefixes.any(|own| price.performance.starts_with(&**own))
-        {
+        if !self.is_for_performance(price.performance) {
             return Err(CouponError::NotApplicable("the coupon is not for this performance"));
         }
         if self.currency.as_deref().is_some_and(|currency| currency != price.currency) {
             return Err(CouponError::NotApplicable("the coupon is for another currency"));
         }
-        let mut amounts = self.discounted_lines(price).map(|line| line.amount_minor);
+        let mut lines: Vec<&PriceLine> = self.eligible_lines(price).collect();
+        let mut amounts = lines.iter().map(|line| line.amount_minor);
         let spent_minor = amounts.try_fold(0_i64, i64::checked_add).ok_or(CouponError::AmountOverflow)?;
-        if spent_minor <= 0 {
+        if lines.is_empty() {
             return Err(CouponError::NotApplicable(
                 "none of the seats is of a category that the coupon is for",
             ));
         }
-        if spent_minor < self.spend_min_minor {
+        // Free seats are too cheap for a discount, which the last check says.
+        if spent_minor < self.spend_min_minor && (spent_minor > 0 || self.waives_booking_fee) {
             return Err(CouponError::MinimumSpend {
                 minimum_minor: self.spend_min_minor,
                 currency: price.currency.into(),
             });
         }
+        // The minimum spend counts all eligible seats. The discount counts those that the engine's `apply_coupon` chooses.
+        if self.discounted_seats_max > 0 {
+            lines.sort_by_key(|line| Reverse((line.amount_minor, line.fee_minor)));
+            lines.truncate(self.discounted_seats_max as usize);
+        }
+        let discounted_minor: i64 = lines.iter().map(|line| line.amount_minor).sum();
         let off_minor = match self.discount {
+            Discount::Nothing => 0,
             Discount::Fixed { amount_minor } => amount_minor,
             // In 128 bits the product cannot overflow. Rounded down, so that the discount is never above the campaign's
             // share.
             Discount::Percent { basis_points } => {
-                let share = i128::from(spent_minor) * i128::from(basis_points) / BASIS_POINTS;
+                let share = i128::from(discounted_minor) * i128::from(basis_points) / BASIS_POINTS;
                 i64::try_from(share).unwrap_or(i64::MAX)
             }
         };
-        let off_minor = off_minor.min(self.discount_max_minor.unwrap_or(i64::MAX)).min(spent_minor);
-        if off_minor <= 0 {
-            return Err(CouponError::NotApplicable("the price is too low for the coupon to give a discount"));
+        let off_minor = off_minor.min(self.discount_max_minor.unwrap_or(i64::MAX)).min(discounted_minor);
+        let waives_fee = self.waives_booking_fee && lines.iter().any(|line| line.fee_minor > 0);
+        if off_minor <= 0 && !waives_fee {
+            return Err(CouponError::NotApplicable(match self.discount {
+                Discount::Nothing => "the coupon only waives booking fees, and its seats have none",
+                _ => "the price is too low for the coupon to give a discount",
+            }));
         }
         Ok(off_minor)
     }
@@ -213,6 +247,9 @@ mod tests {
             categories: Vec::new(),
             performances: Vec::new(),
             claimable_by: ClaimableBy::Nobody,
+            promo_code: None,
+            discounted_seats_max: 0,
+            waives_booking_fee: false,
         }
     }
 
@@ -222,9 +259,9 @@ mod tests {
 
     #[track_caller]
     fn check(terms: &Terms, amounts: &[(&str, i64)], expected: Result<i64, CouponError>) {
-        let line = |(index, &(category, amount_minor))| PriceLine {
+        let line = |(index, &(_, amount_minor))| PriceLine {
             index: CategoryIndex(index),
-            category,
+            fee_minor: 0,
             amount_minor,
         };
         let lines = (0..).zip(amounts).map(line).collect();
@@ -263,6 +300,24 @@ mod tests {
     }
 
     #[test]
+    fn limit_of_seats_takes_the_most_expensive_and_minimum_spend_counts_all() {
+        let seats = [("A", 1_000), ("B", 5_000), ("C", 3_000)];
+        let two = Terms { discounted_seats_max: 2, spend_min_minor: 9_000, ..percent(1_000) };
+        check(&two, &seats, Ok(800));
+        check(&Terms { discount: Discount::Fixed { amount_minor: 8_500 }, ..two }, &seats, Ok(8_000));
+    }
+
+    #[test]
+    fn fee_waiver_alone_needs_a_fee() {
+        let waiver = Terms { waives_booking_fee: true, ..terms(Discount::Nothing) };
+        for (amount_minor, fee_minor, expected) in [(1_000, 7, Some(0)), (0, 7, Some(0)), (1_000, 0, None)] {
+            let lines = vec![PriceLine { index: CategoryIndex(0), amount_minor, fee_minor }];
+            let price = Price { performance: "carmen", currency: "KRW", categories: &[], lines };
+            assert_eq!(waiver.discount_minor(&price).ok(), expected, "{price:?}");
+        }
+    }
+
+    #[test]
     fn category_matches_in_any_spelling_unless_the_venue_has_that_spelling() {
         let of_vip = Terms { categories: vec!["vip".into()], ..percent(1_000) };
         check(&of_vip, &[("VIP ", 1_000), ("A", 500)], Ok(100));
@@ -289,7 +344,7 @@ mod tests {
         // All of an organiser, and no other whose name begins so.
         for (organiser, expected) in [("blue--", Ok(100)), ("blue-", Err(())), ("blu--", Err(()))] {
             let terms = Terms { performances: vec![organiser.into()], ..percent(1_000) };
-            let lines = vec![PriceLine { index: CategoryIndex(0), category: "A", amount_minor: 1_000 }];
+            let lines = vec![PriceLine { index: CategoryIndex(0), amount_minor: 1_000, fee_minor: 0 }];
             let price = Price { performance: "blue--carmen", currency: "KRW", categories: &[], lines };
             assert_eq!(terms.discount_minor(&price).map_err(drop), expected, "{organiser}");
         }

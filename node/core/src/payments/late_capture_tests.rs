@@ -26,6 +26,9 @@ async fn issue_coupon(node: &Node) -> CouponId {
         categories: Vec::new(),
         performances: Vec::new(),
         claimable_by: ClaimableBy::Nobody,
+        promo_code: None,
+        discounted_seats_max: 0,
+        waives_booking_fee: false,
     };
     let campaign = NewCampaign {
         id: "spring".into(),
@@ -39,6 +42,7 @@ async fn issue_coupon(node: &Node) -> CouponId {
         ends_at: None,
         returns_on_refund: false,
         is_birthday: false,
+        promo_key: None,
         created_at: UnixMillis(0),
     };
     node.coupons.create_campaign(&campaign).await.expect("it is stored");

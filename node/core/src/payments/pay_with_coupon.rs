@@ -44,7 +44,7 @@ impl Payments {
         // 1. Lock the hold, and reserve the coupon for it. The time-out covers both, since the store may not answer.
         let reserving = async {
             let hold_lock = self.coupons.lock_hold(&token).await;
-            let bought = (hold, &**tickets);
+            let bought = (hold, &*tickets.tickets);
             let reserved = self.reserve_coupon(shard, request, bought, &buyer, coupon, &token).await?;
             Ok::<_, CouponError>((reserved, hold_lock))
         };
@@ -58,6 +58,8 @@ impl Payments {
         *reserved_coupon = Some(Box::new(reserved.unwrap_or_else(|| ReservedCoupon {
             applied: CouponUse { coupon: coupon.to_string().into(), discount_minor: 0 },
             categories: Box::default(),
+            seats_max: 0,
+            waives_booking_fee: false,
         })));
         let reply = shard.submit_and_wait(command, Some(expires_at)).await;
         // 3. Give the coupon back if the payment did not begin. Only then is the hold unlocked.

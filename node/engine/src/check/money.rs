@@ -22,7 +22,13 @@ fn check_charge(state: &State, id: OrderId, order: &Order, findings: &mut Findin
         Ticket { seat, ticket_type }
     };
     let tickets: Vec<Ticket> = order.seats.iter().zip(&order.charges).map(ticket).collect();
-    let priced = state.price_tickets(order.hold, &order.seats, &tickets).ok();
+    let mut priced = state.price_tickets(order.hold, &order.seats, &tickets).ok();
+    // A coupon can waive the booking fee of a seat, but only as a whole.
+    for (priced, charge) in priced.iter_mut().flatten().zip(&order.charges) {
+        if order.coupon.is_some() && charge.fee_minor == 0 {
+            priced.fee_minor = 0;
+        }
+    }
     let is_right = |(charge, priced): (&SeatCharge, &SeatCharge)| {
         (charge.price_minor, charge.fee_minor) == (priced.price_minor, priced.fee_minor)
             && (0..=charge.price_minor).contains(&charge.discount_minor)

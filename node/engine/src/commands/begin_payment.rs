@@ -36,7 +36,7 @@ pub(super) fn decide(
     id: HoldId,
     payment: &Payment<'_>,
 ) -> Result<Events, Rejection> {
-    if payment.reference.is_some() {
+    if payment.reference.is_some() || payment.coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
         state.require_form(Form::V9)?;
     }
     let hold = usable_hold(state, now, buyer, id)?;
@@ -75,9 +75,8 @@ pub(super) fn answer_again(state: &State, action: &Action) -> Option<Answer> {
 
 /// What the payment is for each seat, and in all. Prices and discounts are the server's; a client's amount is only compared.
 fn charge(state: &State, hold: &Hold, payment: &Payment<'_>) -> Result<(Box<[SeatCharge]>, i64), Rejection> {
-    // No ticket type is restricted yet.
-    let _ = payment.chooser;
     let mut charges = state.price_tickets(hold.id, &hold.seats, payment.tickets)?;
+    state.terms_in_force.settings_of(hold.id).check_choice(payment.chooser, &hold.seats, &charges)?;
     if let Some(coupon) = payment.coupon {
         apply_coupon(&state.layout, &hold.seats, &mut charges, coupon)?;
     }
@@ -325,6 +324,39 @@ mod tests {
             discount_minor,
         };
         assert_eq!(order.charges, [charge("", 100, 20), charge("child", 50, 10)]);
+    }
+
+    /// Seat 2 costs 300, and the others 100. Each has a fee of 7.
+    #[test]
+    fn coupon_discounts_the_most_expensive_seats_and_waives_their_fees() {
+        let seat_prices = vec![(SeatIndex(2), crate::SeatPrice::Amount(300))];
+        let settings = Settings { seat_prices, booking_fee_minor: 7, ..settings(Limits::default()) };
+        let mut stage = Stage::with(layout(&[&[10]]), settings);
+        let hold = stage.hold("ann", &[1, 2, 3]);
+        let pay = |amount_minor, discount_minor| {
+            let mut action = pay_with_coupon(hold, amount_minor, discount_minor);
+            if let Action::BeginPayment { coupon: Some(coupon), .. } = &mut action {
+                (coupon.seats_max, coupon.waives_booking_fee) = (2, true);
+            }
+            action
+        };
+        let too_much = Rejection::InvalidDiscount { discount_minor: 401, price_minor: 400 };
+        assert_eq!(stage.act(pay(106, 401)), Err(too_much));
+        stage.must(pay(467, 40));
+        let order = stage.state.order(OrderId(1)).expect("it was made");
+        let parts = order.charges.iter().map(|charge| (charge.discount_minor, charge.fee_minor));
+        assert_eq!(parts.collect::<Vec<_>>(), [(10, 0), (30, 0), (0, 7)]);
+    }
+
+    #[test]
+    fn fee_waiver_is_refused_before_format_9() {
+        let mut stage = Stage::new(Limits::default());
+        stage.state.write_in_form(Form::V8);
+        let mut action = pay_with_coupon(stage.hold("ann", &[1]), 100, 0);
+        if let Action::BeginPayment { coupon: Some(coupon), .. } = &mut action {
+            coupon.waives_booking_fee = true;
+        }
+        assert_eq!(stage.act(action), Err(Rejection::OlderNodes));
     }
 
     /// I13: each declined payment leaves an order behind.

@@ -49,7 +49,7 @@ use crate::{
     Millis, OrderId, Receipt, RefundId,
 };
 use crate::{
-    Rejection, RequestStamp, SeatIndex, Seats, Sequence, State, Terms, Ticket, Timestamp, ZoneIndex,
+    Rejection, RequestStamp, SeatIndex, Seats, Sequence, State, Terms, TicketChoice, Timestamp, ZoneIndex,
 };
 
 /// Finds out what `command` would change at `now`, and changes nothing.
@@ -173,7 +173,7 @@ fn decide_events(
         Action::RenewOffer { hold } => renew_offer::decide(state, now, *hold),
         Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference } => {
             let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
-            let chooser = crate::Chooser::Buyer(None);
+            let (chooser, tickets) = (crate::Chooser::Buyer(tickets.grade.as_ref()), &*tickets.tickets);
             let payment =
                 begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon, reference };
             begin_payment::decide(state, now, buyer, *hold, &payment)
@@ -189,7 +189,7 @@ fn decide_events(
             settle_within,
         } => {
             let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
-            let chooser = crate::Chooser::Buyer(None);
+            let (chooser, tickets) = (crate::Chooser::Buyer(tickets.grade.as_ref()), &*tickets.tickets);
             let payment =
                 begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon, reference };
             begin_outside_payment::decide(state, now, buyer, *hold, &payment, *settle_within)
@@ -309,8 +309,8 @@ pub enum Action {
         /// Who asks.
         buyer: BuyerId,
         hold: HoldId,
-        /// The ticket types that were chosen for its seats; a seat that is not named gets an ordinary ticket.
-        tickets: Box<[Ticket]>,
+        /// The ticket types that were chosen for its seats.
+        tickets: Box<TicketChoice>,
         /// What the caller believes that it costs after the discount, in minor units: only compared.
         amount_minor: i64,
         /// The provider's key for the payment.
@@ -325,7 +325,7 @@ pub enum Action {
         /// Who asks.
         buyer: BuyerId,
         hold: HoldId,
-        tickets: Box<[Ticket]>,
+        tickets: Box<TicketChoice>,
         amount_minor: i64,
         /// The caller's own name for the payment.
         payment_key: Box<str>,
@@ -524,6 +524,10 @@ pub struct ReservedCoupon {
     pub applied: CouponUse,
     /// The categories that it is for: it takes nothing off the price of other seats.
     pub categories: Box<[CategoryIndex]>,
+    /// The most seats that it discounts, the most expensive first; 0 for no limit.
+    pub seats_max: u32,
+    /// Whether the discounted seats have no booking fee. Needs format 9.
+    pub waives_booking_fee: bool,
 }
 
 /// Who asks for a refund: it decides what is kept.

@@ -108,6 +108,9 @@ pub(crate) fn settings(random: &mut StdRng, layout: &Layout) -> Settings {
 /// Without what journals of an older form do not have.
 pub(crate) fn settings_in_form(random: &mut StdRng, layout: &Layout, form: Form) -> Settings {
     let mut settings = settings(random, layout);
+    if form >= Form::V9 {
+        add_ticket_rules(random, &mut settings);
+    }
     if form < Form::V5 {
         settings.seat_prices.clear();
     }
@@ -117,6 +120,17 @@ pub(crate) fn settings_in_form(random: &mut StdRng, layout: &Layout, form: Form)
     let refunds = RefundPolicy { schedule: None, ..settings.refunds };
     let returns = ReturnPolicy::default();
     Settings { ticket_types: Vec::new(), booking_fee_minor: 0, refunds, returns, ..settings }
+}
+
+fn add_ticket_rules(random: &mut StdRng, settings: &mut Settings) {
+    for known in settings.ticket_types.clone() {
+        let rules = TicketRules {
+            box_office_only: random.random_bool(0.15),
+            grades: random.random_bool(0.3).then(|| "vip".to_owned()).into_iter().collect(),
+            waives_booking_fee: random.random_bool(0.3),
+        };
+        settings.add_ticket_rules(&known.name, rules);
+    }
 }
 
 /// Some of the kinds of tickets that there are, each for some of the categories.
@@ -223,7 +237,10 @@ fn terms(random: &mut StdRng, model: &Model) -> Terms {
     let has_end = old.phases.iter().all(|phase| phase.closes_at.0 < u64::MAX);
     let phases =
         if random.random_bool(if has_end { 0.3 } else { 0.1 }) { other.phases } else { old.phases.clone() };
-    let settings = Settings { phases, limits, returns: old.returns, ..other };
+    let mut settings = Settings { phases, limits, returns: old.returns, ..other };
+    if model.form >= Form::V9 {
+        add_ticket_rules(random, &mut settings);
+    }
     let revision = model.revision + u64::from(random.random_bool(0.95));
     let start_time = random.random_bool(0.3).then(|| Timestamp(OPENS + random.random_range(1_000..15_000)));
     Terms { revision, display_name: "Carmen".into(), start_time, settings }
@@ -283,11 +300,12 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
             let held = model.holds.iter().find(|other| other.id == hold);
             let wrong = i64::from(random.random_bool(0.05));
             let tickets = tickets(random, held);
-            let price_minor = held.map_or(0, |hold| {
-                let fees_minor = hold.terms.booking_fee_minor * hold.seats.len() as i64;
-                model.price(&hold.terms, &hold.seats, &tickets) + fees_minor
-            });
             let coupon = random.random_bool(0.4).then(|| coupon(random, model, held, &tickets));
+            let price_minor = held.map_or(0, |hold| {
+                let fees = model.booking_fees(&hold.terms, &hold.seats, &tickets, coupon.as_ref());
+                model.price(&hold.terms, &hold.seats, &tickets) + fees.iter().sum::<i64>()
+            });
+            let tickets = Box::new(TicketChoice { tickets, grade });
             let discount_minor = coupon.as_ref().map_or(0, |coupon| coupon.applied.discount_minor);
             let amount_minor = price_minor.saturating_sub(discount_minor) + wrong;
             let (payment_key, coupon) = ("key".into(), coupon.map(Box::new));
@@ -431,8 +449,14 @@ fn tickets(random: &mut StdRng, hold: Option<&Hold>) -> Box<[Ticket]> {
 fn coupon(random: &mut StdRng, model: &Model, hold: Option<&Hold>, tickets: &[Ticket]) -> ReservedCoupon {
     let all = (0..model.layout.categories.len() as u16).map(CategoryIndex);
     let categories: Box<[CategoryIndex]> = all.filter(|_| random.random_bool(0.7)).collect();
-    let price_minor =
-        hold.map_or(0, |hold| model.price(&hold.terms, &model.seats_of(&hold.seats, &categories), tickets));
+    // Now and then a waiver comes before format 9, which refuses it.
+    let waives_booking_fee = random.random_bool(if model.form >= Form::V9 { 0.4 } else { 0.02 });
+    let applied = CouponUse { coupon: Box::default(), discount_minor: 0 };
+    let terms =
+        ReservedCoupon { applied, categories, seats_max: random.random_range(0..3), waives_booking_fee };
+    let price_minor = hold.map_or(0, |hold| {
+        model.price(&hold.terms, &model.discounted_seats(&hold.terms, &hold.seats, tickets, &terms), tickets)
+    });
     let discount_minor = match random.random_range(0..20) {
         0 => -1,
         1 => price_minor + 1,
@@ -440,7 +464,7 @@ fn coupon(random: &mut StdRng, model: &Model, hold: Option<&Hold>, tickets: &[Ti
         _ => random.random_range(0..=price_minor),
     };
     let applied = CouponUse { coupon: format!("coupon-{discount_minor}").into(), discount_minor };
-    ReservedCoupon { applied, categories }
+    ReservedCoupon { applied, ..terms }
 }
 
 /// Mostly seats that are wanted; sometimes any, twice the same, or one that is not there.

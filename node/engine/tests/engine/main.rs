@@ -11,6 +11,7 @@ mod model_act;
 mod model_best;
 mod model_money;
 mod model_over_time;
+mod model_pricing;
 mod model_refunds;
 mod model_returns;
 mod observe;

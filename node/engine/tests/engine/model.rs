@@ -43,6 +43,8 @@ pub(crate) struct Order {
     pub(crate) amount_minor: i64,
     /// What was paid for each seat; nothing where the entry is of form 2.
     pub(crate) paid: Vec<(SeatIndex, i64)>,
+    /// The booking fee of each of `seats`.
+    pub(crate) booking_fees: Vec<i64>,
     /// Those of its hold.
     pub(crate) terms: Arc<Settings>,
     /// What was promised when its payment began.

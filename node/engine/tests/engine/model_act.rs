@@ -36,9 +36,13 @@ impl Model {
             Action::ExpireHold { hold } => self.expire(now, *hold),
             Action::RenewOffer { .. } if self.is_sale_over(now) => Err(Rejection::NotDue),
             Action::RenewOffer { hold } => self.renew(now, *hold),
-            Action::BeginPayment { buyer, hold, tickets, amount_minor, coupon, .. } => {
-                self.begin_payment(now, buyer, *hold, tickets, (*amount_minor, coupon.as_deref()))
-            }
+            Action::BeginPayment { buyer, hold, tickets, amount_minor, coupon, .. } => self.begin_payment(
+                now,
+                buyer,
+                *hold,
+                (&tickets.tickets, Chooser::Buyer(tickets.grade.as_ref())),
+                (*amount_minor, coupon.as_deref()),
+            ),
             Action::BeginOutsidePayment { .. } if self.form < Form::V4 => Err(Rejection::OlderNodes),
             Action::BeginOutsidePayment {
                 buyer, hold, tickets, amount_minor, coupon, settle_within, ..
@@ -46,8 +50,13 @@ impl Model {
                 let held = self.holds.iter().find(|other| other.id == *hold);
                 let waited = now.since(self.hold_time(now));
                 let lapses_at = held.map_or(now, |hold| hold.deadline.plus(waited));
-                let answer =
-                    self.begin_payment(now, buyer, *hold, tickets, (*amount_minor, coupon.as_deref()))?;
+                let answer = self.begin_payment(
+                    now,
+                    buyer,
+                    *hold,
+                    (&tickets.tickets, Chooser::Buyer(tickets.grade.as_ref())),
+                    (*amount_minor, coupon.as_deref()),
+                )?;
                 let order = self.orders.last_mut().expect("it has begun");
                 order.settle_by = Some(lapses_at.max(now.plus(*settle_within)));
                 Ok(answer)
@@ -83,6 +92,9 @@ impl Model {
             Action::ChangeTerms { terms }
                 if self.form < Form::V5 && !terms.settings.seat_prices.is_empty() =>
             {
+                Err(Rejection::OlderNodes)
+            }
+            Action::ChangeTerms { terms } if self.form < Form::V9 && terms.settings.extension.is_some() => {
                 Err(Rejection::OlderNodes)
             }
             Action::DeletePerformance if self.holds_accepted > 0 => Err(Rejection::PerformanceInUse),

@@ -3,6 +3,7 @@
 use earlybird_engine::*;
 
 use crate::model::{Hold, Model, Order, Seat};
+use crate::model_pricing::check_chooser;
 
 impl Model {
     pub(crate) fn begin_payment(
@@ -10,20 +11,25 @@ impl Model {
         now: Timestamp,
         buyer: &BuyerId,
         hold: HoldId,
-        tickets: &[Ticket],
+        (tickets, chooser): (&[Ticket], Chooser<'_>),
         (amount_minor, coupon): (i64, Option<&ReservedCoupon>),
     ) -> Result<Answer, Rejection> {
+        if self.form < Form::V9 && coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
+            return Err(Rejection::OlderNodes);
+        }
         let at = self.usable(now, buyer, hold)?;
         let (seats, terms) = (self.holds[at].seats.clone(), self.holds[at].terms.clone());
         self.check_tickets(&terms, &seats, tickets)?;
+        check_chooser(&terms, &seats, tickets, chooser)?;
         let discount_minor = coupon.map_or(0, |coupon| coupon.applied.discount_minor);
-        let discounted = coupon.map_or_else(Vec::new, |coupon| self.seats_of(&seats, &coupon.categories));
+        let discounted =
+            coupon.map_or_else(Vec::new, |coupon| self.discounted_seats(&terms, &seats, tickets, coupon));
         let price_minor = self.price(&terms, &discounted, tickets);
         if discount_minor < 0 || discount_minor > price_minor {
             return Err(Rejection::InvalidDiscount { discount_minor, price_minor });
         }
-        let fee_minor = terms.booking_fee_minor;
-        let full_minor = self.price(&terms, &seats, tickets) + fee_minor * seats.len() as i64;
+        let booking_fees = self.booking_fees(&terms, &seats, tickets, coupon);
+        let full_minor = self.price(&terms, &seats, tickets) + booking_fees.iter().sum::<i64>();
         let expected_minor = full_minor - discount_minor;
         if amount_minor != expected_minor {
             let currency = self.settings.currency.clone();
@@ -42,7 +48,7 @@ impl Model {
             0 => 0,
             _ => discount_minor * self.price(&terms, &discounted[..count], tickets) / price_minor,
         };
-        let paid = seats.iter().map(|seat| {
+        let paid = seats.iter().zip(&booking_fees).map(|(seat, fee_minor)| {
             let place = discounted.iter().position(|other| other == seat);
             let full_minor = self.price(&terms, &[*seat], tickets) + fee_minor;
             (*seat, full_minor - place.map_or(0, |place| off(place + 1) - off(place)))
@@ -57,6 +63,7 @@ impl Model {
             seats_left: Seats::new(),
             amount_minor: expected_minor,
             paid,
+            booking_fees,
             terms,
             refunds: self.settings.refunds.clone(),
             refunded_minor: 0,

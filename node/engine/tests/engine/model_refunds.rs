@@ -169,10 +169,10 @@ impl Model {
             if is_too_late || today + u64::from(step.days_before_start_min) > start.max(today) {
                 continue;
             }
-            let booking_fee_minor = order.terms.booking_fee_minor;
-            let kept = self.paid_by_seat(order).into_iter().filter(|(seat, _)| seats.contains(seat));
+            let paid = self.paid_by_seat(order).into_iter().zip(order.booking_fees.iter().copied());
+            let kept = paid.filter(|((seat, _), _)| seats.contains(seat));
             return Some(
-                kept.map(|(_, paid_minor)| {
+                kept.map(|((_, paid_minor), booking_fee_minor)| {
                     let price_minor = paid_minor - booking_fee_minor;
                     let mut kept_minor = price_minor;
                     if let Some(points) = step.basis_points {

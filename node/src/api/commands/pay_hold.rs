@@ -11,7 +11,7 @@ impl Mutation for v1::PayHoldRequest {
     fn write_fingerprint(&self, body: &mut Body<'_>) {
         body.add_text(&self.hold).add_text(&self.buyer_id).add_number(self.amount_minor.cast_unsigned());
         body.add_text(&self.payment_key).add_later_text(&self.coupon).add_tickets(&self.tickets);
-        body.add_reference(&self.reference).add_access_code(&self.access_code);
+        body.add_reference(&self.reference).add_access_code(&self.access_code).add_later_grade(&self.grade);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -41,7 +41,8 @@ pub(super) fn check_payment<M: Mutation>(
         "" => None,
         name => Some(names::coupon("coupon", name)?),
     };
-    let tickets = validate::tickets(request.tickets)?;
+    let (tickets, grade) = (validate::tickets(request.tickets)?, validate::grade(request.grade)?);
+    let tickets = Box::new(earlybird_engine::TicketChoice { tickets, grade });
     let reference = validate::optional_text("reference", &request.reference)?.map(Into::into);
     // `pay_with_coupon` puts the coupon in, once it is reserved and its discount known.
     let coupon = None;

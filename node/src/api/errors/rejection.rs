@@ -76,6 +76,13 @@ impl Problem {
                     .with_seats(smallvec![seat])
                     .with_fact("ticket_type", ticket_type)
             }
+            Rejection::TicketTypeRestricted { seat, ticket_type } => {
+                let message =
+                    format!("ticket type {ticket_type:?} is only for the box office or for other grades");
+                Self::new(Reason::TicketTypeRestricted, message)
+                    .with_seats(smallvec![seat])
+                    .with_fact("ticket_type", ticket_type)
+            }
             money @ (Rejection::AmountMismatch { .. }
             | Rejection::InvalidDiscount { .. }
             | Rejection::RefundDeadlinePassed { .. }

@@ -137,6 +137,12 @@ fn table() -> Vec<(Rejection, Reason, Code, Metadata)> {
             &[("expected_minor", "120"), ("discount_minor", "30"), ("currency_code", "KRW")],
         ),
         (
+            Rejection::TicketTypeRestricted { seat: SeatIndex(7), ticket_type: "guest".into() },
+            Reason::TicketTypeRestricted,
+            FailedPrecondition,
+            &[("seats", "7"), ("ticket_type", "guest")],
+        ),
+        (
             Rejection::TicketTypeUnknown { seat: SeatIndex(7), ticket_type: "child".into() },
             Reason::TicketTypeUnknown,
             InvalidArgument,

@@ -85,6 +85,11 @@ impl Body<'_> {
         if code.is_empty() { self } else { self.add_number(u64::MAX - 100).add_text(code) }
     }
 
+    /// Adds the grade of a payment, if there is one. Like a reference, it follows a number that is no length.
+    pub(crate) fn add_later_grade(&mut self, grade: &str) -> &mut Self {
+        if grade.is_empty() { self } else { self.add_number(u64::MAX - 15).add_text(grade) }
+    }
+
     /// Adds the fields of a message in the order of their numbers. A field that is not set adds nothing.
     pub(crate) fn add_message(&mut self, message: &impl Message) {
         self.0.extend(message.encode_to_vec());

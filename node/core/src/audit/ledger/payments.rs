@@ -94,7 +94,11 @@ impl Ledger {
             sum.checked_add(self.ticket_price(&hold.settings, *seat, ticket_type)?)
         };
         let price_minor = hold.seats.iter().zip(types).try_fold(0, add).unwrap_or(i64::MIN);
-        let fees_minor = hold.settings.booking_fee_minor.saturating_mul(hold.seats.len() as i64);
+        // `require_charges` checks the fee of each seat. An entry of format 2 has no charges.
+        let fees_minor = match payment.charges {
+            [] => hold.settings.booking_fee_minor.saturating_mul(hold.seats.len() as i64),
+            charges => charges.iter().map(|charge| charge.fee_minor).fold(0, i64::saturating_add),
+        };
         let full_minor = price_minor.saturating_add(fees_minor);
         let right = (0..=price_minor).contains(&discount_minor)
             && payment.amount_minor == full_minor - discount_minor;
@@ -103,7 +107,7 @@ impl Ledger {
             format!("{amount_minor} for seats that cost {full_minor} less {discount_minor}")
         });
         if !payment.charges.is_empty() {
-            self.require_charges(hold, payment.charges, discount_minor, findings);
+            self.require_charges(hold, payment.charges, payment.coupon, findings);
         }
     }
 
@@ -112,12 +116,22 @@ impl Ledger {
         &self,
         hold: &Hold,
         charges: &[SeatCharge],
-        discount_minor: i64,
+        coupon: Option<&CouponUse>,
         findings: &mut Findings,
     ) {
+        let discount_minor = coupon.map_or(0, |coupon| coupon.discount_minor);
+        // The journal does not have the terms of a campaign, so from format 9 on any coupon may have waived a fee.
+        let may_waive_fees = coupon.is_some() && self.form >= Form::V9;
+        let has_right_fee = |charge: &SeatCharge| match hold.settings.ticket_rules(&charge.ticket_type) {
+            Some(rules) if rules.waives_booking_fee => charge.fee_minor == 0,
+            _ => {
+                charge.fee_minor == hold.settings.booking_fee_minor
+                    || (may_waive_fees && charge.fee_minor == 0)
+            }
+        };
         let is_right = |(seat, charge): (&SeatIndex, &SeatCharge)| {
             self.ticket_price(&hold.settings, *seat, &charge.ticket_type) == Some(charge.price_minor)
-                && charge.fee_minor == hold.settings.booking_fee_minor
+                && has_right_fee(charge)
                 && (0..=charge.price_minor).contains(&charge.discount_minor)
         };
         let spread_minor: i128 = charges.iter().map(|charge| i128::from(charge.discount_minor)).sum();

@@ -10,7 +10,7 @@ use earlybird_proto::v1;
 
 use super::limits::{check_limits, wire_limits};
 use super::phases::check_phases;
-use super::prices::{check_booking_fee, check_prices, check_ticket_types};
+use super::prices::{add_ticket_rules, check_booking_fee, check_prices, check_ticket_types};
 use super::refunds::{check_deposit_ttl, check_refund_policy, wire_deposit_ttl, wire_refund_policy};
 use super::returns::{check_return_policy, wire_return_policy};
 use super::seat_prices::{check_seat_prices, wire_seat_prices};
@@ -45,7 +45,7 @@ pub(super) fn check_spec(
     if hold_ack.is_err() {
         wrong.add("performance.hold_ack", "must be DURABLE or MEMORY");
     }
-    PerformanceSpec {
+    let mut spec = PerformanceSpec {
         display_name: wire.display_name.as_str().into(),
         start_time,
         categories: layout.categories.clone(),
@@ -66,7 +66,9 @@ pub(super) fn check_spec(
         hold_ack_memory: hold_ack == Ok(v1::HoldAck::Memory),
         capacity: layout.capacity() as u32,
         created_at: now,
-    }
+    };
+    add_ticket_rules(&wire.ticket_types, &mut spec.settings, wrong);
+    spec
 }
 
 /// A performance as it was created.
@@ -110,7 +112,7 @@ fn show_terms(
     shown.prices = prices.collect();
     shown.display_name = display_name.to_owned();
     shown.start_time = start_time.map(wire_time);
-    shown.ticket_types = wire_ticket_types(&settings.ticket_types, categories);
+    shown.ticket_types = wire_ticket_types(settings, categories);
     shown.seat_prices = wire_seat_prices(&settings.seat_prices, categories);
     shown.booking_fee_minor = settings.booking_fee_minor;
     shown.phases = settings.phases.iter().map(wire_phase).collect();

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use earlybird_engine::TicketType;
+use earlybird_engine::{Settings, TicketRules, TicketType};
 use earlybird_proto::v1;
 use earlybird_text::names::{Matching, comparison_key};
 
@@ -10,6 +10,7 @@ use crate::api::wire::validate::{self, AMOUNT_MINOR_MAX};
 use crate::api::wire::violations::Violations;
 
 const TICKET_TYPES_MAX: usize = 50;
+const TICKET_GRADES_MAX: usize = 100;
 
 /// Checks the prices of ordinary tickets. Each category needs one.
 pub(super) fn check_prices(wire: &[v1::Price], categories: &[Box<str>], wrong: &mut Violations) -> Vec<i64> {
@@ -46,6 +47,40 @@ pub(super) fn check_ticket_types(
         TicketType { name: name.as_str().into(), price_minor_by_category }
     };
     wire.iter().enumerate().map(check).collect()
+}
+
+/// Checks the rules of the ticket types, and adds them to the settings.
+pub(super) fn add_ticket_rules(wire: &[v1::TicketType], settings: &mut Settings, wrong: &mut Violations) {
+    for (index, given) in wire.iter().enumerate().take(TICKET_TYPES_MAX) {
+        let field = format!("performance.ticket_types[{index}].grades");
+        if given.grades.len() > TICKET_GRADES_MAX {
+            wrong.add(
+                field,
+                format!("has {} entries; at most {TICKET_GRADES_MAX} are possible", given.grades.len()),
+            );
+            continue;
+        }
+        if given.box_office_only && !given.grades.is_empty() {
+            wrong.add(
+                field.clone(),
+                "must be empty with box_office_only, because the box office sells to any buyer",
+            );
+        }
+        for (index, grade) in given.grades.iter().enumerate() {
+            let form = if grade.trim().is_empty() {
+                Err("required".to_owned())
+            } else {
+                validate::grade_form(grade)
+            };
+            wrong.check_value(format!("{field}[{index}]"), form);
+        }
+        let rules = TicketRules {
+            box_office_only: given.box_office_only,
+            grades: given.grades.iter().map(|grade| grade.to_ascii_lowercase()).collect(),
+            waives_booking_fee: given.waives_booking_fee,
+        };
+        settings.add_ticket_rules(&given.name, rules);
+    }
 }
 
 pub(super) fn check_booking_fee(fee_minor: i64, wrong: &mut Violations) -> i64 {

@@ -2,12 +2,14 @@
 
 use earlybird_core::coupons::{ClaimableBy, Discount, Terms, Validity, decode_terms, is_organiser_prefix};
 use earlybird_core::runtime::time::{from_store, to_store};
+use earlybird_engine::{Form, Rejection};
 use earlybird_persistence::{
     CampaignId, CampaignRow, CreateOutcome, Fingerprint, NewCampaign, RequestId, UnixMillis,
 };
 use earlybird_proto::v1::{self, campaign::Discount as WireDiscount};
 use tonic::Status;
 
+use super::promo_code::check_promo_code;
 use super::{CouponMethod, hash_request};
 use crate::api::Api;
 use crate::api::errors::{Problem, Reason};
@@ -37,15 +39,26 @@ impl Api {
         let fingerprint = hash_request(CouponMethod::CreateCampaign, &request);
         let new = new_campaign(request, (request_id, fingerprint), now)?;
         let row = CampaignRow { campaign: new, issued: 0, updated_at: now };
+        self.check_campaign_format(&row)?;
         match self.node.coupons.create_campaign(&row.campaign).await.map_err(Problem::from)? {
             CreateOutcome::Created => Ok(wire_campaign(&row)?),
             CreateOutcome::Replayed(row) => Ok(wire_campaign(&row)?),
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
             CreateOutcome::AlreadyExists => {
+                self.check_code_is_free(&row.campaign).await?;
                 let message = format!("there is a campaign named campaigns/{} already", row.campaign.id);
                 Err(Problem::new(Reason::CampaignExists, message).into())
             }
         }
+    }
+
+    /// Refuses a campaign whose terms a node of an older release would misread.
+    pub(super) fn check_campaign_format(&self, row: &CampaignRow) -> Result<(), Problem> {
+        if decode_terms(row)?.needs_format_9() && self.node.cluster.journal_form().form_to_write() < Form::V9
+        {
+            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
+        }
+        Ok(())
     }
 }
 
@@ -78,6 +91,7 @@ pub(super) fn new_campaign(
         );
     }
     wrong.into_result(Reason::InvalidCampaign)?;
+    let promo_key = terms.promo_key(&request.campaign_id);
     // Terms consist of texts and numbers, which always serialise.
     let terms = serde_json::to_vec(&terms).unwrap_or_default().into();
     Ok(NewCampaign {
@@ -92,6 +106,7 @@ pub(super) fn new_campaign(
         ends_at,
         returns_on_refund: wire.returns_on_refund,
         is_birthday: wire.birthday,
+        promo_key,
         created_at: now,
     })
 }
@@ -127,6 +142,9 @@ fn check_terms(wire: &v1::Campaign, wrong: &mut Violations) -> Terms {
         categories: check_categories(&wire.categories, wrong),
         performances: check_performances(&wire.performances, wrong),
         claimable_by: check_claimable_by(wire, wrong),
+        promo_code: check_promo_code(wire, wrong),
+        discounted_seats_max: wire.discounted_seats_max,
+        waives_booking_fee: wire.waives_booking_fee,
     }
 }
 
@@ -146,6 +164,15 @@ fn check_discount(wire: &v1::Campaign, wrong: &mut Violations) -> Discount {
                 wrong.add("campaign.discount_max_minor", "must be 0 for an amount, which is its own maximum");
             }
             Discount::Fixed { amount_minor }
+        }
+        None if wire.waives_booking_fee => {
+            if wire.discount_max_minor != 0 {
+                wrong.add(
+                    "campaign.discount_max_minor",
+                    "must be 0 for a campaign that only waives the booking fee",
+                );
+            }
+            Discount::Nothing
         }
         None => {
             wrong.add("campaign.discount", "percent_basis_points or amount_minor must be set");
@@ -263,8 +290,9 @@ pub(super) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> 
     let terms = decode_terms(row)?;
     let at = |at: UnixMillis| Some(wire_time(from_store(at)));
     let discount = match terms.discount {
-        Discount::Percent { basis_points } => WireDiscount::PercentBasisPoints(basis_points),
-        Discount::Fixed { amount_minor } => WireDiscount::AmountMinor(amount_minor),
+        Discount::Percent { basis_points } => Some(WireDiscount::PercentBasisPoints(basis_points)),
+        Discount::Fixed { amount_minor } => Some(WireDiscount::AmountMinor(amount_minor)),
+        Discount::Nothing => None,
     };
     let (valid_until, valid_days) = match terms.validity {
         Validity::Until(until) => (at(UnixMillis(until)), 0),
@@ -278,7 +306,7 @@ pub(super) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> 
     Ok(v1::Campaign {
         name: names::of_campaign(&campaign.id),
         display_name: campaign.display_name.to_string(),
-        discount: Some(discount),
+        discount,
         currency_code: terms.currency.map(String::from).unwrap_or_default(),
         discount_max_minor: terms.discount_max_minor.unwrap_or(0),
         spend_min_minor: terms.spend_min_minor,
@@ -299,7 +327,9 @@ pub(super) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> 
         claimable,
         claim_grades,
         etag: updated_at.to_string(),
-        ..Default::default()
+        promo_code: terms.promo_code.map(String::from).unwrap_or_default(),
+        discounted_seats_max: terms.discounted_seats_max,
+        waives_booking_fee: terms.waives_booking_fee,
     })
 }
 

@@ -42,6 +42,16 @@ impl Api {
     ) -> Result<v1::Coupon, Problem> {
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let stamp = (request_id, hash_request(CouponMethod::ClaimCoupon, &request));
+        if !request.promo_code.is_empty() {
+            let member = validate::member(request.member_id.clone())?;
+            let finding = self.find_promo_campaign(caller, &request);
+            let found = tokio::time::timeout(self.config.request_timeout, finding).await;
+            let campaign = found.map_err(|_| IssueError::Unavailable)??;
+            let by = caller.name_as_cause(Some(member.as_str()));
+            return self
+                .await_coupon(self.node.coupons.claim_promo_coupon(campaign, member, stamp, by))
+                .await;
+        }
         let (campaign, member) = check_receiver(&request.campaign, request.member_id)?;
         let by = caller.name_as_cause(Some(member.as_str()));
         self.await_coupon(self.node.coupons.claim_coupon(campaign, member, stamp, by)).await

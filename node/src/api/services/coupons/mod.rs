@@ -3,6 +3,7 @@
 mod campaign;
 mod coupon;
 mod issue;
+mod promo_code;
 mod quote;
 mod update;
 
@@ -226,7 +227,9 @@ impl Coupons for Services {
     ) -> Result<Response<v1::Coupon>, Status> {
         let caller = Caller::of_request(&request);
         caller.may_act_for(&request.get_ref().member_id)?;
-        see_campaign(&caller, "campaign", &request.get_ref().campaign)?;
+        if request.get_ref().promo_code.is_empty() {
+            see_campaign(&caller, "campaign", &request.get_ref().campaign)?;
+        }
         Ok(Response::new(self.0.claim_coupon(&caller, request.into_inner()).await?))
     }
 
@@ -266,6 +269,6 @@ impl Coupons for Services {
         let caller = Caller::of_request(&request);
         caller.may_see(names::performance_in(&request.get_ref().hold).unwrap_or_default())?;
         caller.may_act_for(&request.get_ref().buyer_id)?;
-        Ok(Response::new(self.0.quote_price(request.into_inner()).await?))
+        Ok(Response::new(self.0.quote_price(&caller, request.into_inner()).await?))
     }
 }

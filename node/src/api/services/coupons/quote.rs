@@ -2,11 +2,12 @@
 
 use earlybird_core::catalog::PerformanceInfo;
 use earlybird_core::coupons::price_seats;
-use earlybird_engine::{SeatCharge, SeatIndex, Settings, TicketType, apply_coupon};
+use earlybird_engine::{Chooser, SeatCharge, SeatIndex, Settings, apply_coupon};
 use earlybird_persistence::{HoldId, HoldToken};
 use earlybird_proto::v1;
 
 use crate::api::Api;
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::response::wire_ticket_types;
 use crate::api::wire::{names, validate};
@@ -14,6 +15,7 @@ use crate::api::wire::{names, validate};
 impl Api {
     pub(super) async fn quote_price(
         &self,
+        caller: &Caller,
         request: v1::QuotePriceRequest,
     ) -> Result<v1::PriceQuote, Problem> {
         let (id, hold) = names::hold("hold", &request.hold)?;
@@ -27,7 +29,7 @@ impl Api {
         let refused = |rejection| Problem::from_rejection(rejection, &info.name);
         // 1. Price the tickets by the list that the hold was made under.
         let now = shard.now();
-        let (seats, mut charges, terms) = shard.read_state(|state| {
+        let (seats, mut charges, terms, is_box_office) = shard.read_state(|state| {
             let view = state.hold(hold).and_then(|view| state.live_hold(now, view));
             let view = view.ok_or_else(|| Problem::new(Reason::HoldNotFound, "no such hold"))?;
             if *view.buyer != buyer {
@@ -35,10 +37,21 @@ impl Api {
             }
             let charges = state.price_tickets(hold, view.seats, &tickets).map_err(refused)?;
             // What may be had is written below: the sale waits here.
-            Ok((view.seats.to_vec(), charges, state.terms_in_force().clone()))
+            Ok((view.seats.to_vec(), charges, state.terms_in_force().clone(), state.is_box_office_hold(hold)))
         })?;
+        // 2. Check that the buyer may choose these tickets. The grade is looked up only if a type asks for one.
+        let settings = terms.settings_of(hold);
+        let asks_for_grade =
+            settings.ticket_types.iter().any(|known| settings.ticket_asks_for_grade(&known.name));
+        let grade = if asks_for_grade && !is_box_office {
+            self.resolve_grade(caller, &info.name, &buyer, request.grade, &request.access_code).await?
+        } else {
+            None
+        };
+        let chooser = if is_box_office { Chooser::BoxOffice } else { Chooser::Buyer(grade.as_ref()) };
+        settings.check_choice(chooser, &seats, &charges).map_err(refused)?;
         let amount_minor: i64 = charges.iter().map(SeatCharge::paid_minor).sum();
-        // 2. Take off what the coupon is worth.
+        // 3. Take off what the coupon is worth.
         if let Some(coupon) = coupon {
             let token = HoldToken { performance: info.id.clone(), hold: HoldId(hold.0) };
             let (buyer, price) = ((&*buyer.0).into(), price_seats(info, &seats, &charges));
@@ -53,16 +66,25 @@ impl Api {
             payable_minor,
             currency_code: info.settings.currency.to_string(),
             charges: charges.collect(),
-            ticket_types: list_ticket_types(info, terms.settings_of(hold)),
+            ticket_types: list_ticket_types(info, settings, chooser),
         })
     }
 }
 
-/// All that seats can be sold as by these terms, the ordinary ticket first.
-fn list_ticket_types(info: &PerformanceInfo, settings: &Settings) -> Vec<v1::TicketType> {
-    let prices = settings.price_minor_by_category.iter().copied().map(Some);
-    let ordinary = TicketType { name: Box::default(), price_minor_by_category: prices.collect() };
-    wire_ticket_types(&[&[ordinary][..], &settings.ticket_types].concat(), &info.layout.categories)
+/// The ticket types of these terms that a party may choose, the ordinary ticket first.
+fn list_ticket_types(
+    info: &PerformanceInfo,
+    settings: &Settings,
+    chooser: Chooser<'_>,
+) -> Vec<v1::TicketType> {
+    let prices = info.layout.categories.iter().zip(&settings.price_minor_by_category);
+    let prices =
+        prices.map(|(category, &amount_minor)| v1::Price { category: category.to_string(), amount_minor });
+    let ordinary = v1::TicketType { prices: prices.collect(), ..Default::default() };
+    let others = wire_ticket_types(settings, &info.layout.categories).into_iter();
+    std::iter::once(ordinary)
+        .chain(others.filter(|known| settings.may_choose(chooser, &known.name)))
+        .collect()
 }
 
 fn wire_charge(info: &PerformanceInfo, seat: SeatIndex, charge: SeatCharge) -> v1::SeatCharge {

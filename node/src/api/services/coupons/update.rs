@@ -17,7 +17,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-const FIELDS: [&str; 10] = [
+const FIELDS: [&str; 11] = [
     "display_name",
     "valid_until",
     "valid_days",
@@ -28,6 +28,7 @@ const FIELDS: [&str; 10] = [
     "end_time",
     "claimable",
     "claim_grades",
+    "promo_code",
 ];
 
 impl Api {
@@ -49,6 +50,8 @@ impl Api {
             let present = found.ok_or_else(no_campaign)?;
             changes::check_etag(&wanted.name, &wanted.etag, &wire_campaign(&present)?.etag)?;
             let changed = change_fields(&present, &wanted, &fields, to_store(now))?;
+            self.check_campaign_format(&changed)?;
+            self.check_code_is_free(&changed.campaign).await?;
             let outcome = self.node.store.update_campaign(&change, &changed, present.updated_at).await;
             if changes::is_made(outcome.map_err(Problem::from)?)? {
                 return Ok(self.get_campaign(&wanted.name).await?);
@@ -102,6 +105,7 @@ fn change_fields(
             "open_time" => changed.open_time = wanted.open_time,
             "end_time" => changed.end_time = wanted.end_time,
             "claimable" => changed.claimable = wanted.claimable,
+            "promo_code" => changed.promo_code.clone_from(&wanted.promo_code),
             _ => changed.claim_grades.clone_from(&wanted.claim_grades),
         }
     }

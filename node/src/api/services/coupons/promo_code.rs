@@ -1,0 +1,68 @@
+//! Checks the promo code of a campaign, and claims coupons by it.
+
+use earlybird_persistence::{CampaignId, NewCampaign};
+use earlybird_proto::v1;
+use earlybird_text::codes::code_key;
+
+use crate::api::Api;
+use crate::api::auth::Caller;
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::violations::Violations;
+use crate::api::wire::{names, validate};
+
+const CODE_CHARS_MIN: usize = 3;
+const CODE_CHARS_MAX: usize = 64;
+
+/// The promo code of a campaign, without spaces around it. The result may be used only if `wrong` stays empty.
+pub(super) fn check_promo_code(wire: &v1::Campaign, wrong: &mut Violations) -> Option<Box<str>> {
+    if wire.promo_code.is_empty() {
+        return None;
+    }
+    let (field, code) = ("campaign.promo_code", wire.promo_code.trim());
+    if code.chars().count() > CODE_CHARS_MAX || code_key(code).chars().count() < CODE_CHARS_MIN {
+        let what = format!(
+            "must have {CODE_CHARS_MIN} to {CODE_CHARS_MAX} characters; spaces and hyphens do not count towards the minimum"
+        );
+        wrong.add(field, what);
+    } else if validate::display_name(field, code).is_err() {
+        wrong.add(field, "must not have control characters");
+    }
+    if !wire.claimable {
+        wrong.add(field, "must be empty unless claimable is true");
+    }
+    Some(code.into())
+}
+
+impl Api {
+    /// Refuses a promo code that another campaign of the same organiser has.
+    pub(super) async fn check_code_is_free(&self, campaign: &NewCampaign) -> Result<(), Problem> {
+        let Some(key) = &campaign.promo_key else { return Ok(()) };
+        match self.node.store.campaign_by_promo_key(key).await? {
+            Some(other) if other.campaign.id != campaign.id => {
+                let other = names::of_campaign(&other.campaign.id);
+                Err(Problem::new(Reason::CodeExists, format!("{other} already has this promo code")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// The campaign whose promo code a claim names.
+    pub(super) async fn find_promo_campaign(
+        &self,
+        caller: &Caller,
+        request: &v1::ClaimCouponRequest,
+    ) -> Result<CampaignId, Problem> {
+        if !request.campaign.is_empty() {
+            return Err(Problem::invalid_field("campaign", "must be empty when promo_code is set"));
+        }
+        let performance = names::performance("performance", &request.performance)?;
+        caller.may_see(performance)?;
+        if validate::access_code("promo_code", &request.promo_code)?.is_none() {
+            return Err(Problem::invalid_field("promo_code", "must not be blank"));
+        }
+        let found = self.node.coupons.find_promo_code(performance, &request.promo_code, |id| caller.sees(id));
+        let unknown =
+            || Problem::new(Reason::PromoCodeInvalid, "no campaign for this performance has the promo code");
+        Ok(found.await?.ok_or_else(unknown)?.campaign.id)
+    }
+}
