@@ -18,6 +18,7 @@ inputs:
       - earlybird.v1.Waitlist.LeaveWaitlist
       - earlybird.v1.Waitlist.ListWaitlistEntries
       - earlybird.v1.Waitlist.WatchOffers
+      - earlybird.v1.Allotments.ListAllotments
       - google.rpc.ErrorInfo
       - google.rpc.RetryInfo
     exclude_types:

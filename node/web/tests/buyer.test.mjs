@@ -28,7 +28,7 @@ beforeEach(() => {
   holds = [];
   states = new Uint8Array(4);
   api.seating.listHolds = answer;
-  sale = { performance: { name: "performances/tonight" }, states, liveSince: 0 };
+  sale = { performance: { name: "performances/tonight" }, states, liveSince: 0, allotmentOf: () => undefined, wheelchairPlaceOf: () => -1 };
   buyer = new Buyer(api, sale, "ann", () => {});
 });
 

@@ -16,7 +16,7 @@ const pricesOf = (plan, amountMinor) => plan.categories.map(({ name: category },
 const plan = JSON.parse(PLAN);
 const seats = seatsOf(plan);
 const venue = {
-  name: "venues/club", displayName: "Club", capacity: seats.length, areas: [],
+  name: "venues/club", displayName: "Club", capacity: seats.length, areas: [], standingAreas: [],
   categories: plan.categories.map(category => category.name), zones: [...new Set(plan.zones.map(zone => zone.name))],
 };
 let performance;

@@ -9,6 +9,7 @@ import { load } from "./sources.mjs";
 const { formatTime } = await load("element/describe.ts");
 const { WORDS } = await load("element/words.ts");
 const { WORDS: CONSOLE } = await load("console/words.ts");
+const { COUNTER_WORDS } = await load("console/counter-words.ts");
 const API = new URL("../../../proto/earlybird/v1/", import.meta.url);
 /** The outcome is unknown, or the page itself is at fault: all that one can say is that it did not work. */
 const WORDLESS = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "INVALID_ARGUMENT"];
@@ -99,4 +100,5 @@ test("a time that clocks skip is refused, and one that they repeat is the earlie
 test("the console has the same words in each language", () => {
   const list = words => Object.entries(words).flatMap(([name, text]) => (typeof text === "object" ? Object.keys(text).map(key => `${name}.${key}`) : name));
   for (const words of Object.values(CONSOLE)) assert.deepEqual(list(words), list(CONSOLE.en));
+  assert.deepEqual(list(COUNTER_WORDS.ko), list(COUNTER_WORDS.en));
 });

@@ -3,9 +3,12 @@
 import type { DescService } from "@bufbuild/protobuf";
 import { createClient, type Client } from "@connectrpc/connect";
 import { Admin } from "../../api/earlybird/v1/admin_pb.js";
+import { Allotments } from "../../api/earlybird/v1/allotments_pb.js";
+import { BoxOffice } from "../../api/earlybird/v1/box_office_pb.js";
 import { Catalog } from "../../api/earlybird/v1/catalog_pb.js";
 import { Changes } from "../../api/earlybird/v1/changes_pb.js";
 import { Cluster } from "../../api/earlybird/v1/cluster_pb.js";
+import { Coupons } from "../../api/earlybird/v1/coupons_pb.js";
 import { Jobs } from "../../api/earlybird/v1/jobs_pb.js";
 import { Orders } from "../../api/earlybird/v1/orders_pb.js";
 import { Payments } from "../../api/earlybird/v1/payments_pb.js";
@@ -20,9 +23,12 @@ export interface ConsoleApi {
   /** For the seats, as the seat map of the shop reads them. */
   buyers: Api;
   admin: Client<typeof Admin>;
+  allotments: Client<typeof Allotments>;
+  boxOffice: Client<typeof BoxOffice>;
   catalog: Client<typeof Catalog>;
   changes: Client<typeof Changes>;
   cluster: Client<typeof Cluster>;
+  coupons: Client<typeof Coupons>;
   jobs: Client<typeof Jobs>;
   orders: Client<typeof Orders>;
   payments: Client<typeof Payments>;
@@ -37,6 +43,6 @@ export function connectConsole(askForToken: () => void): ConsoleApi {
   return {
     buyers: connect(transport),
     admin: client(Admin), catalog: client(Catalog), changes: client(Changes), cluster: client(Cluster), jobs: client(Jobs), orders: client(Orders), payments: client(Payments),
-    seating: client(Seating), waitlist: client(Waitlist),
+    seating: client(Seating), waitlist: client(Waitlist), allotments: client(Allotments), boxOffice: client(BoxOffice), coupons: client(Coupons),
   };
 }

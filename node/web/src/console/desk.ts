@@ -1,17 +1,18 @@
 // Finds seats, a buyer or an order, tells their history, and does what an operator may do about them. What cannot be undone is asked once more.
 
-import { Order_State, type Order } from "../../api/earlybird/v1/orders_pb.js";
+import { MoneyOutcome, Order_State, SalesChannel, type Order } from "../../api/earlybird/v1/orders_pb.js";
 import { Hold_State, type Hold } from "../../api/earlybird/v1/seating_pb.js";
 import { send, sleep } from "../element/api";
 import { h, update } from "../element/dom";
 import type { Sale } from "../element/sale";
+import { isStanding } from "../hall/standing";
 import { SeatState } from "../seat-state";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
-import { clock, count, explainFailure, money, shorten, STATES, words } from "./format";
+import { clock, count, counterWords, explainFailure, money, nameChannel, shorten, STATES, words } from "./format";
 import { findBuyer, findBuyers, findOrder, findOrderOfSeat, findSimilarBuyers, NOTHING, type Found } from "./found";
 import { History, type Subject } from "./history";
-import { nameOrderState, needsRefundAccount, OrderList } from "./order-list";
+import { findOwedRefund, nameOrderState, needsRefundAccount, OrderList } from "./order-list";
 import { SeatNames } from "./seat-names";
 
 const REFRESH_MS = 2_000;
@@ -50,7 +51,8 @@ export class Desk {
   private readonly history: History;
   private readonly orderList: OrderList;
 
-  constructor(private readonly api: ConsoleApi, private readonly sale: Sale, signal: AbortSignal, private readonly onSeats: (seats: number[]) => void) {
+  /** With `onExchange`, a paid order has a button that calls it. */
+  constructor(private readonly api: ConsoleApi, private readonly sale: Sale, signal: AbortSignal, private readonly onSeats: (seats: number[]) => void, private readonly onExchange?: (order: Order) => void) {
     this.history = new History(api, sale.performance.currencyCode);
     this.orderList = new OrderList(api, sale.performance.name, sale.performance.currencyCode);
     this.ordersButton.addEventListener("click", () => void this.try(() => this.openOrderList()).then(() => this.element.focus()));
@@ -60,6 +62,10 @@ export class Desk {
       if (input.value.trim()) void this.try(() => this.find(input.value.trim())).then(() => this.element.focus());
     });
     this.element.addEventListener("click", event => this.run(event));
+    this.orderList.filter.addEventListener("submit", event => {
+      event.preventDefault();
+      void this.try(() => this.orderList.search());
+    });
     document.onkeydown = event => {
       if (event.key !== "/" || (event.target as HTMLElement).matches("input")) return;
       event.preventDefault();
@@ -68,8 +74,18 @@ export class Desk {
     void this.follow(signal);
   }
 
-  showSeat(seat: number) {
-    void this.try(() => this.openSeats([seat]));
+  /** Shows a seat, or all places of its standing area. */
+  showPlace(seat: number) {
+    const { hall } = this.sale;
+    const { first, end } = hall.blocks[hall.block[seat]];
+    void this.try(() => this.openSeats(isStanding(hall, seat) ? Array.from({ length: end - first }, (_, at) => first + at) : [seat]));
+  }
+
+  /** Reads the open orders again, because the counter has changed one. */
+  refresh() {
+    const { read } = this;
+    if (read) void this.try(() => this.show(read));
+    else if (this.title === words.orderList) void this.try(() => this.orderList.search());
   }
 
   private get seatNames(): SeatNames {
@@ -112,7 +128,9 @@ export class Desk {
     const { api, sale: { hall, states, performance: { name: parent } } } = this;
     const [first, last] = [seats[0], seats.at(-1)!];
     const numbers = seats.length > 1 ? words.seatsFrom(count(seats.length), hall.number[first], hall.number[last]) : words.seat(hall.number[first]);
-    this.look(seats, words.place(hall.blocks[hall.block[first]].name, hall.row[first], numbers), seats.length > 1 ? null : { parent, seat: first });
+    const block = hall.blocks[hall.block[first]].name;
+    const title = isStanding(hall, first) ? words.entries(block, seats.length > 1 ? words.range(hall.number[first], hall.number[last]) : hall.number[first]) : words.place(block, hall.row[first], numbers);
+    this.look(seats, title, seats.length > 1 ? null : { parent, seat: first });
     if (seats.length > 1 || states[first] !== SeatState.SOLD) return;
     const { turn } = this;
     const order = await findOrderOfSeat(api, parent, first, () => turn === this.turn);
@@ -163,7 +181,7 @@ export class Desk {
   private run(event: Event) {
     const button = (event.target as Element).closest<HTMLElement>("[data-do]");
     // The second half of a double click may come down on the answer to the question that the first has asked.
-    if (!button || (button.dataset.do === this.asked?.does && (event as MouseEvent).detail > 1)) return;
+    if (!button || ([this.asked?.does, "handed-back", "not-handed-back"].includes(button.dataset.do) && (event as MouseEvent).detail > 1)) return;
     const { api, sale: { performance, states }, seats } = this;
     const { do: does = "", order = "" } = button.dataset;
     // Whoever reads a history still waits for what is being looked for.
@@ -184,6 +202,13 @@ export class Desk {
       refund: () => this.refund(),
       "ask-deposit": async () => (this.asked = { does: "cancel-deposit", order, seats: [], yes: words.cancelDepositNow, needsAccount: false }),
       "cancel-deposit": () => this.changeOrder((name, requestId) => api.orders.cancelDeposit({ name, reason: "by the console", requestId })),
+      "handed-back": () => this.settleRefund(order, MoneyOutcome.MOVED),
+      "not-handed-back": () => this.settleRefund(order, MoneyOutcome.REFUSED),
+      exchange: async () => {
+        const found = this.found.orders.find(each => each.name === order)!;
+        this.look([], "");
+        this.onExchange?.(found);
+      },
       history: () => this.openHistory(order),
       later: () => this.history.readOn(this.seatNames),
       "open-order": () => this.openOrder(shorten(order)),
@@ -209,9 +234,15 @@ export class Desk {
     await this.changeOrder((name, requestId) => this.api.orders.refundOrder({ name, seats, reason: "by the console", refundAccount, requestId }));
   }
 
+  /** Says whether the money of a counter sale went back. Saying it again changes nothing. */
+  private settleRefund(name: string, outcome: MoneyOutcome): Promise<void> {
+    const refund = findOwedRefund(this.found.orders.find(each => each.name === name)!)!.number;
+    const reason = outcome === MoneyOutcome.REFUSED ? "by the console" : "";
+    return this.changeOrder(() => this.api.orders.settleRefund({ name, refund, outcome, reason }), name);
+  }
+
   /** Sends the confirmed request, and shows the order that it returns. */
-  private async changeOrder(call: (name: string, requestId: string) => Promise<Order>) {
-    const name = this.asked!.order;
+  private async changeOrder(call: (name: string, requestId: string) => Promise<Order>, name = this.asked!.order) {
     // A second press must find nothing to press.
     this.asked = null;
     this.render();
@@ -254,19 +285,26 @@ export class Desk {
   }
 
   private describeOrder(order: Order) {
-    const { name, seats, state, buyerId, amountMinor, createTime } = order;
+    const { name, seats, state, buyerId, amountMinor, createTime, channel, seatsLeft, reference, note } = order;
+    const owed = findOwedRefund(order);
+    const handBack = channel === SalesChannel.BOX_OFFICE_CASH ? counterWords.handBackCash : counterWords.handBackCard;
     const asked = this.asked?.order === name ? this.asked : null;
     const needsAccount = needsRefundAccount(order);
     const field = (key: string, text: string, length: number) => h("label", { "data-key": key }, text, h("input", { name: key, maxlength: length, required: true, autocomplete: "off" }));
     return h("div", { class: "order", "data-key": name },
       h("p", {}, h("b", {}, words.order(shorten(name))), words.orderOf(buyerId, seats.length, money(amountMinor, this.sale.performance.currencyCode), nameOrderState(order)),
-        h("span", {}, clock(createTime))),
+        h("span", {}, [clock(createTime), nameChannel(channel), reference, note].filter(Boolean).join(" · ")),
+        h("span", {}, seatsLeft.map(seat => this.seatNames.name(seat)).join(", "))),
+      owed && h("div", { class: "asked", "data-key": "owed" },
+        h("p", {}, h("b", {}, handBack(money(owed.amountMinor, order.currencyCode))), ` ${counterWords.seatsStaySold}`),
+        h("div", { class: "acts" }, button("handed-back", counterWords.handedBack, { "data-order": name, class: "main" }), button("not-handed-back", counterWords.notHandedBack, { "data-order": name }))),
       asked?.needsAccount && h("div", { class: "account", "data-key": "account" }, field("bank", words.bankCode, 20), field("number", words.accountNumber, 20), field("holder", words.accountHolder, 60)),
       asked
         ? h("div", { class: "acts", "data-key": "answers" }, button(asked.does, asked.yes, { class: "bad" }), button("keep", words.keep))
         : h("div", { class: "acts", "data-key": "acts" },
           button("history", words.historyOf.order, { "data-order": name }),
           state === Order_State.AWAITING_DEPOSIT && button("ask-deposit", words.cancelDeposit, { "data-order": name, class: "bad" }),
+          this.onExchange && REFUNDABLE.includes(state) && button("exchange", counterWords.exchange, { "data-order": name }),
           needsAccount && button("account", words.nameAccount, { "data-order": name }),
           !needsAccount && REFUNDABLE.includes(state) && button("ask", this.seats.length ? words.refundSeat : words.refundOrder, { "data-order": name, class: "bad" })));
   }

@@ -1,16 +1,19 @@
 // How the console writes numbers, money, times and failures, in the language of the page.
 
 import type { Duration, Timestamp } from "@bufbuild/protobuf/wkt";
+import { SalesChannel } from "../../api/earlybird/v1/orders_pb.js";
 import { explain } from "../element/api";
 import type { Language } from "../element/words";
 import { formatMoney } from "../money.mjs";
 import { SeatState } from "../seat-state";
 import { toMs } from "../time";
+import { COUNTER_WORDS } from "./counter-words";
 import { WORDS } from "./words";
 
 /** As the address says, or else the browser. */
 export const language: Language = (new URLSearchParams(location.search).get("language") ?? navigator.language).startsWith("ko") ? "ko" : "en";
 export const words = WORDS[language];
+export const counterWords = COUNTER_WORDS[language];
 const locale = language === "en" ? "en-GB" : language;
 
 /** In the order in which a seat travels. */
@@ -44,6 +47,8 @@ export const duration = (length?: Duration): string => words.seconds(Number(leng
 
 /** The last part of a resource's name: `node-1` of `nodes/node-1`. */
 export const shorten = (name: string): string => name.split("/").at(-1)!;
+
+export const nameChannel = (channel: SalesChannel): string => counterWords.channels[SalesChannel[channel]];
 
 /** Why something was refused, in words. */
 export const reason = (name: string): string => words.reasons[name] ?? name.toLowerCase().replaceAll("_", " ");

@@ -60,10 +60,12 @@ export class History {
     update(this.element, []);
   }
 
-  private describe({ id, type, changeTime, causedBy, buyerId, order, seats, amountMinor, expireTime, reason }: Change, seatNames: SeatNames) {
+  private describe({ id, type, changeTime, causedBy, buyerId, order, seats, oldSeats, allotment, amountMinor, expireTime, reason }: Change, seatNames: SeatNames) {
+    const name = (all: number[]) => (all.length > NAMED_MAX ? words.countSeats(count(all.length)) : all.map(seat => seatNames.name(seat)).join(", "));
     const facts = [
       buyerId,
-      seats.length > NAMED_MAX ? words.countSeats(count(seats.length)) : seats.map(seat => seatNames.name(seat)).join(", "),
+      oldSeats.length ? `${name(oldSeats)} → ${name(seats)}` : name(seats),
+      allotment,
       order && words.order(shorten(order)),
       amountMinor > 0n && money(amountMinor, this.currency),
       expireTime && words.until(clock(expireTime)),

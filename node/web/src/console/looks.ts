@@ -5,6 +5,7 @@ import { filled, hollow, type Skin } from "../map/style";
 import { SeatState } from "../seat-state";
 import { DEMAND, FONT, spreadPrices, THEMES } from "../tokens";
 import { DEMAND_STEPS, type Demand } from "./demand";
+import { count, words } from "./format";
 
 export const LOOKS = ["state", "demand", "price"] as const;
 export type Look = (typeof LOOKS)[number];
@@ -12,13 +13,14 @@ export type Look = (typeof LOOKS)[number];
 const STATES = 5;
 
 /** First the states, then the steps of demand, then so many prices. */
-export function createSkin(scheme: "light" | "dark", priceCount: number): Skin {
+export function createSkin(scheme: "light" | "dark", { colors: priceCount, hall, freeOfBlock }: Sale): Skin {
   const theme = THEMES[scheme];
   const { prices, onPrices } = spreadPrices(theme, priceCount);
   const states = [filled(theme.free, theme.ink), filled(theme.held, "#17161d"), filled(theme.paying, theme.onink), filled(theme.sold, theme.onink), hollow(theme.taken)];
   const { colors, inks } = DEMAND[scheme];
   return {
     ground: theme.ground, plate: theme.ground, ink: theme.ink, muted: theme.ink2, stage: theme.soft, stageInk: theme.ink2, font: FONT,
+    styleStanding: block => ({ fill: theme.soft, edge: theme.taken, facts: [words.left(count(freeOfBlock[block])), words.ofAll(count(hall.blocks[block].end - hall.blocks[block].first))] }),
     seats: [...states, ...colors.map((color, step) => filled(color, inks[step])), ...prices.map((color, index) => filled(color, onPrices[index]))],
   };
 }

@@ -3,10 +3,12 @@
 //   #/                        sales.ts     the performances, long work, and what was done by hand
 //   #/nodes                   nodes.ts     who sells what, and how it is moved
 //   #/performances/carmen     show.ts      its hall and its numbers
+//   #/performances/carmen/box-office    box-office.ts    its counter
 
 import { FONT, THEMES, themeRules } from "../tokens";
 import { h, update } from "../element/dom";
 import { connectConsole, TOKEN_KEY } from "./api";
+import { openBoxOffice } from "./box-office";
 import { language, setTimeZone, words } from "./format";
 import { openNodes } from "./nodes";
 import { openSales } from "./sales";
@@ -48,7 +50,9 @@ function open() {
   const name = location.hash.replace("#/", "");
   const isShow = name.startsWith("performances/");
   page.main.className = isShow ? "show" : name === "nodes" ? "nodes" : "sales";
-  if (isShow) void openShow(api, name, page, stop.signal);
+  const [, counterOf] = /^(performances\/[^/]+)\/box-office$/.exec(name) ?? [];
+  if (counterOf) void openBoxOffice(api, counterOf, page, stop.signal);
+  else if (isShow) void openShow(api, name, page, stop.signal);
   else void (name === "nodes" ? openNodes : openSales)(api, page, stop.signal);
 }
 

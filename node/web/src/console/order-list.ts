@@ -1,12 +1,18 @@
 // The orders of one performance as a table, newest first.
 
-import { Order_State, Refund_State, type Order } from "../../api/earlybird/v1/orders_pb.js";
+import { Order_State, Refund_State, SalesChannel, type Order, type Refund } from "../../api/earlybird/v1/orders_pb.js";
 import { h, update } from "../element/dom";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
-import { clock, count, money, shorten, words } from "./format";
+import { clock, count, counterWords, money, nameChannel, shorten, words } from "./format";
 
 const PAGE_SIZE = 20;
+const AT_COUNTER = [SalesChannel.BOX_OFFICE_CASH, SalesChannel.BOX_OFFICE_CARD];
+const CHANNELS = [SalesChannel.ONLINE, ...AT_COUNTER, SalesChannel.COMPLIMENTARY];
+
+/** The refund of a counter sale whose money has yet to be handed back. */
+export const findOwedRefund = ({ channel, refunds }: Order): Refund | undefined =>
+  AT_COUNTER.includes(channel) ? refunds.find(refund => refund.state === Refund_State.PENDING) : undefined;
 
 export const needsRefundAccount = ({ refunds }: Order): boolean => refunds.some(refund => refund.state === Refund_State.AWAITING_ACCOUNT);
 
@@ -14,21 +20,38 @@ export const nameOrderState = (order: Order): string => (needsRefundAccount(orde
 
 export class OrderList {
   readonly element = h("section", { class: "order-list", "data-key": "order-list", "aria-live": "off" });
+  private readonly text = h("input", { "aria-label": counterWords.searchOrders, placeholder: counterWords.searchOrders, maxlength: 200, autocomplete: "off" }) as HTMLInputElement;
+  private readonly channel = h("select", { "aria-label": counterWords.channel },
+    h("option", { value: "" }, counterWords.allChannels), CHANNELS.map(channel => h("option", { value: channel }, nameChannel(channel)))) as HTMLSelectElement;
+  /** Its owner calls `search` when it is submitted. */
+  readonly filter = h("form", { class: "filter", "data-key": "filter" }, this.text, this.channel, h("button", {}, counterWords.search)) as HTMLFormElement;
+  /** The filter as it was submitted: all pages of a list must have the same. */
+  private wanted = { text: "", channels: [] as SalesChannel[] };
   private orders: Order[] = [];
   private nextPageToken = "";
 
-  constructor(private readonly api: ConsoleApi, private readonly performance: string, private readonly currency: string) {}
+  constructor(private readonly api: ConsoleApi, private readonly performance: string, private readonly currency: string) {
+    this.channel.addEventListener("change", () => this.filter.requestSubmit());
+  }
+
+  /** Reads the first page for the filter. */
+  search(): Promise<void> {
+    const channel = this.channel.value;
+    Object.assign(this, { orders: [], nextPageToken: "", wanted: { text: this.text.value.trim(), channels: channel ? [Number(channel)] : [] } });
+    return this.readNextPage();
+  }
 
   /** Appends the next page, which is the first page after `close`. */
   async readNextPage(): Promise<void> {
     const { orders, nextPageToken: pageToken } = this;
-    const page = await this.api.orders.listOrders({ parent: this.performance, pageSize: PAGE_SIZE, pageToken });
+    const page = await this.api.orders.listOrders({ parent: this.performance, pageSize: PAGE_SIZE, pageToken, ...this.wanted });
     // The list was closed meanwhile, or a second click has loaded the same page.
     if (orders !== this.orders) return;
     this.orders = [...orders, ...page.orders];
     this.nextPageToken = page.nextPageToken;
     update(this.element, [
-      this.orders.length ? this.describeTable() : h("p", {}, words.noOrders),
+      this.filter,
+      this.orders.length ? this.describeTable() : h("p", { role: "status" }, this.wanted.text || this.wanted.channels.length ? counterWords.noMatches : words.noOrders),
       ...(this.nextPageToken ? [button("older-orders", words.olderOrders)] : []),
     ]);
   }
@@ -36,14 +59,16 @@ export class OrderList {
   close(): void {
     this.orders = [];
     this.nextPageToken = "";
+    this.wanted = { text: "", channels: [] };
+    this.filter.reset();
     update(this.element, []);
   }
 
   private describeTable(): HTMLElement {
     const rows = this.orders.map(order => h("tr", { "data-key": order.name },
       h("td", {}, button("open-order", words.order(shorten(order.name)), { "data-order": order.name })), h("td", {}, order.buyerId), h("td", {}, clock(order.createTime)),
-      h("td", {}, count(order.seats.length)), h("td", {}, money(order.amountMinor, this.currency)), h("td", {}, nameOrderState(order))));
+      h("td", {}, count(order.seats.length)), h("td", {}, money(order.amountMinor, this.currency)), h("td", {}, nameOrderState(order)), h("td", {}, nameChannel(order.channel))));
     return h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": words.orderList },
-      h("table", {}, h("thead", {}, h("tr", {}, Object.values(words.orderColumns).map(text => h("th", {}, text)))), h("tbody", {}, rows)));
+      h("table", {}, h("thead", {}, h("tr", {}, [...Object.values(words.orderColumns), counterWords.channel].map(text => h("th", {}, text)))), h("tbody", {}, rows)));
   }
 }

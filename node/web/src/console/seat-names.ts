@@ -1,5 +1,6 @@
 // Seats by the names that people give them: "106 C 14", or "Lower 106 C 14".
 
+import { isStanding } from "../hall/standing";
 import type { Hall } from "../hall/types";
 import { shortNames } from "../map/labels";
 import { toNameKey, toSearchKey } from "../names";
@@ -18,6 +19,7 @@ export class SeatNames {
 
   name(seat: number): string {
     const { hall } = this;
+    if (isStanding(hall, seat)) return `${this.blocks[hall.block[seat]]} ${hall.number[seat]}`;
     return `${this.blocks[hall.block[seat]]} ${hall.row[seat]} ${hall.number[seat]}`;
   }
 

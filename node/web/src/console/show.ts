@@ -12,7 +12,7 @@ import type { ConsoleApi } from "./api";
 import { Cancellation } from "./cancellation";
 import { Demand } from "./demand";
 import { Desk } from "./desk";
-import { count, day, duration, money, reason, setTimeZone, shorten, STATES, words } from "./format";
+import { count, counterWords, day, duration, money, reason, setTimeZone, shorten, STATES, words } from "./format";
 import { createSkin, lookOf, LOOKS, type Look } from "./looks";
 import { followRates, type Rates } from "./meters";
 import { Pause } from "./pause";
@@ -55,7 +55,7 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   /** Its name and times may change. */
   const showPerformance = () => {
     const { displayName, startTime, phases } = sale.performance;
-    update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, desk.ordersButton, pause.door]);
+    update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, desk.ordersButton, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title), pause.door]);
     strips.openings = phases.map(phase => ({ at: toMs(phase.openTime), name: phase.grades.length ? words.members : words.everyone }));
   };
   showPerformance();
@@ -66,17 +66,17 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   const looks = new Uint8Array(hall.count);
   const repaint = (seats: number[] | null) => {
     // New prices may need further colours.
-    if (!seats) map.skin = createSkin(scheme(), sale.colors);
+    if (!seats) map.skin = createSkin(scheme(), sale);
     for (const seat of seats ?? looks.keys()) looks[seat] = lookOf(look, sale, demand, seat);
     map.update(seats);
   };
   const map = new SeatMap(host, {
-    hall, looks, skin: createSkin(scheme(), sale.colors), inset: [12, 24, 24, 24], labels: {},
+    hall, looks, skin: createSkin(scheme(), sale), inset: [12, 24, 24, 24], labels: {},
     drawOver: (pen, shown) => {
-      for (const seat of desk.seats) ring(pen(), shown.locate(seat), Math.max(12, hall.pitch * shown.view.scale * 0.72), shown.skin.ink);
+      for (const seat of desk.seats) if (seat < hall.seated) ring(pen(), shown.locate(seat), Math.max(12, hall.pitch * shown.view.scale * 0.72), shown.skin.ink);
       return false;
     },
-    on: { press: seat => desk.showSeat(seat), openBlock: block => map.showBlock(block), point: () => {}, move: () => {} },
+    on: { press: seat => desk.showPlace(seat), openBlock: block => map.showBlock(block), point: () => {}, move: () => {} },
   });
   repaint(null);
   pause.render();
@@ -109,7 +109,7 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   });
   showTools();
   const restyle = () => {
-    map.skin = createSkin(scheme(), sale.colors);
+    map.skin = createSkin(scheme(), sale);
     showTools();
   };
   dark.addEventListener("change", restyle);
@@ -138,7 +138,7 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
       { name: words.answeredIn, values: [rates.medianMs, rates.p99Ms], text: rates.medianMs === null ? "–" : formatMs(rates.medianMs), unit: rates.p99Ms === null ? "" : words.slowest(formatMs(rates.p99Ms)), isRatio: true },
       { name: words.moneyKept, values: [takings.total === null ? null : Number(takings.total)], text: takings.total === null ? "–" : money(takings.total, performance.currencyCode), unit: "", isFilled: true },
     ]);
-    update(numbers, [describePlaces(totals), strips.element, h("div", { class: "tables" }, describePrices(sale, takings, byCategory), describeRefusals(rates)), describeNodes(cluster)]);
+    update(numbers, [describePlaces(totals), strips.element, h("div", { class: "tables" }, describePrices(sale, takings, byCategory), describeRefusals(rates)), ...(takings.isMixed ? takings.describe(sale) : []), describeNodes(cluster)]);
   });
   const failure = await sale.follow(signal, seats => {
     // New terms may come when another page is open.

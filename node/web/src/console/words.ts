@@ -36,6 +36,7 @@ const en = {
   seatExample: (name: string) => `To find a seat, enter its block, row and number, such as “${name}”. Omit the number to select the whole row.`, listPrice: (sum: string) => `list price ${sum}`,
   seat: (number: string) => `seat ${number}`, seatsFrom: (count: string, from: string, to: string) => `${count} seats from ${from} to ${to}`,
   place: (block: string, row: string, seats: string) => `${block}, row ${row}, ${seats}`,
+  entries: (area: string, numbers: string) => `${area}, entry number ${numbers}`, ofAll: (count: string) => `of ${count} places`,
   block: (some: number, all: number) => `Block ${nameSeats(some, all)}`, unblock: (some: number, all: number) => `Unblock ${nameSeats(some, all)}`,
   waits: "On the waitlist", waitsFor: (seat: string, place: string) => ` for ${seat}, position ${place}`,
   holds: "Holding", isOffered: "Waitlist offer for", isPayingFor: "Paying for", until: (time: string) => `until ${time}`,
@@ -57,7 +58,7 @@ const en = {
     HELD: "Held", OFFERED: "Waitlist offer made", EXTENDED: "Hold extended", RELEASED: "Released", LAPSED: "Expired", PAYING: "Payment started", AWAITING_DEPOSIT: "Awaiting bank transfer",
     PAID: "Paid", DECLINED: "Payment declined", REFUNDING: "Refund started", REFUND_ACCOUNT_GIVEN: "Refund account entered", REFUNDED: "Refunded", REFUND_FAILED: "Refund failed",
     WAITING: "Joined the waitlist", LEFT: "Left the waitlist", BLOCKED: "Blocked", UNBLOCKED: "Unblocked", CANCELLED: "Performance cancelled",
-    CANCELLING_DEPOSIT: "Order cancellation started", RESTING: "Resale delay started", FREED: "Available again",
+    CANCELLING_DEPOSIT: "Order cancellation started", RESTING: "Resale delay started", FREED: "Available again", EXCHANGED: "Seats exchanged", ALLOTMENT_RELEASED: "Allotment released",
   } as Named,
 
   // How a sale is changed.
@@ -112,6 +113,11 @@ const en = {
     INVALID_FEE: "Invalid fee", JOB_NOT_FOUND: "Job not found", NODE_NOT_FOUND: "Node not found", NODE_NOT_ACTIVE: "Node not active",
     LAST_NODE: "Last active node", REBALANCE_IN_PROGRESS: "Rebalance already running", COORDINATOR_CHANGED: "Coordinator changed, try again", SALE_NOT_PAUSED: "Sales not paused",
     ETAG_MISMATCH: "Changed by another user, reload and try again", OLDER_NODES: "Some nodes run an older release",
+    ALLOTMENT_NOT_FOUND: "Allotment not found", ALLOTMENT_CLOSED: "Allotment closed", ACCESS_CODE_INVALID: "Invalid access code", ACCESS_CODE_USED: "Access code already used",
+    EXCHANGE_NOT_ALLOWED: "Exchange not allowed", TICKET_TYPE_RESTRICTED: "Ticket type restricted", HOLD_EXPIRED: "Hold expired", HOLD_NOT_FOUND: "Hold not found",
+    PAYMENT_IN_PROGRESS: "Payment in progress", AMOUNT_MISMATCH: "Price has changed",
+    CAMPAIGN_NOT_FOUND: "Campaign not found", COUPON_NOT_FOUND: "Coupon not found", COUPON_NOT_OWNER: "Coupon of another buyer", COUPON_USED: "Coupon already used", COUPON_RESERVED: "Coupon in another payment",
+    COUPON_EXPIRED: "Coupon expired", COUPON_NOT_YET_VALID: "Coupon not yet valid", COUPON_NOT_APPLICABLE: "Coupon not applicable", MINIMUM_SPEND: "Minimum spend not reached",
   } as Named,
 };
 
@@ -142,6 +148,7 @@ const ko: Words = {
   seatExample: name => `좌석은 ‘${name}’처럼 구역, 열, 번호를 입력하세요. 번호를 생략하면 열 전체가 선택됩니다.`, listPrice: sum => `정가 ${sum}`,
   seat: number => `${number}번`, seatsFrom: (count, from, to) => `${from}~${to}번 ${count}석`,
   place: (block, row, seats) => `${block} ${row}열 ${seats}`,
+  entries: (area, numbers) => `${area} 입장 번호 ${numbers}`, ofAll: count => `전체 ${count}매`,
   block: (some, all) => (all === 1 ? "판매 보류" : `${some}석 판매 보류`), unblock: (some, all) => (all === 1 ? "보류 해제" : `${some}석 보류 해제`),
   waits: "예매 대기", waitsFor: (seat, place) => `: ${seat}, 대기 순번 ${place}번`,
   holds: "선점 중", isOffered: "대기 좌석 배정", isPayingFor: "결제 중", until: time => `${time}까지`,
@@ -160,7 +167,7 @@ const ko: Words = {
     HELD: "선점", OFFERED: "대기 좌석 배정", EXTENDED: "선점 시간 연장", RELEASED: "선점 해제", LAPSED: "시간 만료", PAYING: "결제 시작", AWAITING_DEPOSIT: "입금 대기",
     PAID: "결제 완료", DECLINED: "결제 실패", REFUNDING: "환불 접수", REFUND_ACCOUNT_GIVEN: "환불 계좌 입력", REFUNDED: "환불 완료", REFUND_FAILED: "환불 실패",
     WAITING: "예매 대기 신청", LEFT: "예매 대기 종료", BLOCKED: "판매 보류", UNBLOCKED: "보류 해제", CANCELLED: "공연 취소",
-    CANCELLING_DEPOSIT: "주문 취소 접수", RESTING: "재판매 대기", FREED: "재판매 시작",
+    CANCELLING_DEPOSIT: "주문 취소 접수", RESTING: "재판매 대기", FREED: "재판매 시작", EXCHANGED: "좌석 변경", ALLOTMENT_RELEASED: "할당 좌석 일반 전환",
   },
 
   pause: "판매 일시 중지", resume: "판매 재개", pauseNow: "지금 중지", holdsWait: "판매 재개까지 선점 시간 정지", pausedFor: time => `${time}째 일시 중지 중`,
@@ -207,6 +214,11 @@ const ko: Words = {
     INVALID_FEE: "잘못된 수수료", JOB_NOT_FOUND: "작업을 찾을 수 없음", NODE_NOT_FOUND: "노드를 찾을 수 없음", NODE_NOT_ACTIVE: "비활성 노드",
     LAST_NODE: "마지막 활성 노드", REBALANCE_IN_PROGRESS: "이미 리밸런싱 진행 중", COORDINATOR_CHANGED: "코디네이터 변경됨, 재시도 필요", SALE_NOT_PAUSED: "일시 중지 상태 아님",
     ETAG_MISMATCH: "다른 사용자가 수정함, 새로고침 필요", OLDER_NODES: "이전 버전의 노드가 있음",
+    ALLOTMENT_NOT_FOUND: "할당분을 찾을 수 없음", ALLOTMENT_CLOSED: "이용할 수 없는 할당분", ACCESS_CODE_INVALID: "잘못된 인증 코드", ACCESS_CODE_USED: "이미 사용된 인증 코드",
+    EXCHANGE_NOT_ALLOWED: "좌석 변경 불가", TICKET_TYPE_RESTRICTED: "판매가 제한된 권종", HOLD_EXPIRED: "선점 시간 만료", HOLD_NOT_FOUND: "선점 내역을 찾을 수 없음",
+    PAYMENT_IN_PROGRESS: "결제 진행 중", AMOUNT_MISMATCH: "금액이 변경됨",
+    CAMPAIGN_NOT_FOUND: "캠페인을 찾을 수 없음", COUPON_NOT_FOUND: "쿠폰을 찾을 수 없음", COUPON_NOT_OWNER: "다른 구매자의 쿠폰", COUPON_USED: "이미 사용된 쿠폰", COUPON_RESERVED: "다른 결제에 사용 중인 쿠폰",
+    COUPON_EXPIRED: "만료된 쿠폰", COUPON_NOT_YET_VALID: "사용 기간 전인 쿠폰", COUPON_NOT_APPLICABLE: "적용할 수 없는 쿠폰", MINIMUM_SPEND: "최소 결제 금액 미달",
   },
 };
 

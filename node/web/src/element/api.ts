@@ -2,6 +2,7 @@
 
 import { Code, ConnectError, createClient, type Client, type Transport } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
+import { Allotments } from "../api/earlybird/v1/allotments_pb";
 import { Catalog } from "../api/earlybird/v1/catalog_pb";
 import { Seating } from "../api/earlybird/v1/seating_pb";
 import { Waitlist } from "../api/earlybird/v1/waitlist_pb";
@@ -9,6 +10,7 @@ import { ErrorInfoSchema, RetryInfoSchema } from "../api/google/rpc/error_detail
 import { toMs } from "../time";
 
 export interface Api {
+  allotments: Client<typeof Allotments>;
   catalog: Client<typeof Catalog>;
   seating: Client<typeof Seating>;
   waitlist: Client<typeof Waitlist>;
@@ -46,6 +48,7 @@ export function createTransport(baseUrl: string, credentials: Credentials, timeo
 
 export function connect(transport: Transport): Api {
   return {
+    allotments: createClient(Allotments, transport),
     catalog: createClient(Catalog, transport),
     seating: createClient(Seating, transport),
     waitlist: createClient(Waitlist, transport),
@@ -128,7 +131,7 @@ export async function readPages<Page extends { nextPageToken: string }, Item>(re
 export const sleep = (ms: number): Promise<void> => new Promise(resolve => setTimeout(resolve, ms));
 
 /** `crypto.randomUUID` is missing on pages without https. */
-function createUuid(): string {
+export function createUuid(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   bytes[6] = (bytes[6] & 0x0f) | 0x40;
   bytes[8] = (bytes[8] & 0x3f) | 0x80;

@@ -7,6 +7,7 @@
 import { Hold_State, type Hold } from "../api/earlybird/v1/seating_pb";
 import { SeatState } from "../seat-state";
 import { toMs } from "../time";
+import { isOpen } from "./allotments";
 import { explain, send, sleep, type Api, type Failure } from "./api";
 import type { Sale } from "./sale";
 
@@ -35,7 +36,17 @@ export type Notice =
   /** It lapsed or was paid for while nobody looked. */
   | { kind: "over" }
   | { kind: "noMoreTime" }
+  /** One hold cannot have seats of an allotment and other seats. */
+  | { kind: "mixed" }
+  /** The selection has as many seats as the page allows. */
+  | { kind: "enough" }
   | { kind: "failed"; failure: Failure };
+
+export interface BuyerOptions {
+  accessCode: string;
+  /** Above 0, the buyer only picks up to this many seats, and holds none. */
+  pickMax: number;
+}
 
 const OFFERS_RETRY_MS = 1_000;
 /** After a deadline the node may take 200 ms to let a hold lapse. */
@@ -73,8 +84,13 @@ export class Buyer {
     private readonly sale: Sale,
     readonly id: string,
     private readonly onChange: () => void,
+    readonly options: BuyerOptions = { accessCode: "", pickMax: 0 },
   ) {
     this.pricedBy = sale.performance.etag;
+  }
+
+  get isPicking(): boolean {
+    return this.options.pickMax > 0;
   }
 
   get hold(): Claim | undefined {
@@ -109,7 +125,13 @@ export class Buyer {
     return done;
   }
 
+  /** The fields that holds and waitlist requests share. */
+  private get request(): { performance: string; buyerId: string; accessCode: string } {
+    return { performance: this.performance, buyerId: this.id, accessCode: this.options.accessCode };
+  }
+
   private async read() {
+    if (this.isPicking) return;
     const parent = this.performance;
     const [{ holds }, { entries }] = await Promise.all([
       send(() => this.api.seating.listHolds({ parent, buyerId: this.id })),
@@ -152,7 +174,7 @@ export class Buyer {
 
   /** Hears of offers until `signal`. */
   async hearOffers(signal: AbortSignal) {
-    while (!signal.aborted) {
+    while (!signal.aborted && !this.isPicking) {
       try {
         for await (const { news } of this.api.waitlist.watchOffers({ performance: this.performance, buyerId: this.id }, { signal, timeoutMs: 0 })) {
           if (news.case) await this.refresh();
@@ -164,10 +186,41 @@ export class Buyer {
     }
   }
 
-  /** Chooses a seat, or gives it up again. */
+  /** Chooses a seat, or gives it up again. A companion seat brings its free wheelchair place along, and leaves with it. */
   toggle(seat: number) {
+    const { chosen, sale } = this;
     this.notice = null;
-    if (!this.chosen.delete(seat) && this.sale.states[seat] === SeatState.FREE) this.chosen.add(seat);
+    if (chosen.delete(seat)) {
+      for (const other of chosen) if (sale.wheelchairPlaceOf(other) === seat) chosen.delete(other);
+    } else if (sale.states[seat] === SeatState.FREE) {
+      const place = sale.wheelchairPlaceOf(seat);
+      // The buyer may have bought a taken place earlier, which only the node knows.
+      this.choose(sale.states[place] === SeatState.FREE && !chosen.has(place) ? [place, seat] : [seat]);
+    }
+    this.onChange();
+  }
+
+  private choose(seats: number[]) {
+    const { chosen, sale, options: { pickMax } } = this;
+    if (pickMax === 1 && seats.length === 1) chosen.clear();
+    const all = [...chosen, ...seats];
+    if (this.isPicking && all.length > pickMax) this.notice = { kind: "enough" };
+    else if (!this.isPicking && new Set(all.map(seat => sale.allotmentOf(seat)?.id)).size > 1) this.notice = { kind: "mixed" };
+    else for (const seat of seats) chosen.add(seat);
+  }
+
+  /** Holds places of a standing area, or picks its lowest free entry numbers. */
+  async takeStanding(count: number, block: number) {
+    const { sale } = this;
+    if (!this.isPicking) return this.holdBest(count, "", block);
+    this.notice = null;
+    this.choose(sale.findFree(count, seat => sale.hall.block[seat] === block && !this.chosen.has(seat)));
+    this.onChange();
+  }
+
+  /** Shows the failure of a call that was made for the buyer elsewhere. */
+  report(failure: Failure) {
+    this.notice = { kind: "failed", failure };
     this.onChange();
   }
 
@@ -182,16 +235,24 @@ export class Buyer {
   holdChosen() {
     const seats = [...this.chosen];
     return this.act(async () => {
-      const request = { performance: this.performance, buyerId: this.id, seats };
+      const request = { ...this.request, seats, allotment: this.sale.allotmentOf(seats[0])?.id ?? "" };
       this.keep(await send(requestId => this.api.seating.holdSeats({ ...request, requestId })));
       this.chosen.clear();
     });
   }
 
-  holdBest(count: number, category: string) {
+  /** Holds the best seats of a category, or places of the standing area `block`. The buyer's allotments come before the public sale. */
+  holdBest(count: number, category: string, block = -1) {
     return this.act(async () => {
-      const request = { performance: this.performance, buyerId: this.id, count, category };
-      this.keep(await send(requestId => this.api.seating.holdBestAvailable({ ...request, requestId })));
+      const { sale } = this;
+      const { hall } = sale;
+      const isWanted = (seat: number) => (block < 0 ? !category || hall.categories[hall.category[seat]] === category : hall.block[seat] === block);
+      const hasEnough = (id?: string) => sale.findFree(count, seat => isWanted(seat) && sale.allotmentOf(seat)?.id === id).length === count;
+      // An allotment that opens later is the last resort, because its refusal tells the opening time.
+      const allotment = sale.allotments.find(each => isOpen(each) && hasEnough(each.id)) ?? sale.allotments.find(each => hasEnough(each.id) && !hasEnough());
+      const request = { ...this.request, count, category, zone: hall.blocks[block]?.name ?? "" };
+      const hold = (id = "") => send(requestId => this.api.seating.holdBestAvailable({ ...request, allotment: id, requestId }));
+      this.keep(await hold(allotment?.id).catch((failure: Failure) => (allotment && failure.reason === "NOT_ENOUGH_SEATS" ? hold() : Promise.reject(failure))));
       this.chosen.clear();
     });
   }
@@ -222,7 +283,7 @@ export class Buyer {
   wait(seats: number[]) {
     return this.act(async () => {
       for (const seat of seats) {
-        const request = { performance: this.performance, buyerId: this.id, seat };
+        const request = { ...this.request, seat };
         const entry = await send(requestId => this.api.waitlist.joinWaitlist({ ...request, requestId }));
         this.waiting.set(seat, entry.position);
       }
@@ -258,6 +319,7 @@ export class Buyer {
   private fail(failure: Failure) {
     // Nobody knows whether it was done, or the page has shown something that is not so any more.
     if (failure.isTransient || OUTDATED.includes(failure.reason)) void this.refresh().catch(() => {});
+    if (/^(ALLOTMENT_|ACCESS_CODE_|SEAT_BLOCKED)/.test(failure.reason)) this.sale.areAllotmentsStale = true;
     // It may have been paid for: the refresh tells.
     if (failure.reason === "HOLD_EXPIRED" || failure.reason === "HOLD_NOT_FOUND") return;
     const taken = failure.metadata.seats?.split(",").map(Number).filter(seat => this.chosen.has(seat)) ?? [];

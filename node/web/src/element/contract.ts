@@ -21,7 +21,7 @@ export interface SeatMapAttributes {
   "time-zone"?: string | undefined;
   /** The buyer's access code. It is sent with each hold and waitlist request, and opens the presales and allotments of its grade. */
   "access-code"?: string | undefined;
-  /** The id of the only allotment whose seats are shown as free, beside the public seats. Default: every allotment that the buyer may use. */
+  /** The id of the only allotment whose seats are shown as free, beside the public seats. Default: all that the buyer may use; none with `mode="pick"`. */
   allotment?: string | undefined;
   /** `pick`: choosing seats holds nothing, and fires `earlybird-pick`. For exchanges. Default: the buyer holds and pays. */
   mode?: "pick" | undefined;

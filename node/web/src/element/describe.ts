@@ -1,5 +1,6 @@
 // What all parts of the element say in the same way: seats, sums, times. And their buttons, which say by `data-do` what they do.
 
+import { isStanding } from "../hall/standing";
 import type { Hall } from "../hall/types";
 import { formatMoney } from "../money.mjs";
 import type { Buyer } from "./buyer";
@@ -20,6 +21,8 @@ export interface PanelState {
   party: number;
   /** The category that alone is shown; -1 for all. */
   category: number;
+  /** The block of the standing area whose picker is open; -1 for none. */
+  area: number;
   /** A taken seat that was pressed; -1 for none. */
   asked: number;
   /** The first seat of the row whose taken seats the list shows; -1 for none. */
@@ -43,7 +46,10 @@ export const formatTime = ({ language, timeZone, sale: { venue } }: PanelState, 
 };
 
 export function nameSeat(hall: Hall, words: Words, seat: number): string {
-  const name = words.seatAt(hall.blocks[hall.block[seat]].name, hall.row[seat], hall.number[seat]);
+  const block = hall.blocks[hall.block[seat]].name;
+  if (isStanding(hall, seat)) return words.entryAt(block, hall.number[seat]);
+  const name = words.seatAt(block, hall.row[seat], hall.number[seat]);
+  if (hall.companionOf.has(seat)) return `${name} (${words.companion})`;
   return hall.wheelchair.has(seat) ? `${name} (${words.wheelchair})` : name;
 }
 
@@ -52,6 +58,8 @@ export function nameState({ sale, buyer, words: { states } }: PanelState, seat: 
   if (buyer?.bought.has(seat)) return states.bought;
   if (buyer?.waiting.has(seat)) return states.waiting;
   if (buyer?.hasClaim(seat)) return states.yours;
+  const allotment = sale.allotmentOf(seat);
+  if (allotment) return `${states.free} (${allotment.displayName || allotment.id})`;
   return [states.free, states.held, states.held, states.sold, states.blocked][sale.states[seat]];
 }
 
@@ -63,3 +71,32 @@ export const button = (does: string, text: string, { disabled, ...attributes }: 
 
 export const mainButton = (state: PanelState, does: string, text: string, { disabled, ...attributes }: ButtonAttributes = {}) =>
   button(does, text, { class: "main", part: "button main-button", disabled: disabled || state.buyer?.isBusy, ...attributes });
+
+/** What a performance allows unless it says otherwise. */
+const SEATS_MAX = 8;
+
+export const seatsMaxOf = ({ performance: { limits } }: Sale): number => Math.min(limits?.seatsPerHoldMax ?? SEATS_MAX, limits?.seatsPerBuyerMax ?? SEATS_MAX);
+
+/** How many seats "the best" are, and `more`: as many as one may hold, and as the open standing area has. */
+export function partyOf({ party, sale, buyer, area }: PanelState, more = 0): number {
+  const max = Math.min(buyer?.isPicking ? buyer.options.pickMax - buyer.chosen.size : seatsMaxOf(sale), sale.freeOfBlock[area] ?? Infinity);
+  return Math.max(1, Math.min(Math.min(party, max) + more, max));
+}
+
+export function describeParty(state: PanelState): HTMLElement {
+  const { words } = state;
+  const party = partyOf(state);
+  const isArea = state.area >= 0;
+  return h("div", { class: "party" },
+    button("fewer", "−", { "aria-label": isArea ? words.fewerPlaces : words.fewer, disabled: party === 1 }),
+    h("b", { "aria-label": isArea ? words.standingPlaces(party) : words.places(party) }, party),
+    button("more", "+", { "aria-label": isArea ? words.morePlaces : words.more, disabled: party === partyOf(state, 1) }));
+}
+
+export const describeSum = (state: PanelState, amount: number): HTMLElement =>
+  h("p", { class: "sum" }, h("span", {}, state.sale.performance.bookingFeeMinor ? state.words.totalWithFees : state.words.total), h("b", {}, money(state, amount)));
+
+/** The places left in the whole hall. */
+export function nameAllLeft({ sale: { hall, prices }, words }: PanelState): string {
+  return (hall.standing.length ? words.placesLeftOf : words.leftOf)(prices.reduce((sum, price) => sum + price.free, 0), hall.count);
+}

@@ -3,23 +3,27 @@
 //   api.ts ──► sale.ts, buyer.ts ──► panel.ts, notices.ts, list.ts ──► dom.ts    what there is, in words
 //                                └─► looks.ts, marks.ts ──► ../map/              and on the canvas
 
+import { isStanding } from "../hall/standing";
 import { SeatMap } from "../map/seat-map";
 import { SeatState } from "../seat-state";
 import { readTheme, spreadPrices, THEMES } from "../tokens";
+import { Allotments } from "./allotments";
 import { connect, createTransport, sleep, type Failure } from "./api";
 import { describeBar, describeZoom } from "./bar";
 import { Buyer } from "./buyer";
+import { namePartner } from "./companions";
 import type { SeatMapAttributes, SeatMapElement, SeatMapEventMap } from "./contract";
-import { money, nameSeat, nameState, type PanelState } from "./describe";
+import { colorOf, money, nameSeat, nameState, partyOf, seatsMaxOf, type PanelState } from "./describe";
 import { h, update } from "./dom";
 import { describeList } from "./list";
-import { createSkin, lookOf, setLooks } from "./looks";
+import { createSkin, lookOf, setLooks, styleStanding } from "./looks";
 import { pressKey } from "./keyboard";
 import { drawMarks, type Spot } from "./marks";
 import { Overview } from "./overview";
-import { describePanel, partyOf, tickClocks } from "./panel";
+import { describePanel, tickClocks } from "./panel";
 import { Sale } from "./sale";
 import { Speech } from "./speech";
+import { findAreaOfCategory } from "./standing";
 import { Streams } from "./streams";
 import { getStyleSheet } from "./style";
 import { showTip } from "./tip";
@@ -75,6 +79,9 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
   private overview: Overview | null = null;
   private state: PanelState | null = null;
   private streams: Streams | null = null;
+  private allotments: Allotments | null = null;
+  /** The selection that `earlybird-pick` last told, joined by commas. */
+  private picked = "";
   private looks = new Uint8Array();
   private pointed = NOWHERE;
   private reached = NOWHERE;
@@ -159,7 +166,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     this.streams?.close();
     this.hasFailed = false;
     this.map?.close();
-    this.map = this.overview = this.state = this.streams = null;
+    this.map = this.overview = this.state = this.streams = this.allotments = null;
     this.pointed = this.reached = NOWHERE;
     this.openBlock = 0;
     this.speech.clear();
@@ -195,9 +202,18 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       });
       if (signal.aborted) return;
       const id = this.getAttribute("buyer");
-      const buyer = id ? new Buyer(api, sale, id, () => this.changed()) : null;
-      this.state = { sale, buyer, words, language: this.language, timeZone: this.getAttribute("time-zone") ?? "", colors: [], party: 2, category: -1, asked: -1, openRow: -1, isOffline: false, hasPicture: false };
+      const accessCode = this.getAttribute("access-code") ?? "";
+      const pickMax = this.getAttribute("mode") === "pick" ? Math.max(0, Math.floor(Number(this.getAttribute("pick-max")))) || seatsMaxOf(sale) : 0;
+      const buyer = id ? new Buyer(api, sale, id, () => this.changed(), { accessCode, pickMax }) : null;
+      const area = sale.hall.seated ? -1 : Math.max(0, sale.freeOfBlock.findIndex(free => free > 0));
+      this.state = { sale, buyer, words, language: this.language, timeZone: this.getAttribute("time-zone") ?? "", colors: [], party: 2, category: -1, area, asked: -1, openRow: -1, isOffline: false, hasPicture: false };
       this.open(this.state);
+      this.tellPicked();
+      this.allotments = buyer && new Allotments(api, sale, { buyerId: buyer.id, accessCode, id: this.getAttribute("allotment") || (pickMax ? "" : null) }, {
+        seats: seats => signal.aborted || this.follow(seats),
+        fail: failure => signal.aborted || buyer.report(failure),
+      });
+      this.allotments?.tick();
       const clocks = setInterval(() => this.tick(), PANEL_MS);
       signal.addEventListener("abort", () => clearInterval(clocks));
       // Lets the browser paint first. Not by waiting for a frame: a hidden page gets none.
@@ -281,7 +297,14 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
   private createSkin(state: PanelState) {
     const prices = spreadPrices(this.palette, state.sale.colors);
     state.colors = prices.prices;
-    return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: state.words.left };
+    const { sale, words } = state;
+    const styleArea = (block: number) => {
+      const { first } = sale.hall.blocks[block];
+      const [free, category] = [sale.freeOfBlock[block], sale.hall.category[first]];
+      const isLit = free > 0 && (state.category < 0 || state.category === category);
+      return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, [words.placesLeft(free), money(state, sale.amountOf(first))]);
+    };
+    return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: words.left, styleStanding: styleArea };
   }
 
   /** Seats have changed: all of them if none are named. */
@@ -304,6 +327,16 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     this.render();
     this.map?.redraw();
     this.tell("earlybird-change", { seats: [...buyer.chosen], hold: buyer.hold?.name ?? null, offers: buyer.offers.map(offer => offer.name) });
+    this.tellPicked();
+  }
+
+  /** Also after a restart, which empties the selection. */
+  private tellPicked() {
+    const buyer = this.state?.buyer;
+    const seats = buyer?.isPicking ? [...buyer.chosen] : [];
+    if (seats.join() === this.picked) return;
+    this.picked = seats.join();
+    this.tell("earlybird-pick", { seats });
   }
 
   private tick() {
@@ -311,6 +344,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     if (!state || !streams) return;
     this.renewToken();
     state.buyer?.tick();
+    this.allotments?.tick();
     const isOffline = streams.tick();
     if (isOffline !== state.isOffline) this.isStale = true;
     state.isOffline = isOffline;
@@ -367,8 +401,10 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
   /** A seat of the map or the list was pressed. */
   private press(seat: number) {
     const { state } = this;
+    if (state && isStanding(state.sale.hall, seat)) return this.openArea(state.sale.hall.block[seat]);
     if (!state?.buyer) return;
     const { sale, buyer } = state;
+    if (!buyer.isPicking) state.area = -1;
     const isFree = sale.states[seat] === SeatState.FREE;
     const isMine = buyer.chosen.has(seat) || buyer.bought.has(seat) || buyer.hasClaim(seat);
     state.asked = isFree || isMine || sale.states[seat] === SeatState.BLOCKED ? -1 : seat;
@@ -377,11 +413,30 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     this.render();
   }
 
+  /** Opens the picker of a standing area, and moves the focus there. -1 closes it. */
+  private openArea(block: number) {
+    const { state } = this;
+    if (!state) return;
+    state.area = block;
+    state.asked = -1;
+    this.render();
+    if (block < 0) return;
+    this.speech.say(this.describeBlock(state, block));
+    this.panel.querySelector<HTMLElement>(".standing [aria-pressed=true]")?.focus();
+  }
+
+  private describeBlock(state: PanelState, block: number): string {
+    const { sale, words } = state;
+    const { name, first, corners } = sale.hall.blocks[block];
+    const free = sale.freeOfBlock[block];
+    return (corners ? [name, words.standing, money(state, sale.amountOf(first)), words.placesLeft(free)] : [name, words.left(free)]).join(", ");
+  }
+
   private describeSeat(seat: number): string {
     const { state } = this;
     if (!state) return "";
     const price = state.sale.prices[state.sale.hall.category[seat]];
-    return [this.nameSeat(seat), price.category, money(state, state.sale.amountOf(seat)), nameState(state, seat)].join(", ");
+    return [this.nameSeat(seat), price.category, money(state, state.sale.amountOf(seat)), nameState(state, seat), namePartner(state, seat)].filter(Boolean).join(", ");
   }
 
   private point(seat: number, block: number) {
@@ -397,8 +452,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     if (!state || to.block < 0) return;
     this.openBlock = to.block;
     this.isStale = true;
-    const { hall, freeOfBlock } = state.sale;
-    this.speech.say(to.seat >= 0 ? this.describeSeat(to.seat) : `${hall.blocks[to.block].name}, ${state.words.left(freeOfBlock[to.block])}`);
+    this.speech.say(to.seat >= 0 && !isStanding(state.sale.hall, to.seat) ? this.describeSeat(to.seat) : this.describeBlock(state, to.block));
   }
 
   private pressKey(event: KeyboardEvent) {
@@ -424,11 +478,13 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       closer: () => map.zoomBy(ZOOM),
       further: () => map.zoomBy(1 / ZOOM),
       price: () => this.choosePrice(Number(target.dataset.category)),
-      fewer: () => (state.party = partyOf(state, -1)),
-      more: () => (state.party = partyOf(state, 1)),
+      fewer: () => this.changeParty(state, -1),
+      more: () => this.changeParty(state, 1),
+      area: () => this.openArea(Number(target.dataset.block)),
+      stand: () => buyer?.takeStanding(partyOf(state), state.area),
       best: () => this.findBest(),
       row: () => (state.openRow = state.openRow === seats[0] ? -1 : seats[0]),
-      toggle: () => seats.forEach(seat => this.press(seat)),
+      toggle: () => seats.forEach(seat => (isStanding(state.sale.hall, seat) ? buyer?.toggle(seat) : this.press(seat))),
       hold: () => buyer?.holdChosen(),
       wait: () => {
         state.asked = -1;
@@ -443,8 +499,15 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     this.render();
   }
 
+  private changeParty(state: PanelState, more: number) {
+    state.party = partyOf(state, more);
+    this.speech.say((state.area < 0 ? state.words.places : state.words.standingPlaces)(state.party));
+  }
+
   private choosePrice(category: number) {
     if (!this.state) return;
+    const area = findAreaOfCategory(this.state.sale.hall, category);
+    if (area >= 0) return this.openArea(area);
     this.state.category = this.state.category === category ? -1 : category;
     this.follow(null);
   }
@@ -461,4 +524,4 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
 }
 
 const findNextStep = (part: Element): HTMLElement | null =>
-  [".main", "[data-do=best]", "select"].map(selector => part.querySelector<HTMLElement>(selector)).find(found => found) ?? null;
+  [".main", "[data-do=best]", ".price", "select"].map(selector => part.querySelector<HTMLElement>(selector)).find(found => found) ?? null;

@@ -29,6 +29,8 @@ export function pressKey(key: string, { hall, map, at, openBlock, reach, open, p
     const seat = at.seat < 0 ? hall.blocks[openBlock].first : nextSeat(hall, at.seat, direction);
     map.showSeat(seat);
     reach({ seat, block: hall.block[seat] });
+  } else if ((key === "Enter" || key === " ") && hall.blocks[at.block]?.corners) {
+    press(hall.blocks[at.block].first);
   } else if ((key === "Enter" || key === " ") && map.showsBlocks && at.block >= 0) {
     open(at.block);
     reach({ seat: hall.blocks[at.block].first, block: at.block });

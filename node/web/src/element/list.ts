@@ -1,5 +1,6 @@
 // The hall as a list: the same seats without a canvas, for whoever cannot use the map, or would rather not.
 
+import { isStanding } from "../hall/standing";
 import { WHEELCHAIR } from "../map/painter";
 import { SeatState } from "../seat-state";
 import { button, money, nameState, type PanelState } from "./describe";
@@ -11,6 +12,7 @@ export function describeList(state: PanelState, block: number): HTMLElement[] {
   const options = hall.blocks.map(({ name }, index) =>
     h("option", { value: index, selected: index === block }, `${name} · ${words.left(freeOfBlock[index])}`));
   const rows = hall.blocks[block].rows.flatMap(({ label, first, end }) => {
+    if (isStanding(hall, first)) return h("li", { "data-key": first }, button("area", words.chooseQuantity, { "data-block": block }));
     // Nearly always all seats of a row have one price.
     const byPrice = new Map<string, number[]>();
     for (let seat = first; seat < end; seat++) {
@@ -31,7 +33,8 @@ function describeRow(state: PanelState, label: string, seats: number[]) {
   const taken = seats.filter(seat => states[seat] !== SeatState.BLOCKED && !free.includes(seat));
   const isOpen = state.openRow === row;
   const describeSeat = (seat: number, attributes: Record<string, string | boolean>) =>
-    h("button", { type: "button", "data-do": "toggle", "data-seat": seat, "data-key": seat, ...attributes }, hall.number[seat], hall.wheelchair.has(seat) && ` ${WHEELCHAIR}`);
+    h("button", { type: "button", "data-do": "toggle", "data-seat": seat, "data-key": seat, ...attributes }, hall.number[seat], hall.wheelchair.has(seat) && ` ${WHEELCHAIR}`,
+      sale.wheelchairPlaceOf(seat) >= 0 && ` (${words.companion})`);
   return h("li", { "data-key": row },
     h("p", {}, h("b", { id: `row-${row}` }, words.rowAt(label)), h("small", { id: `price-${row}` }, `${prices[hall.category[row]].category} ${money(state, sale.amountOf(row))}`)),
     h("div", {},

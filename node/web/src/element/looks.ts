@@ -1,7 +1,7 @@
 // How each seat of a sale looks.
 
 import { mixColors } from "../colors";
-import { dot, filled, hollow, type SeatStyle, type Skin } from "../map/style";
+import { dot, filled, hollow, type SeatStyle, type Skin, type StandingStyle } from "../map/style";
 import { SeatState } from "../seat-state";
 import { FONT, type Theme } from "../tokens";
 import type { Sale } from "./sale";
@@ -28,6 +28,10 @@ export function lookOf({ states, hall, prices }: Sale, seat: number, onlyCategor
   const isDimmed = onlyCategory >= 0 && onlyCategory !== category;
   return 2 + 2 * prices[category].color + Number(isDimmed);
 }
+
+/** An area is tinted with its price, lightly enough for text in ink. `color` is none for an area that is full or dimmed. */
+export const styleStanding = (theme: Theme, color: string | undefined, facts: string[]): StandingStyle =>
+  ({ fill: color ? mixColors(theme.soft, color, DIMMED) : theme.soft, edge: color ?? theme.taken, facts });
 
 export function setLooks(looks: Uint8Array, sale: Sale, onlyCategory: number) {
   for (let seat = 0; seat < looks.length; seat++) looks[seat] = lookOf(sale, seat, onlyCategory);

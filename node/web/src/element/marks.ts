@@ -2,11 +2,13 @@
 
 import type { SeatMap } from "../map/seat-map";
 import type { Pen } from "../map/sheet";
+import { traceStanding } from "../map/standing";
 import type { Theme } from "../tokens";
 import { FONT } from "../tokens";
 import type { Buyer } from "./buyer";
 import { surroundBlock } from "../hall/geometry";
-import type { Hall } from "../hall/types";
+import { isStanding } from "../hall/standing";
+import type { Block, Hall } from "../hall/types";
 
 /** A seat or a block; -1 for none. */
 export interface Spot {
@@ -33,14 +35,24 @@ const PULSE_MS = 1_600;
 
 type Paint = { fill: string; line?: string; ink: string; text: string; size?: number; ring?: string };
 
+const paintMine = (theme: Theme): Paint => ({ fill: theme.ink, ink: theme.onink, text: "✓" });
+
+/** Draws only a selection, for a page without a buyer. */
+export const drawChosen = (pen: Pen, map: SeatMap, hall: Hall, theme: Theme, seats: Iterable<number>): void => drawSeats(pen, map, hall, seats, paintMine(theme), theme.soft);
+
+function drawSeats(pen: Pen, map: SeatMap, hall: Hall, seats: Iterable<number>, paint: Paint, gap: string) {
+  for (const seat of seats) {
+    if (isStanding(hall, seat)) outline(pen(), map, hall.blocks[hall.block[seat]], paint.ring ?? paint.line ?? paint.fill, paint.ring ? 8 : 2.5);
+    else drawSeat(pen(), map, hall, seat, hall.pitch * map.view.scale, paint, gap);
+  }
+}
+
 /** Draws the marks. Returns whether one of them moves. */
 export function drawMarks(pen: Pen, map: SeatMap, marks: Marks, now: number): boolean {
   const { buyer, hall, theme } = marks;
   const unit = hall.pitch * map.view.scale;
-  const draw = (seats: Iterable<number>, paint: Paint) => {
-    for (const seat of seats) drawSeat(pen(), map, hall, seat, unit, paint, theme.soft);
-  };
-  const mine = { fill: theme.ink, ink: theme.onink, text: "✓" };
+  const draw = (seats: Iterable<number>, paint: Paint) => drawSeats(pen, map, hall, seats, paint, theme.soft);
+  const mine = paintMine(theme);
   let isMoving = false;
   if (buyer) {
     for (const [seat, position] of buyer.waiting) draw([seat], { fill: theme.panel, line: theme.ink, ink: theme.ink, text: `#${position}` });
@@ -61,6 +73,14 @@ export function drawMarks(pen: Pen, map: SeatMap, marks: Marks, now: number): bo
   drawRing(pen, map, marks, marks.pointed, unit, 2);
   drawRing(pen, map, marks, marks.reached, unit, 3.5);
   return isMoving;
+}
+
+/** A standing place has no position, so its whole area is marked. */
+function outline(context: CanvasRenderingContext2D, { view: { scale, x, y } }: SeatMap, area: Block, color: string, width: number) {
+  traceStanding(context, area, scale, x * scale, y * scale);
+  context.strokeStyle = color;
+  context.lineWidth = width;
+  context.stroke();
 }
 
 function place(context: CanvasRenderingContext2D, map: SeatMap, hall: Hall, seat: number) {
@@ -105,6 +125,7 @@ function drawSeat(context: CanvasRenderingContext2D, map: SeatMap, hall: Hall, s
 }
 
 function drawRing(pen: Pen, map: SeatMap, { hall, theme }: Marks, { seat, block }: Spot, unit: number, width: number) {
+  if (hall.blocks[block]?.corners) return outline(pen(), map, hall.blocks[block], theme.ink, width);
   if ((map.showsBlocks ? block : seat) < 0) return;
   const context = pen();
   context.strokeStyle = theme.ink;

@@ -1,10 +1,13 @@
 // What stands over everything else in the panel: why nothing is sold now, what went wrong, and which seats are gone.
 
 import { findInRow } from "../hall/neighbours";
+import { isStanding } from "../hall/standing";
 import { SeatState } from "../seat-state";
 import { toMs } from "../time";
+import { isOpen } from "./allotments";
 import type { Failure } from "./api";
 import type { Notice } from "./buyer";
+import { explainCompanionRule } from "./companions";
 import { button, formatTime, nameSeat, type PanelState } from "./describe";
 import { h } from "./dom";
 import type { Sale } from "./sale";
@@ -13,7 +16,7 @@ import { formatSpan } from "./words";
 
 /** Why seats cannot be held now, or may not; empty if they can. */
 export function explainSale(state: PanelState): string {
-  const { sale: { performance, pause, isCancelled }, words } = state;
+  const { sale: { performance, pause, isCancelled, allotments }, words } = state;
   const { failures } = words;
   if (isCancelled) return failures.PERFORMANCE_CANCELLED;
   if (state.isOffline) return words.offline;
@@ -23,7 +26,7 @@ export function explainSale(state: PanelState): string {
   const coming = performance.phases.filter(phase => toMs(phase.closeTime) > now);
   const opening = Math.min(...coming.map(phase => toMs(phase.openTime)));
   if (!coming.length) return words.saleOver;
-  return opening > now ? words.opens(formatTime(state, opening)) : "";
+  return opening > now && !allotments.some(isOpen) ? words.opens(formatTime(state, opening)) : "";
 }
 
 /** Whether the node would refuse each hold. */
@@ -39,6 +42,7 @@ export function explainFailure(state: PanelState, { reason, metadata, retryMs }:
   const { words, language } = state;
   const opening = metadata.open_time && formatTime(state, metadata.open_time);
   if (reason === "SALE_NOT_OPEN" && opening) return words.opens(opening);
+  if (metadata.wheelchair_seats) return explainCompanionRule(state, metadata.wheelchair_seats);
   return [
     reason === "LIMIT_REACHED" && retryMs ? words.tooOften : (words.failures[reason] ?? words.failed),
     metadata.pause_reason,
@@ -60,13 +64,13 @@ export function describeNotice(state: PanelState) {
   if (notice.kind !== "lost") return h("section", { class: "notice", "data-key": "notice" }, h("p", {}, explainNotice(state, notice)));
   const { seats } = notice;
   const others = findOthers(state, seats);
-  const nameOther = (seat: number) => words.rowSeat(sale.hall.row[seat], sale.hall.number[seat]);
+  const nameOther = (seat: number) => (isStanding(sale.hall, seat) ? nameSeat(sale.hall, words, seat) : words.rowSeat(sale.hall.row[seat], sale.hall.number[seat]));
   return h("section", { class: "notice", "data-key": "notice" },
     h("h3", {}, sale.states[seats[0]] === SeatState.BLOCKED ? words.withdrawn : words.lost),
     describeTickets(state, seats, "gone"),
     buyer.chosen.size > 0 && h("p", {}, words.othersFree),
     others.length > 0 && button("toggle", words.instead(others.map(nameOther).join(", ")), { "data-seat": others.join() }),
-    sale.states[seats[0]] !== SeatState.BLOCKED && button("wait", words.wait(seats.length), { "data-seat": seats.join() }));
+    !buyer.isPicking && sale.states[seats[0]] !== SeatState.BLOCKED && button("wait", words.wait(seats.length), { "data-seat": seats.join() }));
 }
 
 /** For each seat that is gone the nearest free one of its row, if there is one. */
@@ -74,7 +78,7 @@ function findOthers({ sale: { hall, states }, buyer }: PanelState, gone: number[
   const found: number[] = [];
   for (const seat of gone) {
     const isWanted = (other: number) => states[other] === SeatState.FREE && !buyer?.chosen.has(other) && !gone.includes(other) &&
-      !found.includes(other) && hall.wheelchair.has(other) === hall.wheelchair.has(seat);
+      !found.includes(other) && hall.wheelchair.has(other) === hall.wheelchair.has(seat) && !hall.companionOf.has(other);
     const other = findInRow(hall, seat, isWanted);
     if (other >= 0) found.push(other);
   }
@@ -88,7 +92,7 @@ function explainLoss({ sale: { hall, states }, words }: PanelState, seats: numbe
 }
 
 export function describeAsked({ asked, buyer, sale, words }: PanelState) {
-  if (asked < 0 || !buyer || buyer.waiting.has(asked)) return null;
+  if (asked < 0 || !buyer || buyer.isPicking || buyer.waiting.has(asked)) return null;
   return h("section", { class: "notice", "data-key": "asked" },
     h("h3", {}, nameSeat(sale.hall, words, asked)), h("p", {}, sale.performance.returnPolicy?.draw ? words.drawnNote : words.takenNote), button("wait", words.wait(1), { "data-seat": asked }));
 }

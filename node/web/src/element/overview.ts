@@ -76,7 +76,7 @@ export class Overview {
     const { hall, part: [left, top, , height], scale } = this;
     const context = new OffscreenCanvas(WIDTH_PX * 2, Math.ceil(height * scale * 2)).getContext("2d")!;
     context.fillStyle = color;
-    for (const { corners } of hall.areas) {
+    for (const { corners = [] } of [...hall.areas, ...hall.standing]) {
       context.beginPath();
       for (const [x, y] of corners) context.lineTo((x - left) * scale * 2, (y - top) * scale * 2);
       context.fill();

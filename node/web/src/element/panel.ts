@@ -1,17 +1,22 @@
 // The part beside the map: prices, seats chosen and held, the line, offers. It describes what is to be seen; `dom.ts` changes the
 // page.
 
+import { isStanding } from "../hall/standing";
 import { toMs } from "../time";
+import { isOpen } from "./allotments";
 import type { Buyer, Claim } from "./buyer";
-import { button, colorOf, formatTime, mainButton, money, nameSeat, type PanelState } from "./describe";
+import { describeCompanions } from "./companions";
+import { button, colorOf, describeParty, describeSum, formatTime, mainButton, money, nameAllLeft, nameSeat, partyOf, type PanelState } from "./describe";
 import { h } from "./dom";
 import { describeAsked, describeNotice, describeSale, isClosed } from "./notices";
+import { describeStanding } from "./standing";
 import { describeTickets } from "./tickets";
 
 export function describePanel(state: PanelState): HTMLElement[] {
   const { buyer } = state;
   const hold = buyer?.hold;
   const isChoosing = !hold && !buyer?.chosen.size;
+  const isAreaOpen = state.area >= 0 && !hold;
   const parts = [
     describeTitle(state, !isChoosing),
     describeSale(state),
@@ -19,11 +24,13 @@ export function describePanel(state: PanelState): HTMLElement[] {
     ...(buyer?.offers ?? []).map(offer => describeOffer(state, offer)),
     describeAsked(state),
     describeBought(state),
-    isChoosing && describePrices(state),
-    isChoosing && describeFee(state),
-    isChoosing && buyer && describeBest(state),
+    isChoosing && describeAllotments(state),
+    isAreaOpen ? describeStanding(state) : isChoosing && describePrices(state),
+    isChoosing && !isAreaOpen && describeFee(state),
+    isChoosing && !isAreaOpen && buyer && !buyer.isPicking && describeBest(state),
     hold && describeHold(state, hold),
     !hold && !isChoosing && describeChosen(state),
+    buyer?.isPicking && h("p", { class: "picked", "data-key": "picked" }, state.words.picked(buyer.chosen.size, buyer.options.pickMax)),
     describeWaiting(state),
     isChoosing && describeFoot(state),
   ];
@@ -36,8 +43,8 @@ function describeTitle(state: PanelState, isSmall: boolean) {
     h("h2", {}, displayName), startTime && h("p", {}, state.hasPicture ? formatTime(state, toMs(startTime)) : "\u00a0"), !isSmall && h("p", { class: "place", "data-key": "place" }, venue.displayName));
 }
 
-function describeFoot({ sale: { hall, prices }, words }: PanelState) {
-  return h("p", { class: "foot", "data-key": "foot" }, words.leftOf(prices.reduce((sum, price) => sum + price.free, 0), hall.count));
+function describeFoot(state: PanelState) {
+  return h("p", { class: "foot", "data-key": "foot" }, nameAllLeft(state));
 }
 
 function describePrices(state: PanelState) {
@@ -54,35 +61,25 @@ function describeFee(state: PanelState) {
   return fee > 0 && h("p", { class: "fee", "data-key": "fee" }, state.words.withFee(money(state, fee)));
 }
 
-/** What a performance allows unless it says otherwise. */
-const SEATS_MAX = 8;
-
-/** How many seats "the best" are, and `more`: as many as one may hold. */
-export function partyOf({ party, sale: { performance: { limits } } }: PanelState, more = 0): number {
-  const max = Math.min(limits?.seatsPerHoldMax ?? SEATS_MAX, limits?.seatsPerBuyerMax ?? SEATS_MAX);
-  return Math.max(1, Math.min(Math.min(party, max) + more, max));
-}
-
 function describeBest(state: PanelState) {
-  const { words } = state;
-  const party = partyOf(state);
   return h("section", { class: "best", "data-key": "best" },
-    h("div", { class: "party" },
-      button("fewer", "−", { "aria-label": words.fewer, disabled: party === 1 }),
-      h("b", { "aria-label": words.places(party) }, party),
-      button("more", "+", { "aria-label": words.more, disabled: party === partyOf(state, 1) })),
-    button("best", words.findBest(party), { disabled: state.buyer?.isBusy || isClosed(state.sale) }));
+    describeParty(state), button("best", state.words.findBest(partyOf(state)), { disabled: state.buyer?.isBusy || isClosed(state.sale) }));
 }
 
-const describeSum = (state: PanelState, amount: number) =>
-  h("p", { class: "sum" }, h("span", {}, state.sale.performance.bookingFeeMinor ? state.words.totalWithFees : state.words.total), h("b", {}, money(state, amount)));
+/** Tells the buyer that the free seats include an allotment's. */
+function describeAllotments(state: PanelState) {
+  const { sale: { allotments }, words } = state;
+  return allotments.length > 0 && h("section", { class: "allotments", "data-key": "allotments" }, allotments.map(allotment =>
+    h("p", {}, words.allotted(allotment.displayName || allotment.id), !isOpen(allotment) && ` ${words.buyFrom(formatTime(state, toMs(allotment.openTime)))}`)));
+}
 
 function describeChosen(state: PanelState) {
-  const { sale, words } = state;
-  const seats = [...(state.buyer?.chosen ?? [])];
+  const { sale, buyer, words } = state;
+  const seats = [...(buyer?.chosen ?? [])];
   const amount = seats.reduce((sum, seat) => sum + sale.amountOf(seat), 0);
   return h("section", { class: "chosen", "data-key": "chosen" },
-    describeTickets(state, seats, "removable"), describeSum(state, amount), mainButton(state, "hold", words.hold(seats.length), { disabled: isClosed(sale) }));
+    describeTickets(state, seats, "removable"), describeCompanions(state),
+    !buyer?.isPicking && [describeSum(state, amount), mainButton(state, "hold", words.hold(seats.length), { disabled: isClosed(sale) })]);
 }
 
 /** The time left, over a bar that drains. Its text is kept up to date by `tickClocks`. */
@@ -136,7 +133,7 @@ function describeWaiting({ buyer, sale, words }: PanelState) {
   // In a draw, nobody is ahead of anybody.
   const place = (position: number) => !sale.performance.returnPolicy?.draw && h("small", {}, words.ahead(position));
   const rows = [...buyer.waiting].map(([seat, position]) =>
-    h("li", { "data-key": `wait-${seat}` }, h("span", {}, nameSeat(sale.hall, words, seat), place(position)), button("leave", words.stopWaiting, { class: "link", "data-seat": seat })));
+    h("li", { "data-key": `wait-${seat}` }, h("span", {}, isStanding(sale.hall, seat) ? sale.hall.blocks[sale.hall.block[seat]].name : nameSeat(sale.hall, words, seat), place(position)), button("leave", words.stopWaiting, { class: "link", "data-seat": seat })));
   return h("section", { class: "waiting", "data-key": "waiting" }, h("h3", {}, words.youWait), h("ul", {}, rows));
 }
 

@@ -1,13 +1,13 @@
 // What is sold: the hall with its prices, and the state of each seat as it changes.
 
+import type { AllotmentStatus } from "../api/earlybird/v1/allotments_pb";
 import type { SeatMap as SeatMapMessage, SeatMapDelta } from "../api/earlybird/v1/seating_pb";
-import type { Performance, SalePause, Venue, VenueArea } from "../api/earlybird/v1/catalog_pb";
-import { buildArea } from "../hall/area";
-import { buildHall } from "../hall/hall";
-import type { Area, Hall, RowPlaces } from "../hall/types";
-import { unpackPlaces } from "../hall/places";
+import type { Performance, SalePause, Venue } from "../api/earlybird/v1/catalog_pb";
+import type { Hall } from "../hall/types";
 import { SeatState } from "../seat-state";
-import { explain, readPages, sleep, type Api, type Failure } from "./api";
+import { toMs } from "../time";
+import { explain, sleep, type Api, type Failure } from "./api";
+import { loadVenue } from "./venue";
 
 export interface Price {
   category: string;
@@ -20,11 +20,6 @@ export interface Price {
 
 /** Nobody tells more colours apart. */
 const COLORS_MAX = 32;
-/** The largest page of seats that a node sends, and how long it may take. */
-const PAGE = 10_000;
-const PAGE_MS_MAX = 60_000;
-/** The seats are listed, if their rows take longer. */
-const ROWS_MS_MAX = 20_000;
 /** A hall that has not come by then is on a slow network. */
 const IDLE_MS = 200;
 const RETRY_MS = { first: 200, max: 5_000 };
@@ -34,7 +29,16 @@ const REFUSALS_MAX = 6;
 const TERMS = { attempts: 8, retryMs: 500 };
 
 export class Sale {
+  /** The free seats of `allotments` are free here, although the node sends them as blocked. */
   readonly states: Uint8Array;
+  /** The states as the node sends them. */
+  private readonly publicStates: Uint8Array;
+  /** The allotments that this page may use. */
+  allotments: AllotmentStatus[] = [];
+  /** Whether `allotments` may lack a free seat, or has never been read. */
+  areAllotmentsStale = true;
+  /** The allotment of each seat that was free in the last list. */
+  private allotted = new Map<number, AllotmentStatus>();
   readonly freeOfBlock: Uint32Array;
   /** By index of the category. They stay the same objects when the prices change. */
   readonly prices: Price[];
@@ -57,6 +61,7 @@ export class Sale {
 
   private constructor(private readonly api: Api, performance: Performance, seats: SeatMapMessage, readonly venue: Venue, readonly hall: Hall) {
     this.states = new Uint8Array(hall.count);
+    this.publicStates = new Uint8Array(hall.count);
     this.freeOfBlock = new Uint32Array(hall.blocks.length);
     this.prices = hall.categories.map(category => ({ category, amount: 0, color: 0, free: 0, total: 0 }));
     for (let seat = 0; seat < hall.count; seat++) this.prices[hall.category[seat]].total++;
@@ -68,6 +73,7 @@ export class Sale {
   }
 
   private setTerms(performance: Performance) {
+    this.areAllotmentsStale ||= performance.etag !== this.performance.etag;
     this.performance = performance;
     // What an ordinary ticket costs with its booking fee, as a hold does.
     const amounts = new Map(performance.prices.map(price => [price.category, Number(price.amountMinor + performance.bookingFeeMinor)]));
@@ -88,6 +94,36 @@ export class Sale {
     return this.ownAmounts.get(seat) ?? this.prices[this.hall.category[seat]].amount;
   }
 
+  /** The allotment from which a free seat would be held; none for a public seat. */
+  allotmentOf(seat: number): AllotmentStatus | undefined {
+    return this.publicStates[seat] === SeatState.BLOCKED ? this.allotted.get(seat) : undefined;
+  }
+
+  /** Returns the seats whose state has changed by it. */
+  setAllotments(allotments: AllotmentStatus[]): number[] {
+    const before = this.allotted;
+    this.allotments = allotments;
+    this.allotted = new Map(allotments.flatMap(allotment => allotment.freeSeats.map(seat => [seat, allotment] as const)));
+    return [...before.keys(), ...this.allotted.keys()].filter(seat => {
+      const state = this.states[seat];
+      this.set(seat, this.publicStates[seat]);
+      return this.states[seat] !== state;
+    });
+  }
+
+  /** The wheelchair place without which a companion seat is not sold now; -1 for other seats. */
+  wheelchairPlaceOf(seat: number): number {
+    const { companionReleaseTime } = this.performance;
+    return companionReleaseTime && toMs(companionReleaseTime) <= Date.now() ? -1 : (this.hall.companionOf.get(seat) ?? -1);
+  }
+
+  /** Up to `count` free seats that are wanted, the lowest indexes first. */
+  findFree(count: number, isWanted: (seat: number) => boolean): number[] {
+    const found: number[] = [];
+    for (let seat = 0; seat < this.states.length && found.length < count; seat++) if (this.states[seat] === SeatState.FREE && isWanted(seat)) found.push(seat);
+    return found;
+  }
+
   /**
    * Reads a performance, as soon as the node answers. `server` is its port for browsers, which has a quicker way to the hall.
    * Throws a `Failure` when trying again is of no use. `onRetry` receives every other failure.
@@ -98,11 +134,10 @@ export class Sale {
       try {
         // With the states of the seats, or the first picture would show all of them as free.
         const [performance, seats] = await Promise.all([api.catalog.getPerformance({ name }), api.seating.getSeatMap({ performance: name })]);
-        const coming = Promise.all([api.catalog.getVenue({ name: performance.venue }), server === null ? null : fetchRows(server, performance.venue)]);
+        const coming = loadVenue(api, performance.venue, server);
         // A browser takes long to load its languages. If it has to wait anyway, it does so now, and not after the first picture.
         const idle = setTimeout(() => new Intl.DateTimeFormat().format(), IDLE_MS);
-        const [venue, rows] = await coming.finally(() => clearTimeout(idle));
-        const hall = buildHall(rows ?? (await listRows(api, venue)), venue.categories, venue.areas.flatMap(readArea));
+        const { venue, hall } = await coming.finally(() => clearTimeout(idle));
         return new Sale(api, performance, seats, venue, hall);
       } catch (error) {
         const failure = explain(error);
@@ -171,7 +206,10 @@ export class Sale {
   }
 
   private startOver({ states, version, generation }: SeatMapMessage): null {
-    this.states.set(states.subarray(0, this.states.length));
+    this.publicStates.set(states.subarray(0, this.states.length));
+    this.states.set(this.publicStates);
+    for (const seat of this.allotted.keys()) if (this.allotmentOf(seat)) this.states[seat] = SeatState.FREE;
+    this.areAllotmentsStale ||= this.allotments.length > 0;
     [this.version, this.generation] = [version, generation];
     this.count();
     return null;
@@ -187,7 +225,10 @@ export class Sale {
     let seat = -1;
     for (const change of delta.changes) {
       seat += 1 + (change >> 3);
-      this.set(seat, change & 7);
+      const state = change & 7;
+      // A seat has come back to an allotment, or an allotment was released.
+      this.areAllotmentsStale ||= state === SeatState.BLOCKED ? this.allotments.length > 0 : state === SeatState.FREE && this.allotted.has(seat);
+      this.set(seat, state);
       seats.push(seat);
     }
     this.version = delta.version;
@@ -195,7 +236,9 @@ export class Sale {
     return true;
   }
 
-  private set(seat: number, state: number) {
+  private set(seat: number, publicState: number) {
+    this.publicStates[seat] = publicState;
+    const state = this.allotmentOf(seat) ? SeatState.FREE : publicState;
     const freed = Number(state === SeatState.FREE) - Number(this.states[seat] === SeatState.FREE);
     this.states[seat] = state;
     this.freeOfBlock[this.hall.block[seat]] += freed;
@@ -212,26 +255,4 @@ export class Sale {
       prices[category[seat]].free++;
     }
   }
-}
-
-/** Reads the rows of a venue as the plain resource that caches keep; null if it cannot be read. */
-async function fetchRows(server: string, venue: string): Promise<RowPlaces[] | null> {
-  try {
-    const response = await fetch(`${server.replace(/\/$/, "")}/v1/${venue}/places`, { signal: AbortSignal.timeout(ROWS_MS_MAX) });
-    return response.ok ? unpackPlaces(await response.arrayBuffer()) : null;
-  } catch {
-    return null;
-  }
-}
-
-/** The same from the list of all seats, each as a row of its own. */
-async function listRows(api: Api, { name: parent, categories }: Venue): Promise<RowPlaces[]> {
-  const seats = await readPages(pageToken => api.catalog.listSeats({ parent, pageSize: PAGE, pageToken }, { timeoutMs: PAGE_MS_MAX }), page => page.seats);
-  return seats.map(({ zone, row, number, category, x, y, wheelchair }) =>
-    ({ zone, row, seats: [number], categories: [categories.indexOf(category)], x: [x], y: [y], wheelchair: [Number(wheelchair)] }));
-}
-
-function readArea({ corners, text, textX, textY, textSize }: VenueArea): Area[] {
-  const points = Array.from({ length: corners.length / 2 }, (_, index): [number, number] => [corners[2 * index], corners[2 * index + 1]]);
-  return buildArea(points, { text, size: textSize, x: textX, y: textY });
 }

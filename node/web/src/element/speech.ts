@@ -1,7 +1,8 @@
 // What a screen reader is told: where one is, and what happens by itself, each thing once.
 
+import { isStanding } from "../hall/standing";
 import type { Notice } from "./buyer";
-import type { PanelState } from "./describe";
+import { nameSeat, type PanelState } from "./describe";
 import { h } from "./dom";
 import { explainNotice, explainSale } from "./notices";
 import { secondsLeft } from "./panel";
@@ -31,7 +32,7 @@ export class Speech {
 
   /** Says what is new since the last call. */
   tell(state: PanelState) {
-    const { buyer, words, language } = state;
+    const { buyer, words, language, sale: { hall } } = state;
     const news: string[] = [];
     let isUrgent = false;
     const sale = explainSale(state);
@@ -49,6 +50,8 @@ export class Speech {
       if (this.claims.has(key)) continue;
       isUrgent ||= claim.isOffer;
       news.push(claim.isPaying ? words.paying : `${claim.isOffer ? words.offer : words.states.yours}, ${words.timeLeft(formatSpan(secondsLeft(claim), language))}`);
+      // The buyer did not choose the entry numbers.
+      if (!claim.isPaying) news.push(...claim.seats.filter(seat => isStanding(hall, seat)).map(seat => `${nameSeat(hall, words, seat)}.`));
     }
     this.claims = claims;
     const bought = buyer?.bought.size ?? 0;

@@ -79,6 +79,14 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .party { display: flex; align-items: center; border: 1px solid var(--edge); border-radius: 10px; }
 .party button { border: 0; height: 38px; width: 34px; padding: 0; color: var(--ink2); }
 .party b { min-width: 18px; text-align: center; font-weight: 650; }
+.standing { display: grid; grid-template-columns: minmax(0, 1fr); gap: 8px; }
+.standing .head, .quantity { display: flex; justify-content: space-between; align-items: center; gap: 16px; }
+.standing .price b { white-space: normal; }
+.quantity .sum { gap: 8px; padding: 8px 0; font-size: 13px; text-align: right; }
+.quantity .sum b { white-space: nowrap; }
+.companions, .picked { color: var(--ink2); font-size: 13px; line-height: 20px; }
+.companions, .companions button { margin-top: 8px; }
+.companions button { color: var(--ink); }
 
 .clock { --color: var(--amber); display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 8px; color: var(--ink2); }
 .clock b { color: var(--ink); font-size: 44px; line-height: 48px; font-weight: 700; letter-spacing: -.03em; }
@@ -88,6 +96,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .clock + .tickets { margin-top: 24px; }
 .ticket { position: relative; display: grid; grid-template-columns: minmax(0, 1fr) minmax(108px, max-content); border-radius: 12px; background: linear-gradient(var(--color), var(--color)) no-repeat 0 / 6px 100% var(--soft); overflow: hidden; }
 .ticket dl { display: grid; grid-template-columns: 1.7fr 1fr 1fr; gap: 4px; padding: 11px 8px 12px 20px; min-width: 0; }
+.ticket .entry { grid-template-columns: minmax(0, 1fr) auto; }
 .ticket dt, .ticket span { display: block; font-size: 12px; line-height: 16px; color: var(--ink2); }
 /* The price says how wide it is, and the category wraps. */
 .ticket p span { width: 0; min-width: 100%; white-space: normal; }
@@ -142,6 +151,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
   header h2, header.small h2 { font-size: 15px; line-height: 20px; letter-spacing: -.01em; }
   header p, header.small p { font-size: 12px; line-height: 16px; margin: 0; }
   header .place { display: none; }
+  .standing { gap: 4px; }
   .prices { margin: 0; display: flex; flex-wrap: wrap; gap: 6px; max-height: 180px; overflow: auto; }
   .fee { margin-top: -6px; }
   .price b { font-size: 14px; white-space: normal; }

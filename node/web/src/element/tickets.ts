@@ -1,5 +1,6 @@
 // A seat as a ticket: block, row and number in large type, as people look for them at the door.
 
+import { isStanding } from "../hall/standing";
 import { shortNames } from "../map/labels";
 import { button, colorOf, money, nameSeat, type PanelState } from "./describe";
 import { h } from "./dom";
@@ -13,7 +14,9 @@ function describeTicket(state: PanelState, seat: number, kind: Kind) {
   const fact = (name: string, value: string) => h("div", {}, h("dt", {}, name), h("dd", {}, value));
   const block = shortNames(hall.blocks)[hall.block[seat]];
   return h("li", { class: `ticket ${kind}`, part: "ticket", "data-key": `seat-${seat}`, "--color": colorOf(state, hall.category[seat]) },
-    h("dl", {}, fact(words.block, block), fact(words.row, hall.row[seat]), fact(words.seat, hall.number[seat])),
+    isStanding(hall, seat)
+      ? h("dl", { class: "entry" }, fact(words.standing, block), fact(words.entryNumber, hall.number[seat]))
+      : h("dl", {}, fact(words.block, block), fact(words.row, hall.row[seat]), fact(words.seat, hall.number[seat])),
     h("p", {}, h("span", {}, price.category), h("b", {}, money(state, state.sale.amountOf(seat)))),
     kind === "removable" && button("toggle", "×", { class: "remove", "data-seat": seat, "aria-label": `${words.remove}: ${nameSeat(hall, words, seat)}` }));
 }

@@ -2,6 +2,7 @@
 
 import type { SeatMap } from "../map/seat-map";
 import { SeatState } from "../seat-state";
+import { namePartner } from "./companions";
 import { money, nameSeat, nameState, type PanelState } from "./describe";
 import { h, update } from "./dom";
 import type { Spot } from "./marks";
@@ -25,7 +26,8 @@ export function showTip(tip: HTMLElement, map: SeatMap, state: PanelState, { sea
 function describeSeat(state: PanelState, seat: number): HTMLElement[] {
   const { hall, prices } = state.sale;
   const price = prices[hall.category[seat]];
-  return [h("b", {}, nameSeat(hall, state.words, seat)), h("span", {}, `${price.category} ${money(state, state.sale.amountOf(seat))} · ${nameState(state, seat)}`)];
+  return [h("b", {}, nameSeat(hall, state.words, seat)), h("span", {}, `${price.category} ${money(state, state.sale.amountOf(seat))} · ${nameState(state, seat)}`),
+    h("div", {}, namePartner(state, seat))];
 }
 
 function describeBlock(state: PanelState, block: number): HTMLElement[] {

@@ -28,6 +28,30 @@ export interface Words {
   withFee(fee: string): string;
   totalWithFees: string;
   wheelchair: string;
+  companion: string;
+  companionNote: string;
+  addCompanion(seat: string): string;
+  onlyWith(wheelchairPlace: string): string;
+  companionIs(seats: string): string;
+  standing: string;
+  entryNumber: string;
+  entryAt(area: string, number: string): string;
+  entryNote: string;
+  placesLeft(count: number): string;
+  placesLeftOf(count: number, all: number): string;
+  standingPlaces(count: number): string;
+  fewerPlaces: string;
+  morePlaces: string;
+  holdPlaces(count: number): string;
+  pickPlaces(count: number): string;
+  chooseQuantity: string;
+  allPrices: string;
+  areaFull: string;
+  areaWaitNote: string;
+  allotted(name: string): string;
+  mixed: string;
+  picked(count: number, max: number): string;
+  enough: string;
   places(count: number): string;
   taken(count: number): string;
   fewer: string;
@@ -77,6 +101,8 @@ export interface Words {
   buyFrom(time: string): string;
 }
 
+const countPlaces = (count: number): string => (count === 1 ? "1 standing place" : `${count} standing places`);
+
 const en: Words = {
   map: "Seat map. Use the arrow keys to move, Enter to open a block or select a seat, and Escape to go back.",
   loading: "Loading the seat map…",
@@ -100,6 +126,30 @@ const en: Words = {
   withFee: fee => `Prices include a booking fee of ${fee} per ticket`,
   totalWithFees: "Total, including fees",
   wheelchair: "wheelchair space",
+  companion: "companion seat",
+  companionNote: "A companion seat is sold only together with its wheelchair space.",
+  addCompanion: seat => `Add companion seat ${seat}`,
+  onlyWith: place => `Only with wheelchair space ${place}`,
+  companionIs: seats => `Companion seat: ${seats}`,
+  standing: "Standing",
+  entryNumber: "Entry number",
+  entryAt: (area, number) => `${area}, entry number ${number}`,
+  entryNote: "You get the lowest available entry numbers.",
+  placesLeft: count => (count ? `${groupDigits(count)} left` : "Sold out"),
+  placesLeftOf: (count, all) => `${groupDigits(count)} of ${groupDigits(all)} places left`,
+  standingPlaces: countPlaces,
+  fewerPlaces: "Fewer places",
+  morePlaces: "More places",
+  holdPlaces: count => `Reserve ${countPlaces(count)}`,
+  pickPlaces: count => `Select ${countPlaces(count)}`,
+  chooseQuantity: "Choose a quantity of standing places",
+  allPrices: "Back to seats",
+  areaFull: "No places are available in this area.",
+  areaWaitNote: "If a place becomes available, it is offered to a customer on the waitlist, one place each.",
+  allotted: name => `The available tickets include those set aside for: ${name}.`,
+  mixed: "Seats that are set aside for a group must be reserved separately from other seats.",
+  picked: (count, max) => `${count} of ${max} selected`,
+  enough: "You cannot select more seats. Remove one first.",
   places: count => (count === 1 ? "1 seat" : `${count} seats`),
   taken: count => `${count} unavailable`,
   fewer: "Fewer seats",
@@ -159,6 +209,10 @@ const en: Words = {
     HOLD_NOT_FOUND: "Your reservation has expired and the seats were released.",
     NOT_HOLDER: "These seats are reserved for another customer.",
     PAYMENT_IN_PROGRESS: "Your payment is being processed.",
+    ACCESS_CODE_INVALID: "This access code is not valid for this performance.",
+    ACCESS_CODE_USED: "This access code has already been used.",
+    ALLOTMENT_CLOSED: "These seats are set aside, and are not available to you right now.",
+    ALLOTMENT_NOT_FOUND: "These seats are no longer set aside. Please select your seats again.",
     OVERLOADED: "Demand is very high right now. Please try again in a moment.",
     PERFORMANCE_CANCELLED: "This performance has been cancelled.",
     PERFORMANCE_NOT_FOUND: "Performance not found.",
@@ -196,6 +250,30 @@ const ko: Words = {
   withFee: fee => `예매 수수료 장당 ${fee} 포함`,
   totalWithFees: "총 결제 금액(수수료 포함)",
   wheelchair: "휠체어석",
+  companion: "동반석",
+  companionNote: "동반석은 해당 휠체어석과 함께만 예매할 수 있습니다.",
+  addCompanion: seat => `동반석 ${seat} 추가`,
+  onlyWith: place => `휠체어석 ${place}과 함께만 예매 가능`,
+  companionIs: seats => `동반석: ${seats}`,
+  standing: "스탠딩",
+  entryNumber: "입장 번호",
+  entryAt: (area, number) => `${area} 입장 번호 ${number}번`,
+  entryNote: "남은 입장 번호 중 가장 빠른 번호가 배정됩니다.",
+  placesLeft: count => (count ? `잔여 ${groupDigits(count)}매` : "매진"),
+  placesLeftOf: (count, all) => `잔여 ${groupDigits(count)}매 / 전체 ${groupDigits(all)}매`,
+  standingPlaces: count => `스탠딩 ${count}매`,
+  fewerPlaces: "매수 줄이기",
+  morePlaces: "매수 늘리기",
+  holdPlaces: count => `스탠딩 ${count}매 선택 완료`,
+  pickPlaces: count => `스탠딩 ${count}매 선택`,
+  chooseQuantity: "스탠딩 매수 선택",
+  allPrices: "지정석 보기",
+  areaFull: "이 구역은 잔여 수량이 없습니다.",
+  areaWaitNote: "취소표가 나오면 대기자에게 1매씩 예매 기회를 드립니다.",
+  allotted: name => `${name} 전용 좌석도 예매할 수 있습니다.`,
+  mixed: "전용 좌석은 다른 좌석과 따로 예매해야 합니다.",
+  picked: (count, max) => `${max}석 중 ${count}석 선택`,
+  enough: "더 선택할 수 없습니다. 먼저 선택한 좌석을 삭제해 주세요.",
   places: count => `${count}석`,
   taken: count => `선택 불가 ${count}석`,
   fewer: "매수 줄이기",
@@ -255,6 +333,10 @@ const ko: Words = {
     HOLD_NOT_FOUND: "결제 가능 시간이 지나 좌석 선점이 해제되었습니다.",
     NOT_HOLDER: "다른 고객이 선점한 좌석입니다.",
     PAYMENT_IN_PROGRESS: "결제가 진행 중입니다.",
+    ACCESS_CODE_INVALID: "이 공연에 사용할 수 없는 인증 코드입니다.",
+    ACCESS_CODE_USED: "이미 사용된 인증 코드입니다.",
+    ALLOTMENT_CLOSED: "지금은 예매할 수 없는 전용 좌석입니다.",
+    ALLOTMENT_NOT_FOUND: "전용 좌석 배정이 변경되었습니다. 좌석을 다시 선택해 주세요.",
     OVERLOADED: "접속자가 많습니다. 잠시 후 다시 시도해 주세요.",
     PERFORMANCE_CANCELLED: "취소된 공연입니다.",
     PERFORMANCE_NOT_FOUND: "공연을 찾을 수 없습니다.",

@@ -76,7 +76,8 @@ function middleOf(rows: Row[], x: Float32Array, y: Float32Array): [number, numbe
 }
 
 /** A line around a block, which follows its rows. */
-export function surroundBlock(hall: Hall, { rows, box, middle, isSolid }: Block): [number, number][] {
+export function surroundBlock(hall: Hall, { rows, box, middle, isSolid, corners }: Block): [number, number][] {
+  if (corners) return corners;
   const margin = hall.pitch * 0.95;
   const [left, top, right, bottom] = [box[0] - margin, box[1] - margin, box[2] + margin, box[3] + margin];
   if (!isSolid) return [[left, top], [right, top], [right, bottom], [left, bottom]];

@@ -2,20 +2,23 @@
 
 import { buildGrid } from "./grid";
 import { boxAround, distance, lineUp, measureBlock } from "./geometry";
-import type { Area, Block, Box, Hall, RowPlaces } from "./types";
+import { buildStandingBlock } from "./standing";
+import type { Area, Block, Box, Hall, RowPlaces, StandingPlaces } from "./types";
 
 /** Space around the outermost seats, in parts of the distance of neighbours: room for plates and the letters of rows. */
 const MARGIN = 1.6;
 
 /** Builds a hall of rows in the order of their seats' indexes. */
-export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[] = []): Hall {
-  const count = rows.reduce((sum, { seats }) => sum + seats.length, 0);
+export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[] = [], standingPlaces: StandingPlaces[] = []): Hall {
+  const seated = rows.reduce((sum, { seats }) => sum + seats.length, 0);
+  const count = standingPlaces.reduce((sum, { capacity }) => sum + capacity, seated);
   const x = new Float32Array(count);
   const y = new Float32Array(count);
   const category = new Uint16Array(count);
   const row = new Array<string>(count);
   const number = new Array<string>(count);
   const wheelchair = new Set<number>();
+  const companionOf = new Map<number, number>();
   let first = 0;
   rows.forEach(places => {
     x.set(places.x, first);
@@ -25,19 +28,30 @@ export function buildHall(rows: RowPlaces[], categories: string[], areas: Area[]
     for (let at = 0; at < places.seats.length; at++) {
       number[first + at] = places.seats[at];
       if (places.wheelchair?.[at]) wheelchair.add(first + at);
+      if (places.companionOf && places.companionOf[at] >= 0) companionOf.set(first + at, places.companionOf[at]);
     }
     first += places.seats.length;
   });
+  const standing = standingPlaces.map(places => {
+    const area = buildStandingBlock(places, first);
+    x.fill(area.middle[0], first, area.end);
+    y.fill(area.middle[1], first, area.end);
+    category.fill(places.category, first, area.end);
+    row.fill("", first, area.end);
+    for (let at = 0; at < places.capacity; at++) number[first + at] = String(at + 1);
+    first = area.end;
+    return area;
+  });
   const runs = splitIntoBlocks(rows);
   const { cos, sin, pitch } = lineUp(runs.flatMap(run => run.rows), x, y);
-  const blocks = runs.map(run => ({ ...run, ...measureBlock(run, x, y, pitch) }));
+  const blocks = [...runs.map(run => ({ ...run, ...measureBlock(run, x, y, pitch) })), ...standing];
   const block = new Uint16Array(count);
   blocks.forEach((each, index) => block.fill(index, each.first, each.end));
   const box = surround(blocks, areas, pitch * MARGIN);
   return {
     count, x, y, cos, sin, category, block, row, number, categories, blocks, areas, box, pitch,
-    wheelchair,
-    grid: buildGrid(x, y, box, pitch * 4),
+    wheelchair, companionOf, seated, standing,
+    grid: buildGrid(x.subarray(0, seated), y.subarray(0, seated), box, pitch * 4),
   };
 }
 

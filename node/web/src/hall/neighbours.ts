@@ -15,17 +15,19 @@ function cost([dx, dy]: Direction, x: number, y: number): number {
   return ahead > 0 && aside <= ahead * WIDEST ? ahead + ASIDE * aside : Infinity;
 }
 
-/** The seat that an arrow leads to; the same one at the end of the hall. */
+/** The seat that an arrow leads to; the same one at the end of the hall. A standing area counts as its first place. */
 export function nextSeat(hall: Hall, from: number, direction: Direction): number {
   const size = Math.max(hall.box[2] - hall.box[0], hall.box[3] - hall.box[1]);
   // Nearly always the next seat is near. A cost above the reach may be beaten by a seat outside.
   for (let reach = hall.pitch * 3; ; reach *= 4) {
     let best = Infinity;
     let found = from;
-    hall.grid.visit(hall.x[from] - reach, hall.y[from] - reach, hall.x[from] + reach, hall.y[from] + reach, seat => {
+    const consider = (seat: number) => {
       const price = cost(direction, hall.x[seat] - hall.x[from], hall.y[seat] - hall.y[from]);
       if (price < best) [best, found] = [price, seat];
-    });
+    };
+    hall.grid.visit(hall.x[from] - reach, hall.y[from] - reach, hall.x[from] + reach, hall.y[from] + reach, consider);
+    for (const { first } of hall.standing) consider(first);
     if (best <= reach || reach > size) return found;
   }
 }

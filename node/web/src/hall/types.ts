@@ -22,6 +22,17 @@ export interface RowPlaces {
   y: ArrayLike<number>;
   /** 1 for each wheelchair place. */
   wheelchair?: ArrayLike<number>;
+  /** For each companion seat the index of its wheelchair place; -1 for other seats. */
+  companionOf?: ArrayLike<number>;
+}
+
+/** A standing area as a node describes it. */
+export interface StandingPlaces {
+  zone: string;
+  /** An index into the categories of the hall. */
+  category: number;
+  capacity: number;
+  corners: [number, number][];
 }
 
 /** A shape that is drawn beside the seats, such as the stage. */
@@ -52,10 +63,14 @@ export interface Block {
   depth: number;
   /** Whether each row stands right behind the one before it. Boxes along a balcony do not. */
   isSolid: boolean;
+  /** The shape of a standing area. A block of seats has none. */
+  corners?: [number, number][];
 }
 
 export interface Hall {
   count: number;
+  /** The number of seats. The standing places follow them, up to `count`. */
+  seated: number;
   x: Float32Array;
   y: Float32Array;
   /** The direction of each seat's row, as cosine and sine. */
@@ -69,8 +84,12 @@ export interface Hall {
   number: string[];
   /** Places for people in wheelchairs. */
   wheelchair: Set<number>;
+  /** The wheelchair place of each companion seat. */
+  companionOf: Map<number, number>;
   categories: string[];
   blocks: Block[];
+  /** The blocks that are standing areas. */
+  standing: Block[];
   areas: Area[];
   box: Box;
   /** The usual distance of two neighbours. */

@@ -21,7 +21,7 @@ export const showsBlocks = (hall: Hall, scale: number): boolean => hall.pitch * 
 
 /** The number or letter at the end of each name, where that tells the blocks apart: "106" for "Lower 106". */
 export function shortNames(blocks: Block[]): string[] {
-  const last = blocks.map(({ name }) => name.match(/ (\S*\d\S*|[A-Z]{1,2})$/)?.[1] ?? name);
+  const last = blocks.map(({ name, corners }) => corners ? name : name.match(/ (\S*\d\S*|[A-Z]{1,2})$/)?.[1] ?? name);
   return last.map((name, index) => (last.indexOf(name) === last.lastIndexOf(name) ? name : blocks[index].name));
 }
 
@@ -47,7 +47,9 @@ export class BlockNames {
 
   /** The space that a label takes. A small block shows only its name, and a smaller one nothing. */
   private room(index: number, scale: number): { width: number; height: number; hasCount: boolean } | undefined {
-    const { box: [left, top, right, bottom], depth } = this.hall.blocks[index];
+    const { box: [left, top, right, bottom], depth, corners } = this.hall.blocks[index];
+    // A standing area has its own label.
+    if (corners) return undefined;
     const size = this.size(scale);
     const { name, count } = this.widths[index];
     return [

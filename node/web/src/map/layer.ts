@@ -96,6 +96,13 @@ export abstract class Layer {
     const reach = hall.pitch * resolution * SEAT_REACH + 1;
     let block = -1;
     for (const seat of seats) {
+      if (seat >= hall.seated) {
+        if (block === hall.block[seat]) continue;
+        block = hall.block[seat];
+        const [x0, y0, x1, y1] = hall.blocks[block].box.map(at => at * resolution);
+        this.markRect(x0 - 4, y0 - 4, x1 + 4, y1 + 4);
+        continue;
+      }
       const x = hall.x[seat] * resolution;
       const y = hall.y[seat] * resolution;
       this.markRect(x - reach, y - reach, x + reach, y + reach);

@@ -5,6 +5,7 @@ import { BlockNames, type Context } from "./labels";
 import { shapeArea, shapePlate } from "./plate";
 import { paintSeats, type Holes, type Pixels } from "./raster";
 import { reaches, ShapeBrush, type Shape } from "./shapes";
+import { paintStanding } from "./standing";
 import { packColor, type Skin } from "./style";
 
 export const TILE_PX = 256;
@@ -47,7 +48,7 @@ export class Painter {
   constructor(private readonly options: PainterOptions, public skin: Skin) {
     this.hall = options.hall;
     this.setSkin(skin);
-    this.plates = options.hall.blocks.map(block => shapePlate(block, options.hall));
+    this.plates = options.hall.blocks.filter(({ corners }) => !corners).map(block => shapePlate(block, options.hall));
     this.areas = options.hall.areas.filter(({ corners }) => corners.length).map(shapeArea);
   }
 
@@ -73,6 +74,9 @@ export class Painter {
     context.textAlign = "center";
     context.textBaseline = "middle";
     for (const area of hall.areas) if (reaches(area.box, AREA_TEXT_MAX, pixels)) this.nameArea(context, area, pixels);
+    for (const block of hall.standing) {
+      if (skin.styleStanding && reaches(block.box, (2 * density) / scale, pixels)) paintStanding(context, block, skin.styleStanding(hall.block[block.first]), skin, pixels, density);
+    }
     if (holes) this.names?.write(context, pixels, holes, skin, density);
     if (labels && hall.pitch * scale >= ROW_LETTERS_PX * density) this.write(context, pixels, density);
     context.restore();

@@ -2,6 +2,7 @@
 
 import type { Box, Hall } from "../hall/types";
 import { findSeat } from "../hall/hall";
+import { findStanding, isStanding } from "../hall/standing";
 import { listenToGestures } from "./gestures";
 import { drawRowLetters, ROW_EDGE_PX, showsBlocks } from "./labels";
 import { Layers } from "./layers";
@@ -37,6 +38,7 @@ export interface SeatMapOptions {
   drawOver?: (pen: Pen, map: SeatMap, now: number) => boolean;
   /** None of these for a map that is only looked at. */
   on?: {
+    /** A press on a standing area names its first place. */
     press(seat: number): void;
     openBlock(block: number): void;
     /** The seat or the block under the pointer; -1 for none. */
@@ -137,7 +139,8 @@ export class SeatMap {
     const { middle } = hall.blocks[known];
     const [x, y] = [(middle[0] - view.x) * view.scale, (middle[1] - view.y) * view.scale];
     if (this.showsBlocks || (Math.abs(x / width - 0.5) < 0.2 && Math.abs(y / height - 0.5) < 0.2)) return known;
-    const seat = this.seatAt(width / 2, height / 2, Math.max(width, height) / 2 / view.scale);
+    const place = this.standingAt(width / 2, height / 2);
+    const seat = place >= 0 ? place : this.seatAt(width / 2, height / 2, Math.max(width, height) / 2 / view.scale);
     return seat < 0 ? known : hall.block[seat];
   }
 
@@ -180,7 +183,7 @@ export class SeatMap {
   /** Moves as little as is needed for a seat to be seen, near enough to choose it. */
   showSeat(seat: number) {
     const { hall } = this.options;
-    if (this.showsSeat(seat)) return;
+    if (this.showsSeat(seat) || (isStanding(hall, seat) && this.showsHall)) return;
     const scale = Math.max(this.view.scale, SEAT_PX.comfortable / hall.pitch);
     this.go(centerOn(hall.x[seat], hall.y[seat], this.showsBlocks ? scale : this.view.scale, this.size));
   }
@@ -289,8 +292,16 @@ export class SeatMap {
     return findSeat(this.options.hall, this.view.x + x / scale, this.view.y + y / scale, reach);
   }
 
+  /** The first place of the standing area at a pixel, or -1. A seat right there wins, because shapes may reach under seats. */
+  private standingAt(x: number, y: number): number {
+    const { options: { hall }, view } = this;
+    return this.seatAt(x, y, hall.pitch * 0.5) < 0 ? findStanding(hall, view.x + x / view.scale, view.y + y / view.scale) : -1;
+  }
+
   private press(x: number, y: number, isTouch: boolean) {
     const { hall, on } = this.options;
+    const place = this.standingAt(x, y);
+    if (place >= 0) return on?.press(place);
     const unit = hall.pitch * this.view.scale;
     if (this.showsBlocks) {
       const seat = this.seatAt(x, y, hall.pitch * 3);
@@ -306,8 +317,9 @@ export class SeatMap {
   private point(at: [number, number] | null) {
     const { hall, on } = this.options;
     const reach = this.showsBlocks ? hall.pitch * 3 : Math.max(hall.pitch * 0.7, 10 / this.view.scale);
-    const seat = at ? this.seatAt(...at, reach) : -1;
-    const pointed = seat < 0 ? [-1, -1] : this.showsBlocks ? [-1, hall.block[seat]] : [seat, -1];
+    const place = at ? this.standingAt(...at) : -1;
+    const seat = at && place < 0 ? this.seatAt(...at, reach) : place;
+    const pointed = seat < 0 ? [-1, -1] : this.showsBlocks || place >= 0 ? [-1, hall.block[seat]] : [seat, -1];
     if (pointed[0] === this.pointed[0] && pointed[1] === this.pointed[1]) return;
     this.pointed = pointed;
     this.surface.style.cursor = seat < 0 ? "grab" : "pointer";

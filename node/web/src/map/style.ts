@@ -27,6 +27,14 @@ export const dot = (color: string): SeatStyle => ({
   pixel: packColor(color), half: 0.14, round: 1, line: 0, far: { cover: 110, half: 0.22 },
 });
 
+/** How a standing area looks. */
+export interface StandingStyle {
+  fill: string;
+  edge: string;
+  /** The lines under its name, the most important first. */
+  facts: string[];
+}
+
 /** The colours around the seats. */
 export interface Skin {
   ground: string;
@@ -39,6 +47,8 @@ export interface Skin {
   font: string;
   /** The label under the name of a block, such as "313 left". Without it a block shows only its name. */
   formatSeatsLeft?: (count: number) => string;
+  /** Called with the index of a block each time its standing area is painted. */
+  styleStanding?: (block: number) => StandingStyle;
   /** The styles that `looks` of a map refers to. */
   seats: SeatStyle[];
 }
