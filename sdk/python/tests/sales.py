@@ -12,7 +12,7 @@ def import_venue(client, name):
     client.catalog.import_venue(venue_id=name, seating_plan=(CHECKOUT / f"venues/{name}.json").read_bytes())
 
 
-def create_performance(client, name, venue):
+def create_performance(client, name, venue, **terms):
     now, day = datetime.now(timezone.utc), timedelta(days=1)
     categories = client.catalog.get_venue(name=f"venues/{venue}").categories
     performance = v1.Performance(
@@ -21,6 +21,7 @@ def create_performance(client, name, venue):
         currency_code="KRW",
         prices=[{"category": category, "amount_minor": PRICE} for category in categories],
         phases=[{"kind": "GENERAL", "waitlist_open": True, "open_time": now - day, "close_time": now + day}],
+        **terms,
     )
     return client.catalog.create_performance(performance_id=name, performance=performance).name
 

@@ -65,6 +65,19 @@ def test_change_without_a_request_id_is_not_repeated_after_a_lost_reply(connect,
     assert call.exception().outcome_unknown
 
 
+def test_access_code_is_redeemed_again_after_a_lost_reply(connect, relay, admin, performance, pool, unique):
+    parent = f"accessCodeSets/{unique}"
+    admin.access_codes.create_access_codes(parent=parent, grade="fan", codes=[unique])
+    client = connect(relay.url)
+    client.catalog.get_performance(name=performance)
+    relay.losing.set()
+    call = pool.submit(client.access_codes.redeem_access_code, performance=performance, buyer_id="ann", code=unique)
+    wait_until(lambda: admin.access_codes.list_access_codes(parent=parent).access_codes[0].buyers)
+    relay.cut()
+
+    assert call.result().grade == "fan"
+
+
 def test_timeout_names_the_request_id_that_finishes_the_call(connect, relay, admin, performance):
     client = connect(relay.url)
     request = {"performance": performance, "buyer_id": "ann", "count": 1}

@@ -22,6 +22,29 @@ def test_purchase(client, performance, provider, unique):
     assert provider.captured(unique) == [(unique, 2 * PRICE)]
 
 
+def test_access_code_opens_an_allotment_and_the_box_office_sells(client, unique):
+    allotments = [{"id": "fan-club", "seats": [0, 1, 2], "grades": ["fan"]}]
+    performance, parent = create_performance(client, unique, "club", allotments=allotments), f"accessCodeSets/{unique}"
+    code = client.access_codes.create_access_codes(parent=parent, grade="fan", count=1).access_codes[0].code
+    assert client.access_codes.redeem_access_code(performance=performance, buyer_id="ann", code=code).grade == "fan"
+    with pytest.raises(earlybird.AccessCodeUsed):
+        client.access_codes.redeem_access_code(performance=performance, buyer_id="bob", code=code)
+    with pytest.raises(earlybird.AccessCodeInvalid):
+        client.access_codes.redeem_access_code(performance=performance, buyer_id="bob", code="wrong")
+    fans = {"performance": performance, "allotment": "fan-club"}
+    client.seating.hold_seats(buyer_id="ann", seats=[0], access_code=code, **fans)
+    client.access_codes.revoke_access_code(parent=parent, code=code)
+    (listed,) = client.access_codes.iter_access_codes(parent=parent)
+    assert (listed.buyers, listed.HasField("revoke_time")) == (1, True)
+
+    hold = client.seating.hold_seats(buyer_id="cy", seats=[1], box_office=True, **fans)
+    order = client.box_office.sell_hold(hold=hold.name, buyer_id="cy", amount_minor=PRICE, channel="BOX_OFFICE_CASH")
+    assert list(client.orders.exchange_seats(name=order.name, old_seats=[1], new_seats=[9]).seats) == [9]
+    client.allotments.release_allotment(**fans)
+    gift = client.box_office.issue_complimentary(performance=performance, buyer_id="critic", seats=[2])
+    assert (gift.channel, gift.amount_minor) == (v1.SalesChannel.COMPLIMENTARY, 0)
+
+
 def test_seat_taken_names_its_seats(client, performance):
     client.seating.hold_seats(performance=performance, buyer_id="ann", seats=[0, 11])
 

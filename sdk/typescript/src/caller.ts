@@ -9,7 +9,7 @@ import { EarlybirdError, fromStatus } from "./errors.js";
 import { checkFields } from "./fields.js";
 import { addToJson } from "./json.js";
 import type { Resume } from "./resume.js";
-import { chooseDelayMs, classify, hasRequestId, isReadOnly } from "./retries.js";
+import { chooseDelayMs, classify, hasRequestId, isReadOnly, isRepeatable } from "./retries.js";
 import { type TokenSource, Tokens, writeHeaders } from "./tokens.js";
 
 export interface ClientOptions {
@@ -83,7 +83,7 @@ export class Caller {
     checkFields(method.input, fields);
     const requestId = hasRequestId(method) ? Reflect.get(fields, "requestId") || randomUUID() : undefined;
     const request = create(method.input, { ...fields, requestId });
-    const retries = this.#begin(options, requestId !== undefined || (options.idempotent ?? isReadOnly(method)));
+    const retries = this.#begin(options, requestId !== undefined || (options.idempotent ?? isRepeatable(method)));
     let wasUnknown = false;
     let previous: EarlybirdError | undefined;
     try {

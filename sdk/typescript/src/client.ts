@@ -1,5 +1,8 @@
 import { Caller, type ClientOptions } from "./caller.js";
+import { AccessCodes } from "./generated/earlybird/v1/access_codes_pb.js";
 import { Admin } from "./generated/earlybird/v1/admin_pb.js";
+import { Allotments } from "./generated/earlybird/v1/allotments_pb.js";
+import { BoxOffice } from "./generated/earlybird/v1/box_office_pb.js";
 import { Browsers } from "./generated/earlybird/v1/browsers_pb.js";
 import { Catalog } from "./generated/earlybird/v1/catalog_pb.js";
 import { Changes } from "./generated/earlybird/v1/changes_pb.js";
@@ -18,7 +21,10 @@ import { createSession, type Session } from "./session.js";
 
 /** A client with one property for each service of the API. Create one, and share it within the process. */
 export class Earlybird {
+  readonly accessCodes: ServiceClient<typeof AccessCodes>;
   readonly admin: ServiceClient<typeof Admin>;
+  readonly allotments: ServiceClient<typeof Allotments>;
+  readonly boxOffice: ServiceClient<typeof BoxOffice>;
   readonly browsers: ServiceClient<typeof Browsers>;
   readonly catalog: ServiceClient<typeof Catalog>;
   readonly changes: ServiceClient<typeof Changes>;
@@ -40,7 +46,10 @@ export class Earlybird {
   constructor(endpoints: string | readonly string[], options: ClientOptions = {}) {
     const caller = new Caller([endpoints].flat(), options);
     this.#caller = caller;
+    this.accessCodes = createService(AccessCodes, caller);
     this.admin = createService(Admin, caller);
+    this.allotments = createService(Allotments, caller);
+    this.boxOffice = createService(BoxOffice, caller);
     this.browsers = createService(Browsers, caller);
     this.catalog = createService(Catalog, caller);
     this.changes = createService(Changes, caller);

@@ -83,6 +83,18 @@ export class PaymentInProgress extends EarlybirdError {}
 export class PaymentUnknown extends EarlybirdError {}
 /** The provider refused the refund. */
 export class RefundFailed extends EarlybirdError {}
+/** The allotment has not opened, was released, or is not for this buyer: see `metadata.cause`. */
+export class AllotmentClosed extends EarlybirdError {}
+/** The access code is unknown, revoked, or not for this performance. */
+export class AccessCodeInvalid extends EarlybirdError {}
+/** The access code has as many buyers as it allows. */
+export class AccessCodeUsed extends EarlybirdError {}
+/** No campaign for this performance has the promo code. */
+export class PromoCodeInvalid extends EarlybirdError {}
+/** The buyer may not make this exchange: see `metadata.cause`. */
+export class ExchangeNotAllowed extends EarlybirdError {}
+/** The ticket type is only for the box office, or for other grades. */
+export class TicketTypeRestricted extends EarlybirdError {}
 
 const CLASSES: Partial<Record<ReasonName, typeof EarlybirdError>> = {
   SEAT_TAKEN: SeatTaken,
@@ -99,6 +111,12 @@ const CLASSES: Partial<Record<ReasonName, typeof EarlybirdError>> = {
   PAYMENT_IN_PROGRESS: PaymentInProgress,
   PAYMENT_UNKNOWN: PaymentUnknown,
   REFUND_FAILED: RefundFailed,
+  ALLOTMENT_CLOSED: AllotmentClosed,
+  ACCESS_CODE_INVALID: AccessCodeInvalid,
+  ACCESS_CODE_USED: AccessCodeUsed,
+  PROMO_CODE_INVALID: PromoCodeInvalid,
+  EXCHANGE_NOT_ALLOWED: ExchangeNotAllowed,
+  TICKET_TYPE_RESTRICTED: TicketTypeRestricted,
 };
 
 function createError(message: string, facts: ErrorFacts): EarlybirdError {

@@ -5,8 +5,12 @@ export type { CallOptions, ClientOptions } from "./caller.js";
 export { Earlybird } from "./client.js";
 export type { TlsOptions } from "./endpoints.js";
 export {
+  AccessCodeInvalid,
+  AccessCodeUsed,
+  AllotmentClosed,
   AmountMismatch,
   EarlybirdError,
+  ExchangeNotAllowed,
   HoldExpired,
   HoldNotFound,
   LimitReached,
@@ -15,14 +19,19 @@ export {
   PaymentInProgress,
   PaymentUnknown,
   PresaleOnly,
+  PromoCodeInvalid,
   type ReasonName,
   RefundFailed,
   SaleNotOpen,
   SalePaused,
   SeatGivenBack,
   SeatTaken,
+  TicketTypeRestricted,
 } from "./errors.js";
+export * from "./generated/earlybird/v1/access_codes_pb.js";
 export * from "./generated/earlybird/v1/admin_pb.js";
+export * from "./generated/earlybird/v1/allotments_pb.js";
+export * from "./generated/earlybird/v1/box_office_pb.js";
 export * from "./generated/earlybird/v1/browsers_pb.js";
 export * from "./generated/earlybird/v1/catalog_pb.js";
 export * from "./generated/earlybird/v1/changes_pb.js";

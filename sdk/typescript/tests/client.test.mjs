@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { ConnectError, createClient } from "@connectrpc/connect";
 import { connectNodeAdapter, createGrpcTransport } from "@connectrpc/connect-node";
-import { Code, Earlybird, Members, Order_State, PaymentDeclined, PaymentUnknown, Seating } from "@earlybird/sdk";
+import { AccessCodes, Code, Earlybird, Members, Order_State, PaymentDeclined, PaymentUnknown, Seating } from "@earlybird/sdk";
 import { openNode, PRICE, ROOT, range } from "./node.mjs";
 
 let node;
@@ -85,6 +85,19 @@ test("a change without a request id is not repeated after an unknown outcome", a
   assert.equal(calls, 1);
   await members.deleteMember({ memberId: "ann" }, { idempotent: true });
   assert.equal(calls, 3);
+});
+
+test("access codes are redeemed and revoked again after an unknown outcome", async t => {
+  let calls = 0;
+  const loseFirst = () => {
+    if (++calls % 2) throw new ConnectError("lost", Code.Unavailable);
+    return { grade: "fan" };
+  };
+  const { url } = await serve(t, router => router.service(AccessCodes, { redeemAccessCode: loseFirst, revokeAccessCode: loseFirst }));
+  const { accessCodes } = new Earlybird(url);
+  await accessCodes.redeemAccessCode({ code: "FAN" });
+  await accessCodes.revokeAccessCode({ code: "FAN" });
+  assert.equal(calls, 4);
 });
 
 test("a node without BatchSession gets the commands by Session", async t => {

@@ -59,7 +59,7 @@ export async function openNode({ settings = {}, options = {}, payments = true } 
     client,
     retries,
     /** Opens the sale of a new performance, and returns its name. */
-    async sell(performanceId, plan = "club") {
+    async sell(performanceId, plan = "club", terms = {}) {
       if (!venues.has(plan)) venues.set(plan, await client.catalog.importVenue({ venueId: plan, seatingPlan: await readFile(join(ROOT, `venues/${plan}.json`)) }));
       const venue = venues.get(plan);
       const inDays = days => timestampFromDate(new Date(Date.now() + days * 86_400_000));
@@ -70,6 +70,7 @@ export async function openNode({ settings = {}, options = {}, payments = true } 
         startTime: inDays(30),
         prices: venue.categories.map(category => ({ category, amountMinor: PRICE })),
         phases: [{ kind: SalePhase_Kind.GENERAL, openTime: inDays(-1), closeTime: inDays(29), waitlistOpen: true }],
+        ...terms,
       };
       return (await client.catalog.createPerformance({ performanceId, performance })).name;
     },

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { after, before, test } from "node:test";
-import { Change_Type, Code, Order_State, SeatTaken, verifyWebhook, WebhookVerificationError } from "@earlybird/sdk";
+import { AccessCodeInvalid, AccessCodeUsed, Change_Type, Code, Order_State, SalesChannel, SeatTaken, verifyWebhook, WebhookVerificationError } from "@earlybird/sdk";
 import { buy, eventually, openNode, PRICE, range, runAll } from "./node.mjs";
 
 let node;
@@ -46,6 +46,26 @@ test("purchase", async () => {
     assert.equal(JSON.parse(JSON.stringify({ order })).order.amountMinor, String(PRICE));
     assert.equal((await node.readPayments()).find(payment => payment.payment_key === order.paymentKey).captured_amount, Number(PRICE));
   }
+});
+
+test("access_code_opens_an_allotment_and_the_box_office_sells", async () => {
+  const performance = await node.sell("fans", "club", { allotments: [{ id: "fan-club", seats: [0, 1, 2], grades: ["fan"] }] });
+  const parent = "accessCodeSets/fans";
+  const [{ code }] = (await client.accessCodes.createAccessCodes({ parent, grade: "fan", count: 1 })).accessCodes;
+  assert.equal((await client.accessCodes.redeemAccessCode({ performance, buyerId: "ann", code })).grade, "fan");
+  await assert.rejects(client.accessCodes.redeemAccessCode({ performance, buyerId: "bob", code }), AccessCodeUsed);
+  await assert.rejects(client.accessCodes.redeemAccessCode({ performance, buyerId: "bob", code: "wrong" }), AccessCodeInvalid);
+  await client.session.holdSeats({ performance, buyerId: "ann", seats: [0], allotment: "fan-club", accessCode: code });
+  await client.accessCodes.revokeAccessCode({ parent, code });
+  const [listed] = await client.accessCodes.listAccessCodes.all({ parent }).toArray();
+  assert.deepEqual([listed.buyers, Boolean(listed.revokeTime)], [1, true]);
+
+  const hold = await client.seating.holdSeats({ performance, buyerId: "cy", seats: [1], allotment: "fan-club", boxOffice: true });
+  const order = await client.boxOffice.sellHold({ hold: hold.name, buyerId: "cy", amountMinor: PRICE, channel: SalesChannel.BOX_OFFICE_CASH });
+  assert.deepEqual((await client.orders.exchangeSeats({ name: order.name, oldSeats: [1], newSeats: [9] })).seats, [9]);
+  await client.allotments.releaseAllotment({ performance, allotment: "fan-club" });
+  const gift = await client.boxOffice.issueComplimentary({ performance, buyerId: "critic", seats: [2] });
+  assert.deepEqual([gift.channel, gift.amountMinor], [SalesChannel.COMPLIMENTARY, 0n]);
 });
 
 test("seat_taken_names_its_seats", async () => {

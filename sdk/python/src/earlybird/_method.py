@@ -9,6 +9,9 @@ from earlybird.generated.options_pb2 import DESCRIPTOR, rules
 Request = TypeVar("Request", bound=Message)
 Reply = TypeVar("Reply", bound=Message)
 
+# These have no request id, but a repetition changes nothing.
+REPEATABLE = {"earlybird.v1.AccessCodes.RedeemAccessCode", "earlybird.v1.AccessCodes.RevokeAccessCode"}
+
 
 class Method(Generic[Request, Reply]):
     def __init__(self, full_name: str, request: type[Request], reply: type[Reply]) -> None:
@@ -17,6 +20,7 @@ class Method(Generic[Request, Reply]):
         self.reply = reply
         self.read_only: bool = options.Extensions[rules].read_only
         self.has_request_id = "request_id" in request.DESCRIPTOR.fields_by_name
+        self.idempotent = self.read_only or self.has_request_id or full_name in REPEATABLE
         # The arguments of a channel's `unary_unary`, `unary_stream` and `stream_stream`.
         self.route: tuple[str, Any, Any] = (
             f"/{descriptor.containing_service.full_name}/{descriptor.name}",

@@ -119,8 +119,7 @@ class Retries:
     def _may_retry(self, error: EarlybirdError) -> bool:
         if not self._repeatable or (error.reason == "TOKEN_EXPIRED" and not self._token_refreshes):
             return False
-        idempotent = self._method.read_only or self._method.has_request_id
-        return changed_nothing(error) or (idempotent and lost_outcome(error))
+        return changed_nothing(error) or (self._method.idempotent and lost_outcome(error))
 
     def stream_advanced(self, resumable: bool) -> None:
         """Notes a message. After it, a stream that cannot resume would repeat messages or work."""
