@@ -1,18 +1,24 @@
 //! The command line.
 
 mod box_office;
+mod codes;
+mod counter;
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::error::ErrorKind;
-use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueHint};
+use clap::{ArgGroup, Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
 use earlybird_proto::v1::Seat;
 
 pub(crate) use self::box_office::{
     CampaignTerms, CouponsCommand, JobsCommand, OrderFilter, Recipients, RefundTerms, RowLimit, Waiting,
+};
+pub(crate) use self::codes::{CodeTerms, CodesCommand};
+pub(crate) use self::counter::{
+    AllotmentsCommand, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
 };
 use crate::failure::EXIT_CODES;
 use crate::help::group_commands;
@@ -108,6 +114,14 @@ pub(crate) enum Command {
         #[arg(long)]
         all: bool,
     },
+    #[command(flatten)]
+    Counter(CounterCommand),
+    /// Lists allotments, and releases them to the public
+    #[command(subcommand)]
+    Allotments(AllotmentsCommand),
+    /// Generates, imports, exports and revokes access codes
+    #[command(subcommand)]
+    Codes(CodesCommand),
     /// Lists and searches orders, newest first
     Orders(OrderFilter),
     /// Refunds an order or some of its seats; shows the amount first
@@ -222,6 +236,9 @@ pub(crate) enum Command {
         /// Prints amounts in minor units, such as 2550 for USD 25.50, and CSV without a byte order mark
         #[arg(long)]
         minor_units: bool,
+        /// Gives each sales channel and allotment its own line in the CSV
+        #[arg(long, requires = "csv")]
+        by_channel: bool,
     },
     /// Lists payments that differ between the orders and the provider's records, oldest first
     #[command(args_conflicts_with_subcommands = true)]
@@ -340,7 +357,11 @@ impl Command {
             | Self::Changes { targets: names, .. }
             | Self::Kafka { choice: ChangeChoice { performances: names, .. }, .. }
             | Self::Coupons(CouponsCommand::Create(CampaignTerms { targets: names, .. })) => names.clone(),
-            Self::Pause { target: name, .. }
+            Self::Counter(command) => vec![command.subject().to_owned()],
+            Self::Allotments(
+                AllotmentsCommand::List { target: name } | AllotmentsCommand::Release { target: name, .. },
+            )
+            | Self::Pause { target: name, .. }
             | Self::Resume { target: name }
             | Self::Block { target: name, .. }
             | Self::Unblock { target: name, .. }
@@ -440,18 +461,19 @@ impl SeatChoice {
 
 /// Whose history is told, if not that of an order.
 #[derive(Clone, Debug, Args)]
+#[command(group = ArgGroup::new("place").multiple(true))]
 pub(crate) struct HistorySubject {
     /// Buyer id
     #[arg(long, value_name = "ID", conflicts_with = "seat")]
     pub(crate) buyer: Option<String>,
-    /// Seat number, such as 7; needs --row, and --zone if several zones have that row and number
-    #[arg(long, requires = "row")]
+    /// Seat number, such as 7, with --row, or entry number, with --zone; needs both if several zones have that row and number
+    #[arg(long, requires = "place")]
     pub(crate) seat: Option<String>,
     /// Row of the seat, such as B
-    #[arg(long, requires = "seat")]
+    #[arg(long, requires = "seat", group = "place")]
     row: Option<String>,
     /// Zone of the seat, such as Stalls
-    #[arg(long, requires = "seat")]
+    #[arg(long, requires = "seat", group = "place")]
     zone: Option<String>,
 }
 

@@ -30,3 +30,17 @@ pub(crate) fn confirm(manner: Manner, what: &str) -> Result<(), Failure> {
     }
     Err(Failure::failed("nothing was done"))
 }
+
+/// As [`confirm`], but Ctrl-C declines, so that the caller can give back what it holds.
+pub(crate) async fn confirm_unless_interrupted(manner: Manner, what: String) -> Result<(), Failure> {
+    if manner.yes {
+        return Ok(());
+    }
+    // The runtime would wait for a blocking task at exit, but not for a thread.
+    let (sender, answer) = tokio::sync::oneshot::channel();
+    std::thread::spawn(move || sender.send(confirm(manner, &what)));
+    tokio::select! {
+        answer = answer => answer.map_err(Failure::failed)?,
+        Ok(()) = tokio::signal::ctrl_c() => Err(Failure::failed("nothing was done")),
+    }
+}

@@ -3,7 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use earlybird_proto::v1::access_codes_client::AccessCodesClient;
 use earlybird_proto::v1::admin_client::AdminClient;
+use earlybird_proto::v1::allotments_client::AllotmentsClient;
+use earlybird_proto::v1::box_office_client::BoxOfficeClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::changes_client::ChangesClient;
 use earlybird_proto::v1::cluster_client::ClusterClient;
@@ -108,6 +111,21 @@ impl Node {
     /// The service of money.
     pub(crate) fn payments(&self) -> PaymentsClient<Channel> {
         PaymentsClient::new(self.channel.clone())
+    }
+
+    /// The service of sales at the counter.
+    pub(crate) fn box_office(&self) -> BoxOfficeClient<Channel> {
+        BoxOfficeClient::new(self.channel.clone())
+    }
+
+    /// The service of allotments.
+    pub(crate) fn allotments(&self) -> AllotmentsClient<Channel> {
+        AllotmentsClient::new(self.channel.clone())
+    }
+
+    /// The service of access codes. Each code lists its performances, so a page can exceed the default limit of a response.
+    pub(crate) fn access_codes(&self) -> AccessCodesClient<Channel> {
+        AccessCodesClient::new(self.channel.clone()).max_decoding_message_size(usize::MAX)
     }
 
     /// A request that is answered soon or never.

@@ -8,6 +8,7 @@
 //! ```
 
 mod cli;
+mod code_list;
 mod commands;
 mod confirm;
 mod connect;
@@ -21,6 +22,7 @@ mod period;
 mod plan_picture;
 mod rows;
 mod sale_file;
+mod seat_names;
 mod spelling;
 mod wrong_port;
 

@@ -1,12 +1,21 @@
 //! Names as people write them and as the API has them: `swan-lake` and `performances/swan-lake`.
 
 use earlybird_proto::names::{of_order, of_performance};
+use earlybird_proto::v1::SalesChannel;
 use earlybird_proto::v1::change::Type;
 use earlybird_proto::v1::order::State;
 
 const NODES: &str = "nodes/";
 const PERFORMANCES: &str = "performances/";
 pub(crate) const SHOWS: &str = "shows/";
+pub(crate) const CODE_SETS: &str = "accessCodeSets/";
+
+const CHANNELS: [SalesChannel; 4] = [
+    SalesChannel::Online,
+    SalesChannel::BoxOfficeCash,
+    SalesChannel::BoxOfficeCard,
+    SalesChannel::Complimentary,
+];
 
 /// A node's name for the API.
 pub(crate) fn node(text: &str) -> Result<String, String> {
@@ -27,6 +36,33 @@ pub(crate) fn performance_or_show(text: &str) -> Result<String, String> {
 /// A campaign's name for the API.
 pub(crate) fn campaign(text: &str) -> Result<String, String> {
     resource("campaigns/", text)
+}
+
+/// The name of a set of access codes for the API.
+pub(crate) fn code_set(text: &str) -> Result<String, String> {
+    resource(CODE_SETS, text)
+}
+
+/// The number of a sales channel, from its short name or that in the API.
+pub(crate) fn channel(text: &str) -> Result<i32, String> {
+    let text = text.replace('-', "_");
+    let is_named = |channel: &SalesChannel| {
+        [short_channel(*channel), channel.as_str_name()].iter().any(|name| name.eq_ignore_ascii_case(&text))
+    };
+    CHANNELS
+        .into_iter()
+        .find(is_named)
+        .map(Into::into)
+        .ok_or_else(|| "expected online, cash, card or complimentary".to_owned())
+}
+
+pub(crate) fn short_channel(channel: SalesChannel) -> &'static str {
+    match channel {
+        SalesChannel::Online => "online",
+        SalesChannel::BoxOfficeCash => "cash",
+        SalesChannel::BoxOfficeCard => "card",
+        SalesChannel::Complimentary => "complimentary",
+    }
 }
 
 /// A job's name for the API.

@@ -57,7 +57,7 @@ pub fn read_table<const N: usize, E: From<TableError>>(
 }
 
 /// Tells xlsx from text, and refuses other formats and oversized files.
-fn is_xlsx(file: &mut (impl Read + Seek), bytes_max: u64) -> Result<bool, TableError> {
+pub(crate) fn is_xlsx(file: &mut (impl Read + Seek), bytes_max: u64) -> Result<bool, TableError> {
     if file.seek(std::io::SeekFrom::End(0))? > bytes_max {
         return Err(TableError::TooLarge(format!("the file is larger than {} MiB", bytes_max >> 20)));
     }

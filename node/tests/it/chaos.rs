@@ -15,6 +15,7 @@ pub(crate) mod crowd;
 mod ctl;
 mod ctl_apply;
 mod ctl_box_office;
+mod ctl_counter;
 mod ctl_sale;
 mod drain;
 mod draw;

@@ -39,6 +39,9 @@ pub(crate) struct OrderFilter {
     /// Only orders in this state, such as paid or awaiting-deposit; may be repeated
     #[arg(long = "state", value_name = "STATE", value_parser = names::order_state)]
     pub(crate) states: Vec<i32>,
+    /// Only orders that were sold this way: online, cash, card or complimentary; may be repeated
+    #[arg(long = "channel", value_name = "CHANNEL", value_parser = names::channel)]
+    pub(crate) channels: Vec<i32>,
     #[command(flatten)]
     pub(crate) period: Period,
     /// Lists the oldest orders first
@@ -169,6 +172,15 @@ pub(crate) struct CampaignTerms {
     /// Lets buyers claim a coupon themselves
     #[arg(long)]
     pub(crate) claimable: bool,
+    /// Code that a buyer types to claim a coupon, such as SPRING10; implies --claimable
+    #[arg(long, value_name = "CODE", value_parser = NonEmptyStringValueParser::new())]
+    pub(crate) promo_code: Option<String>,
+    /// Maximum number of seats of one order that a coupon discounts, the most expensive first [default: no limit]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    pub(crate) discounted_seats: Option<u32>,
+    /// Sells the discounted seats without the booking fee
+    #[arg(long)]
+    pub(crate) waive_booking_fee: bool,
 }
 
 #[derive(Debug, Args)]

@@ -1,15 +1,20 @@
 //! `apply`.
 //!
 //! ```text
-//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► its performances ──► their show
+//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► its performances ──► their show ──► codes, campaigns
 //! ```
 //!
 //! Nothing is changed unless the whole file is valid. What exists is not created again, so an interrupted run continues the next time.
 
+mod allotments;
+mod campaign;
+mod code_set;
 mod performance;
+mod scope;
 mod seating_plan;
 mod show;
 mod spelling;
+mod standing_areas;
 mod steps;
 mod summary;
 mod terms;
@@ -17,6 +22,8 @@ mod venue;
 
 use std::path::Path;
 
+use self::campaign::{WantedCampaign, compare_campaign, put_campaign};
+use self::code_set::{WantedCodes, compare_codes, put_codes};
 use self::performance::{HostVenues, WantedPerformance, compare_performance, put_performance};
 use self::show::{WantedShow, compare_show, put_show};
 use self::steps::{Review, Wanted};
@@ -35,6 +42,8 @@ struct WantedSale<'f> {
     venue: WantedVenue<'f>,
     performances: Vec<WantedPerformance<'f>>,
     show: Option<WantedShow<'f>>,
+    code_sets: Vec<WantedCodes<'f>>,
+    campaigns: Vec<WantedCampaign<'f>>,
 }
 
 pub(crate) async fn apply(
@@ -56,6 +65,8 @@ pub(crate) async fn apply(
     if let Some(show) = &sale.show {
         list_changes(show, &mut changes, &mut summary);
     }
+    sale.code_sets.iter().for_each(|set| list_changes(set, &mut changes, &mut summary));
+    sale.campaigns.iter().for_each(|campaign| list_changes(campaign, &mut changes, &mut summary));
     if !is_dry_run && !changes.is_empty() {
         if !manner.yes {
             eprintln!("{}", changes.text());
@@ -98,8 +109,8 @@ async fn compare_sale<'f>(
     file: &'f SaleFile,
     review: &mut Review,
 ) -> Result<WantedSale<'f>, Failure> {
-    let venue = compare_venue(on, file, review).await?;
-    let mut hosts = HostVenues::new(&venue);
+    let mut venue = compare_venue(on, file, review).await?;
+    let mut hosts = HostVenues::new(&mut venue);
     let mut performances = Vec::new();
     for section in &file.performances {
         performances.push(compare_performance(on, section, &mut hosts, review).await?);
@@ -108,7 +119,14 @@ async fn compare_sale<'f>(
         Some(section) => Some(compare_show(on, section, &performances, review).await?),
         None => None,
     };
-    Ok(WantedSale { venue, performances, show })
+    let (mut code_sets, mut campaigns) = (Vec::new(), Vec::new());
+    for section in &file.code_sets {
+        code_sets.push(compare_codes(on, file, section, review).await?);
+    }
+    for section in &file.campaigns {
+        campaigns.push(compare_campaign(on, file, section, review).await?);
+    }
+    Ok(WantedSale { venue, performances, show, code_sets, campaigns })
 }
 
 fn list_changes<T>(resource: &Wanted<'_, T>, changes: &mut Changes, summary: &mut Summary) {
@@ -127,10 +145,22 @@ async fn put_sale(on: &Node, sale: WantedSale<'_>) -> Result<(), Failure> {
             put_performance(on, performance).await?;
             done.push(name);
         }
-        match sale.show {
-            Some(show) => put_show(on, show).await,
-            None => Ok(()),
+        if let Some(show) = sale.show {
+            let name = show.name.clone();
+            put_show(on, show).await?;
+            done.push(name);
         }
+        for set in sale.code_sets {
+            let name = set.name.clone();
+            put_codes(on, set).await?;
+            done.push(name);
+        }
+        for campaign in sale.campaigns {
+            let name = campaign.name.clone();
+            put_campaign(on, campaign).await?;
+            done.push(name);
+        }
+        Ok(())
     };
     let made = made.await;
     if made.is_err() && !done.is_empty() {

@@ -20,9 +20,13 @@ struct PlanSummary {
     zones: usize,
     areas: usize,
     wheelchair_places: usize,
+    /// Each with its wheelchair place.
+    companion_seats: Vec<CompanionSeat>,
+    /// `seats` includes their places.
+    standing_areas: Vec<AreaCount>,
     categories: Vec<CategoryCount>,
     front: String,
-    /// None if every seat is a wheelchair place.
+    /// None if best available can choose no seat.
     best_seat: Option<String>,
     warnings: Vec<String>,
 }
@@ -31,6 +35,35 @@ struct PlanSummary {
 struct CategoryCount {
     category: String,
     seats: usize,
+}
+
+#[derive(Serialize)]
+struct CompanionSeat {
+    seat: String,
+    wheelchair_place: String,
+}
+
+#[derive(Serialize)]
+struct AreaCount {
+    zone: String,
+    category: String,
+    capacity: u32,
+}
+
+impl Row for AreaCount {
+    const HEADER: &'static [&'static str] = &["standing area", "category", " places"];
+
+    fn cells(&self) -> Vec<String> {
+        vec![self.zone.clone(), self.category.clone(), self.capacity.to_string()]
+    }
+}
+
+impl Row for CompanionSeat {
+    const HEADER: &'static [&'static str] = &["companion seat", "wheelchair place"];
+
+    fn cells(&self) -> Vec<String> {
+        vec![self.seat.clone(), self.wheelchair_place.clone()]
+    }
 }
 
 impl Row for CategoryCount {
@@ -49,8 +82,11 @@ impl Shown for PlanSummary {
                 "{name}: seats {seats}, rows {rows}, zones {zones}, areas {areas}, wheelchair places {wheelchair_places}"
             ),
             table(&self.categories, ""),
+            table(&self.standing_areas, ""),
+            table(&self.companion_seats, ""),
             format!("front: {}", self.front),
         ];
+        lines.retain(|line| !line.is_empty());
         lines.extend(self.best_seat.iter().map(|seat| format!("best seat: {seat}")));
         lines.extend(self.warnings.iter().map(|warning| format!("warning: {warning}")));
         lines.join("\n")
@@ -79,13 +115,25 @@ pub(super) fn check_plan(output: Output, file: &Path, svg: Option<&Path>) -> Res
         categories[usize::from(place.category.0)].seats += 1;
     }
     let best_seat = ranked.first().and_then(|seat| venue.seat(*seat));
+    let label = |seat| venue.seat(seat).map(|seat| seat.full_label()).unwrap_or_default();
+    let companions = layout
+        .companions
+        .iter()
+        .map(|(seat, place)| CompanionSeat { seat: label(*seat), wheelchair_place: label(*place) });
+    let standing_areas = venue.standing_areas().iter().map(|area| AreaCount {
+        zone: area.zone.clone(),
+        category: area.category.clone(),
+        capacity: area.capacity,
+    });
     output.print(&PlanSummary {
         name: venue.display_name.to_string(),
         seats: venue.capacity(),
-        rows: layout.rows.len(),
+        rows: layout.seated_rows().len(),
         zones: layout.zones.len(),
         areas: venue.areas.len(),
-        wheelchair_places: venue.capacity() - ranked.len(),
+        wheelchair_places: layout.seats.iter().filter(|place| place.is_for_wheelchair).count(),
+        companion_seats: companions.collect(),
+        standing_areas: standing_areas.collect(),
         categories,
         front,
         best_seat: best_seat.map(|seat| {
@@ -98,7 +146,9 @@ pub(super) fn check_plan(output: Output, file: &Path, svg: Option<&Path>) -> Res
 /// The seats that best available can choose, from best to worst.
 fn rank_seats(venue: &Venue) -> Vec<SeatIndex> {
     let layout = &venue.layout.0;
-    let seats = (0..).zip(&layout.seats).filter(|(_, place)| !place.is_for_wheelchair);
+    let seats = (0..).zip(&layout.seats[..layout.seated_capacity()]);
+    let seats = seats
+        .filter(|(seat, place)| !place.is_for_wheelchair && layout.companion_of(SeatIndex(*seat)).is_none());
     let mut ranked: Vec<SeatIndex> = seats.map(|(seat, _)| SeatIndex(seat)).collect();
     ranked.sort_by_key(|seat| seat_score(layout, *seat));
     ranked

@@ -11,7 +11,7 @@ use uuid::Uuid;
 
 use super::jobs::print_started;
 use super::pages::read_first;
-use super::target::Target;
+use super::target::find_performances;
 use crate::cli::{CampaignTerms, CouponsCommand, Manner, Recipients};
 use crate::confirm::confirm;
 use crate::connect::Node;
@@ -48,12 +48,7 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
     let currency_code = terms.currency.unwrap_or_default().to_ascii_uppercase();
     let amount = terms.amount.map(|amount| parse_amount(&amount, &currency_code)).transpose();
     let amount = amount.map_err(|error| Failure::usage(format!("--amount: {error}")))?;
-    let mut performances = Vec::new();
-    for typed in &terms.targets {
-        performances.extend_from_slice(Target::find(on, typed).await?.performances());
-    }
-    performances.sort_unstable();
-    performances.dedup();
+    let performances = find_performances(on, &terms.targets).await?;
     let campaign_id = id_of(&terms.campaign);
     let campaign = Campaign {
         display_name: terms.name.unwrap_or_else(|| campaign_id.clone()),
@@ -63,7 +58,10 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
         stock: terms.stock,
         per_member_max: terms.per_member,
         performances,
-        claimable: terms.claimable,
+        claimable: terms.claimable || terms.promo_code.is_some(),
+        promo_code: terms.promo_code.unwrap_or_default(),
+        discounted_seats_max: terms.discounted_seats.unwrap_or(0),
+        waives_booking_fee: terms.waive_booking_fee,
         ..Default::default()
     };
     let request = CreateCampaignRequest {

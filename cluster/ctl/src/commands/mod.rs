@@ -1,12 +1,17 @@
 //! What each subcommand does.
 
+mod allotments;
 mod apply;
 mod audit;
 mod catalog;
 mod changes;
 mod check_plan;
+mod codes;
+mod comp;
+mod counter;
 mod coupons;
 mod differences;
+mod exchange;
 mod find;
 mod history;
 mod init;
@@ -21,8 +26,10 @@ mod pages;
 mod place;
 mod refund;
 mod report;
+mod retry;
 mod sale;
 mod seats;
+mod sell;
 mod suggestions;
 mod target;
 mod transfer;
@@ -34,13 +41,13 @@ use clap::CommandFactory as _;
 use earlybird_proto::v1::ReadChangesRequest;
 
 use crate::cli::{
-    Cli, Command, CouponsCommand, DifferencesCommand, JobsCommand, Manner, MembersCommand, Rebalance,
-    RefundTerms,
+    AllotmentsCommand, Cli, CodesCommand, Command, CounterCommand, CouponsCommand, DifferencesCommand,
+    JobsCommand, Manner, MembersCommand, Rebalance, RefundTerms,
 };
 use crate::confirm::can_ask;
 use crate::connect::Node;
 use crate::failure::Failure;
-use crate::rows::Units;
+use crate::rows::{CsvLines, Units};
 
 /// Does what the command line says.
 pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
@@ -83,6 +90,11 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
 async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), Failure> {
     match command {
         Command::List { targets, all } => list::list(on, manner.output, &targets, all).await,
+        Command::Counter(CounterCommand::Sell(terms)) => sell::sell(on, manner, terms).await,
+        Command::Counter(CounterCommand::Comp(terms)) => comp::comp(on, manner, terms).await,
+        Command::Counter(CounterCommand::Exchange(terms)) => exchange::exchange(on, manner, terms).await,
+        Command::Allotments(command) => allotments::allotments(on, manner, command).await,
+        Command::Codes(command) => codes::codes(on, manner, command).await,
         Command::Orders(filter) => orders::orders(on, manner.output, filter).await,
         Command::Refund(terms) => refund::refund(on, manner, terms).await,
         Command::Coupons(command) => coupons::coupons(on, manner, command).await,
@@ -130,10 +142,11 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
             audit::audit(on, manner.output, target::expand(on, &targets).await?).await
         }
         Command::Calls { limit } => look::calls(on, manner.output, limit).await,
-        Command::Report { target, period, quick, csv, minor_units } => {
+        Command::Report { target, period, quick, csv, minor_units, by_channel } => {
             let scope =
                 report::ReportScope { performances: target::expand(on, target.as_slice()).await?, period };
             let units = if minor_units { Units::Minor } else { Units::Major };
+            let csv = csv.then_some(if by_channel { CsvLines::ByChannel } else { CsvLines::ByCategory });
             report::report(on, manner.output, scope, quick, csv, units).await
         }
         Command::Differences { action: None, all } => differences::list(on, manner.output, all).await,
@@ -152,6 +165,9 @@ fn disrupts(command: &Command) -> bool {
     matches!(
         command,
         Command::Rebalance(Rebalance::Apply { dry_run: false, .. })
+            | Command::Counter(_)
+            | Command::Allotments(AllotmentsCommand::Release { .. })
+            | Command::Codes(CodesCommand::Import { .. } | CodesCommand::Revoke { .. })
             | Command::Drain { .. }
             | Command::Pin { node: Some(_), .. }
             | Command::Move { .. }

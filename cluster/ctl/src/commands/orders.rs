@@ -29,6 +29,7 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
         reference: filter.reference.unwrap_or_default(),
         text: filter.search.unwrap_or_default(),
         states: filter.states,
+        channels: filter.channels,
         oldest_first: filter.oldest_first,
         from_time,
         to_time,
@@ -45,7 +46,8 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
         Ok((page.orders, page.next_page_token))
     })
     .await?;
-    // A node of an older release ignores the filter.
+    // A node of an older release ignores these filters.
+    orders.retain(|order| request.channels.is_empty() || request.channels.contains(&order.channel));
     orders.retain(|order| request.reference.is_empty() || order.reference == request.reference);
 
     let (mut venues, mut seats, mut zones) = (HashMap::new(), HashMap::new(), VenueZones::default());

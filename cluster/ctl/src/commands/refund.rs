@@ -2,13 +2,15 @@
 
 use earlybird_proto::v1::refund::State;
 use earlybird_proto::v1::{
-    GetOrderRequest, Order, QuoteRefundRequest, QuoteRefundResponse, RefundAccount, RefundOrderRequest, Seat,
+    GetOrderRequest, MoneyOutcome, Order, QuoteRefundRequest, QuoteRefundResponse, Refund, RefundAccount,
+    RefundOrderRequest, SalesChannel, Seat, SettleRefundRequest,
 };
 use earlybird_text::money::parse_amount;
 use earlybird_text::names::{Matching, comparison_key};
 use uuid::Uuid;
 
 use super::catalog::read_performance;
+use super::retry::call_until_known;
 use super::seats::read_seats;
 use crate::cli::{Manner, RefundTerms};
 use crate::confirm::confirm;
@@ -17,6 +19,7 @@ use crate::failure::Failure;
 use crate::names::performance_of_order;
 use crate::output::Shown as _;
 use crate::rows::{RefundSummary, pick_seats};
+use crate::seat_names::{list_labels, write_label};
 
 pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Result<(), Failure> {
     let venue = read_performance(on, performance_of_order(&terms.order)).await?.venue;
@@ -35,16 +38,55 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
             "this order was paid by bank transfer: give --bank, --account and --holder",
         ));
     }
-    let question = if moves_money { "Refund it?" } else { "Record it as already paid back?" };
+    let question = match order.channel() {
+        _ if !moves_money => "Record it as already paid back?",
+        SalesChannel::BoxOfficeCash => "Refund it? You hand the cash back.",
+        SalesChannel::BoxOfficeCard => "Refund it? You pay it back at the card terminal.",
+        SalesChannel::Online | SalesChannel::Complimentary => "Refund it?",
+    };
     confirm(manner, &format!("{}\n{question}", summary.text()))?;
-    let order = on.orders().refund_order(on.patient(request)).await?.into_inner();
-    manner.output.print(&RefundSummary::made(&order, &seats))
+    let order = match find_owed(&order, &request) {
+        Some(_) => order,
+        None => on.orders().refund_order(on.patient(request)).await?.into_inner(),
+    };
+    manner.output.print(&RefundSummary::made(&settle_at_counter(on, order).await?, &seats))
+}
+
+/// The refund that waits for the counter to hand the money back. A cancellation or an interrupted command leaves one.
+fn find_pending_at_counter(order: &Order) -> Option<&Refund> {
+    order
+        .refunds
+        .last()
+        .filter(|refund| refund.state() == State::Pending && order.channel() != SalesChannel::Online)
+}
+
+/// The pending refund of a counter sale, unless the request asks for other seats or another fee.
+fn find_owed<'a>(order: &'a Order, request: &RefundOrderRequest) -> Option<&'a Refund> {
+    find_pending_at_counter(order).filter(|refund| {
+        let has_seats = request.seats.len() == refund.seats.len()
+            && request.seats.iter().all(|seat| refund.seats.contains(seat));
+        (request.seats.is_empty() || has_seats) && request.fee_minor.is_none_or(|fee| fee == refund.fee_minor)
+    })
+}
+
+async fn settle_at_counter(on: &Node, order: Order) -> Result<Order, Failure> {
+    let Some(refund) = find_pending_at_counter(&order) else { return Ok(order) };
+    let request = SettleRefundRequest {
+        name: order.name.clone(),
+        refund: refund.number,
+        outcome: MoneyOutcome::Moved.into(),
+        reason: String::new(),
+    };
+    let settled = call_until_known(async || on.orders().settle_refund(on.quick(request.clone())).await).await;
+    Ok(settled.inspect_err(|_| {
+        eprintln!("The refund has begun. While the order is REFUNDING, the same command completes it.")
+    })?)
 }
 
 fn write_request(terms: &RefundTerms, order: &Order, seats: &[Seat]) -> Result<RefundOrderRequest, Failure> {
     let left = pick_seats(seats, &order.seats_left);
     let mut chosen =
-        terms.seats.iter().map(|label| find_seat(label, &left)).collect::<Result<Vec<_>, _>>()?;
+        terms.seats.iter().map(|label| find_seat(label, &left, "refund")).collect::<Result<Vec<_>, _>>()?;
     chosen.sort_unstable();
     chosen.dedup();
     let fee = terms.fee.as_ref().map(|fee| parse_amount(fee, &order.currency_code)).transpose();
@@ -71,16 +113,17 @@ async fn read_quote(
     order: &Order,
     request: &RefundOrderRequest,
 ) -> Result<QuoteRefundResponse, Failure> {
-    // A refund that waits for an account has its amounts already.
+    // A refund that waits for an account or for the counter has its amounts already.
     let waiting = order.refunds.last().filter(|refund| refund.state() == State::AwaitingAccount);
-    if let Some(refund) = waiting.filter(|_| request.seats.is_empty() && request.fee_minor.is_none()) {
+    let waiting = waiting.filter(|_| request.seats.is_empty() && request.fee_minor.is_none());
+    if let Some(refund) = waiting.or_else(|| find_owed(order, request)) {
         return Ok(QuoteRefundResponse {
             seats: refund.seats.clone(),
             paid_minor: refund.amount_minor + refund.fee_minor,
             fee_minor: refund.fee_minor,
             amount_minor: refund.amount_minor,
             currency_code: order.currency_code.clone(),
-            refund_account_required: true,
+            refund_account_required: waiting.is_some(),
         });
     }
     let RefundOrderRequest { name, buyer_id, seats, fee_minor, .. } = request.clone();
@@ -88,27 +131,18 @@ async fn read_quote(
     Ok(on.orders().quote_refund(on.quick(request)).await?.into_inner())
 }
 
-/// The one seat among `left` that has this label.
-fn find_seat(label: &str, left: &[Seat]) -> Result<u32, Failure> {
+/// The one seat among `left` that has this label. `verb` is what the command does with it.
+pub(super) fn find_seat(label: &str, left: &[Seat], verb: &str) -> Result<u32, Failure> {
     let key = comparison_key(label, Matching::Name);
-    let has_label = |Seat { zone, row, number, .. }: &&Seat| {
-        let labels = [
-            format!("{zone}/{row}/{number}"),
-            format!("{zone}, row {row}, seat {number}"),
-            format!("{row}/{number}"),
-            number.clone(),
-        ];
-        labels.iter().any(|label| comparison_key(label, Matching::Name) == key)
-    };
-    let name_all = |seats: &[&Seat]| {
-        let labels = seats.iter().map(|Seat { zone, row, number, .. }| format!("{zone}/{row}/{number}"));
-        labels.collect::<Vec<_>>().join(", ")
-    };
+    let has_label =
+        |seat: &&Seat| list_labels(seat).iter().any(|label| comparison_key(label, Matching::Name) == key);
+    let name_all =
+        |seats: &[&Seat]| seats.iter().map(|seat| write_label(seat)).collect::<Vec<_>>().join(", ");
     match left.iter().filter(has_label).collect::<Vec<_>>().as_slice() {
         [seat] => Ok(seat.seat),
-        [] if left.is_empty() => Err(Failure::failed("the order has no seats left to refund")),
+        [] if left.is_empty() => Err(Failure::failed(format!("the order has no seats left to {verb}"))),
         [] => Err(Failure::failed(format!(
-            "the order has no seat {label} to refund; it has {}",
+            "the order has no seat {label} to {verb}; it has {}",
             name_all(&left.iter().collect::<Vec<_>>())
         ))),
         several => {
@@ -133,11 +167,11 @@ mod tests {
             },
         );
         for (label, seat) in [("circle/a/3", 30), ("Stalls, row A, seat 3", 4), ("A/4", 5), ("4", 5)] {
-            assert_eq!(find_seat(label, &left), Ok(seat), "{label}");
+            assert_eq!(find_seat(label, &left, "refund"), Ok(seat), "{label}");
         }
         let several = "--seat A/3 matches several seats: Stalls/A/3, Circle/A/3";
-        assert_eq!(find_seat("A/3", &left), Err(Failure::failed(several)));
+        assert_eq!(find_seat("A/3", &left, "refund"), Err(Failure::failed(several)));
         let none = "the order has no seat B/3 to refund; it has Stalls/A/3, Stalls/A/4, Circle/A/3";
-        assert_eq!(find_seat("B/3", &left), Err(Failure::failed(none)));
+        assert_eq!(find_seat("B/3", &left, "refund"), Err(Failure::failed(none)));
     }
 }

@@ -13,7 +13,7 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::{Output, escape_lines, progress};
 use crate::period::Period;
-use crate::rows::{Report, Units};
+use crate::rows::{CsvLines, Report, Units};
 
 /// What the report is of.
 pub(crate) struct ReportScope {
@@ -29,7 +29,7 @@ pub(crate) async fn report(
     output: Output,
     scope: ReportScope,
     is_quick: bool,
-    as_csv: bool,
+    csv: Option<CsvLines>,
     units: Units,
 ) -> Result<(), Failure> {
     let (from_time, to_time) = read_bounds(on, &scope.period, &scope.performances).await?.unzip();
@@ -42,8 +42,14 @@ pub(crate) async fn report(
     let answer = read_report(on, request, scope.performances).await;
     spinner.finish_and_clear();
     let report = Report::from(answer?).in_units(units);
-    if as_csv {
-        let csv = if stdout().is_terminal() { escape_lines(&report.csv()) } else { report.csv() };
+    if let Some(lines) = csv {
+        let csv = if lines == CsvLines::ByChannel { report.csv_by_channel() } else { report.csv() };
+        let csv = if stdout().is_terminal() { escape_lines(&csv) } else { csv };
+        if lines == CsvLines::ByCategory && report.has_several_channels() {
+            eprintln!(
+                "The lines include the box office, complimentary tickets or allotments; --by-channel separates them."
+            );
+        }
         write!(stdout(), "{csv}").map_err(Failure::failed)?;
         // Beside the table, which is written into a file.
         report.verdict().iter().for_each(|line| eprintln!("{line}"));

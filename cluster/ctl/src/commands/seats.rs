@@ -116,7 +116,7 @@ pub(super) async fn read_seats(on: &Node, venue: String) -> Result<Vec<Seat>, Fa
 }
 
 /// A refusal with the seats that it is about, as people know them.
-fn name_seats(status: Status, seats: &[Seat]) -> Failure {
+pub(super) fn name_seats(status: Status, seats: &[Seat]) -> Failure {
     let Some(info) = status.get_details_error_info() else { return status.into() };
     let by_number: HashMap<String, &Seat> = seats.iter().map(|seat| (seat.seat.to_string(), seat)).collect();
     let named = info.metadata.get("seats").map(|named| named.split(',')).into_iter().flatten();

@@ -129,6 +129,17 @@ async fn read_show(on: &Node, name: String) -> Result<Show, Failure> {
     Ok(on.shows().get_show(on.quick(GetShowRequest { name })).await?.into_inner())
 }
 
+/// The performances of several targets that must exist, each once and sorted.
+pub(super) async fn find_performances(on: &Node, typed: &[String]) -> Result<Vec<String>, Failure> {
+    let mut performances = Vec::new();
+    for typed in typed {
+        performances.extend_from_slice(Target::find(on, typed).await?.performances());
+    }
+    performances.sort_unstable();
+    performances.dedup();
+    Ok(performances)
+}
+
 /// The performances of several targets, each once.
 ///
 /// A name that is no show is passed on as a performance, so the call that follows decides about it. The catalog does not

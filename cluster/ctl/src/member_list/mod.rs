@@ -58,13 +58,23 @@ pub(crate) struct MemberList {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum EncodingName {
+pub(crate) enum EncodingName {
     #[value(name = "utf-8", alias = "utf8")]
     Utf8,
     #[value(alias = "euc-kr")]
     Cp949,
     #[value(alias = "windows-1252", alias = "latin1")]
     Cp1252,
+}
+
+impl From<EncodingName> for TextEncoding {
+    fn from(name: EncodingName) -> Self {
+        match name {
+            EncodingName::Utf8 => Self::Utf8,
+            EncodingName::Cp949 => Self::Cp949,
+            EncodingName::Cp1252 => Self::Cp1252,
+        }
+    }
 }
 
 /// A member with its line, or a wrong row.
@@ -101,11 +111,7 @@ impl MemberList {
             [] => Column { names: headings[index], is_required: index == 0 },
             names => Column { names, is_required: true },
         });
-        let encoding = self.encoding.map(|name| match name {
-            EncodingName::Utf8 => TextEncoding::Utf8,
-            EncodingName::Cp949 => TextEncoding::Cp949,
-            EncodingName::Cp1252 => TextEncoding::Cp1252,
-        });
+        let encoding = self.encoding.map(Into::into);
         let options = TableOptions { encoding, sheet: self.sheet.as_deref(), bytes_max: BYTES_MAX };
         let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
         let outcome = read_table(file, options, &columns, |TableRow { line, cells }| {
@@ -177,7 +183,7 @@ enum RowError {
 }
 
 /// Whether a text looks like `1.23457E+11`, as a spreadsheet writes a long number into a CSV file.
-fn is_rounded_number(text: &str) -> bool {
+pub(crate) fn is_rounded_number(text: &str) -> bool {
     text.contains("E+") && text.replace(',', ".").parse::<f64>().is_ok()
 }
 

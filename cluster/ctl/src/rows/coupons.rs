@@ -22,6 +22,10 @@ pub(crate) struct CampaignRow {
     stock: Option<u64>,
     per_member_max: u32,
     claimable: bool,
+    promo_code: String,
+    /// 0 for no limit.
+    discounted_seats_max: u32,
+    waives_booking_fee: bool,
     valid_days: u32,
     valid_until: String,
     end_time: String,
@@ -51,6 +55,9 @@ impl From<Campaign> for CampaignRow {
             stock: campaign.stock,
             per_member_max: campaign.per_member_max,
             claimable: campaign.claimable,
+            promo_code: campaign.promo_code,
+            discounted_seats_max: campaign.discounted_seats_max,
+            waives_booking_fee: campaign.waives_booking_fee,
             valid_days: campaign.valid_days,
             valid_until: write_utc(campaign.valid_until),
             end_time: write_utc(campaign.end_time),
@@ -73,7 +80,7 @@ impl CampaignRow {
 
 impl Row for CampaignRow {
     const HEADER: &'static [&'static str] =
-        &["campaign", "name", " discount", " issued", " stock", "valid", "for"];
+        &["campaign", "name", " discount", " issued", " stock", "valid", "for", "promo code"];
 
     fn cells(&self) -> Vec<String> {
         let performances = match self.performances.as_slice() {
@@ -81,14 +88,22 @@ impl Row for CampaignRow {
             [one] => short(one),
             several => format!("{} performances", several.len()),
         };
+        let mut discount = self.describe_discount();
+        if self.discounted_seats_max > 0 {
+            discount += &format!(", seats up to {}", self.discounted_seats_max);
+        }
+        if self.waives_booking_fee {
+            discount += ", no booking fee";
+        }
         vec![
             id_of(&self.name),
             self.display_name.clone(),
-            self.describe_discount(),
+            discount,
             self.issued.to_string(),
             self.stock.map_or_else(|| "no limit".to_owned(), |stock| stock.to_string()),
             self.validity.clone(),
             performances,
+            self.promo_code.clone(),
         ]
     }
 }

@@ -32,6 +32,10 @@ struct HistoryRow {
     /// In minor units.
     amount_minor: i64,
     reason: String,
+    /// Of an exchange: the seats that were given back.
+    old_seats: Vec<u32>,
+    old_labels: Vec<String>,
+    allotment: String,
 }
 
 impl History {
@@ -42,9 +46,11 @@ impl History {
         cancellation: Option<&PerformanceCancellation>,
     ) -> Self {
         let by_number: HashMap<u32, &Seat> = seats.iter().map(|seat| (seat.seat, seat)).collect();
+        let label = |seats: &[u32]| {
+            let named = seats.iter().filter_map(|number| by_number.get(number));
+            label_seats(&named.map(|seat| (*seat).clone()).collect::<Vec<Seat>>())
+        };
         let row = |change: Change| {
-            let named = change.seats.iter().filter_map(|number| by_number.get(number));
-            let named: Vec<Seat> = named.map(|seat| (*seat).clone()).collect();
             let kind = change.r#type();
             let mut row = HistoryRow {
                 r#type: kind.as_str_name(),
@@ -54,8 +60,11 @@ impl History {
                 buyer_id: change.buyer_id,
                 hold: change.hold,
                 order: change.order,
+                labels: label(&change.seats),
                 seats: change.seats,
-                labels: label_seats(&named),
+                old_labels: label(&change.old_seats),
+                old_seats: change.old_seats,
+                allotment: change.allotment,
                 amount_minor: change.amount_minor,
                 reason: change.reason,
             };
@@ -76,13 +85,16 @@ impl Row for HistoryRow {
     const HEADER: &'static [&'static str] = &["time", "what", "buyer", "about", "seats", "by", "reason"];
 
     fn cells(&self) -> Vec<String> {
-        let about = if self.order.is_empty() { &self.hold } else { &self.order };
+        let about =
+            [&self.order, &self.hold].into_iter().find(|name| !name.is_empty()).unwrap_or(&self.allotment);
+        let old =
+            if self.old_labels.is_empty() { String::new() } else { self.old_labels.join("; ") + " → " };
         vec![
             self.change_time.clone(),
             self.r#type.to_lowercase().replace('_', " "),
             self.buyer_id.clone(),
             short(about),
-            self.labels.join("; "),
+            old + &self.labels.join("; "),
             self.caused_by.clone(),
             self.reason.clone(),
         ]

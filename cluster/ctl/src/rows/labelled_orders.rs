@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::orders::OrderRow;
 use super::seats::{label_seats, pick_seats};
 use super::times::write_local;
-use crate::names::short_order;
+use crate::names::{short_channel, short_order};
 use crate::output::Row;
 
 #[derive(Debug, Serialize)]
@@ -35,6 +35,7 @@ impl LabelledOrder {
             order.reference.clone(),
             order.buyer_id.clone(),
             order.state().as_str_name().to_owned(),
+            short_channel(order.channel()).to_owned(),
             labels_left.join("; "),
             format_amount(order.amount_minor, &order.currency_code),
             format_amount(order.refunded_minor, &order.currency_code),
@@ -46,8 +47,18 @@ impl LabelledOrder {
 }
 
 impl Row for LabelledOrder {
-    const HEADER: &'static [&'static str] =
-        &["order", "reference", "buyer", "state", "seats", " amount", " refunded", "currency", "time"];
+    const HEADER: &'static [&'static str] = &[
+        "order",
+        "reference",
+        "buyer",
+        "state",
+        "channel",
+        "seats",
+        " amount",
+        " refunded",
+        "currency",
+        "time",
+    ];
 
     fn cells(&self) -> Vec<String> {
         self.cells.clone()

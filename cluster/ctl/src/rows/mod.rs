@@ -2,9 +2,11 @@
 
 use earlybird_proto::time::duration_ms;
 
+mod allotments;
 mod audit;
 mod calls;
 mod changes;
+mod codes;
 mod coupons;
 mod differences;
 mod history;
@@ -16,6 +18,7 @@ mod nodes;
 mod orders;
 mod performances;
 mod placements;
+mod receipts;
 mod refunds;
 mod report;
 mod sale;
@@ -23,9 +26,11 @@ mod seats;
 mod times;
 mod transfers;
 
+pub(crate) use allotments::{AllotmentRow, ReleasedAllotment};
 pub(crate) use audit::Audit;
 pub(crate) use calls::Calls;
 pub(crate) use changes::Changes;
+pub(crate) use codes::{CodeImport, CodeRow, write_codes_csv};
 pub(crate) use coupons::{CampaignRow, CouponRow};
 pub(crate) use differences::Differences;
 pub(crate) use history::History;
@@ -39,10 +44,11 @@ pub(crate) use nodes::{NodeRow, Status};
 pub(crate) use orders::Orders;
 pub(crate) use performances::PerformanceRow;
 pub(crate) use placements::{Placements, Route};
+pub(crate) use receipts::{Receipt, list_charges};
 pub(crate) use refunds::RefundSummary;
-pub(crate) use report::{Report, Units};
+pub(crate) use report::{CsvLines, Report, Units};
 pub(crate) use sale::{Cancellation, Sale};
-pub(crate) use seats::{ChosenSeats, label_seats, pick_seats};
+pub(crate) use seats::{ChosenSeats, label_ranges, label_seats, pick_seats};
 pub(crate) use transfers::{MoveRow, Plan, Transfer};
 
 /// Milliseconds of a duration of the API; what is not given is none.

@@ -28,12 +28,17 @@ pub(super) struct OrderRow {
     /// RFC 3339, in UTC.
     create_time: String,
     payment_key: String,
+    /// In the API's words.
+    channel: &'static str,
+    /// Of a complimentary order.
+    note: String,
 }
 
 impl From<Order> for OrderRow {
     fn from(order: Order) -> Self {
         Self {
             state: order.state().as_str_name().to_owned(),
+            channel: order.channel().as_str_name(),
             create_time: order.create_time.map(|time| time.to_string()).unwrap_or_default(),
             name: order.name,
             buyer_id: order.buyer_id,
@@ -43,6 +48,7 @@ impl From<Order> for OrderRow {
             refunded_minor: order.refunded_minor,
             currency_code: order.currency_code,
             payment_key: order.payment_key,
+            note: order.note,
         }
     }
 }

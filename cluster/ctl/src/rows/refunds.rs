@@ -1,7 +1,7 @@
 //! A refund, as quoted or as made.
 
-use earlybird_proto::v1::refund::State;
-use earlybird_proto::v1::{Order, QuoteRefundResponse, Seat};
+use earlybird_proto::v1::refund::{Reason, State};
+use earlybird_proto::v1::{Order, QuoteRefundResponse, SalesChannel, Seat};
 use earlybird_tables::escape_controls;
 use earlybird_text::money::format_amount;
 use serde::Serialize;
@@ -47,7 +47,12 @@ impl RefundSummary {
     pub(crate) fn made(order: &Order, seats: &[Seat]) -> Self {
         let refund = order.refunds.last().cloned().unwrap_or_default();
         let state = refund.state();
+        let is_handed_back = |channel| {
+            order.channel() == channel && refund.amount_minor > 0 && refund.reason() != Reason::PaidOutside
+        };
         let outcome = match state {
+            State::Completed if is_handed_back(SalesChannel::BoxOfficeCash) => "The refund is recorded: hand this amount back in cash.".to_owned(),
+            State::Completed if is_handed_back(SalesChannel::BoxOfficeCard) => "The refund is recorded: pay this amount back at the card terminal.".to_owned(),
             State::Completed => "The refund is complete.".to_owned(),
             State::Failed => format!("The provider refused the refund: {}", refund.failure),
             State::AwaitingAccount => "The refund waits for an account: give --bank, --account and --holder.".to_owned(),

@@ -1,13 +1,13 @@
 //! What was sold, given back and kept.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use earlybird_proto::v1;
 use earlybird_tables::{escape_controls, quote_csv_text};
 use earlybird_text::money::format_amount;
 use serde::Serialize;
 
-use crate::names::short;
+use crate::names::{short, short_channel};
 use crate::output::{Row, Shown, table};
 
 /// How tables and CSV show amounts. JSON always has minor units.
@@ -18,10 +18,20 @@ pub(crate) enum Units {
     Minor,
 }
 
+/// The sales that one line of a CSV file adds up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CsvLines {
+    ByCategory,
+    ByChannel,
+}
+
 /// A report, and with what it was compared.
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct Report {
+    /// One line for each performance and category.
     lines: Vec<Line>,
+    /// The same sales, with a line for each channel and allotment.
+    channels: Vec<ChannelLine>,
     /// The sum of the lines for each currency.
     totals: Vec<Line>,
     /// None if it was not compared with the journals.
@@ -52,6 +62,16 @@ struct Line {
     kept_minor: i64,
     #[serde(skip)]
     units: Units,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct ChannelLine {
+    #[serde(flatten)]
+    line: Line,
+    /// In the API's words; empty in the total of all channels.
+    channel: &'static str,
+    /// Empty for the public sale.
+    allotment: String,
 }
 
 #[derive(Debug, Serialize)]
@@ -90,7 +110,13 @@ impl From<v1::Report> for Report {
             kept_minor: line.kept_minor,
             units: Units::Major,
         };
-        let lines: Vec<_> = report.lines.into_iter().map(line).collect();
+        let split = |part: v1::ReportLine| ChannelLine {
+            channel: part.channel().as_str_name(),
+            allotment: part.allotment.clone(),
+            line: line(part),
+        };
+        let channels: Vec<_> = report.lines.into_iter().map(split).collect();
+        let lines = merge_channels(&channels);
         let mut totals: BTreeMap<&str, Line> = BTreeMap::new();
         for line in &lines {
             totals.entry(&line.currency_code).or_default().add(line);
@@ -106,8 +132,29 @@ impl From<v1::Report> for Report {
             .journals
             .map(|journals| Journals { performances: journals.performances, violated: journals.differing });
         let totals = totals.into_values().collect();
-        Self { lines, totals, journals, provider, damaged_orders: report.damaged_orders, units: Units::Major }
+        Self {
+            lines,
+            channels,
+            totals,
+            journals,
+            provider,
+            damaged_orders: report.damaged_orders,
+            units: Units::Major,
+        }
     }
+}
+
+fn merge_channels(channels: &[ChannelLine]) -> Vec<Line> {
+    let (mut lines, mut positions) = (Vec::<Line>::new(), HashMap::new());
+    for ChannelLine { line, .. } in channels {
+        let key = (&line.performance, &line.category, &line.currency_code);
+        let position = *positions.entry(key).or_insert(lines.len());
+        match lines.get_mut(position) {
+            Some(sum) => sum.add(line),
+            None => lines.push(line.clone()),
+        }
+    }
+    lines
 }
 
 impl Line {
@@ -126,7 +173,8 @@ impl Line {
 
 impl Report {
     pub(crate) fn in_units(mut self, units: Units) -> Self {
-        self.lines.iter_mut().chain(&mut self.totals).for_each(|line| line.units = units);
+        let channels = self.channels.iter_mut().map(|part| &mut part.line);
+        self.lines.iter_mut().chain(channels).chain(&mut self.totals).for_each(|line| line.units = units);
         Self { units, ..self }
     }
 
@@ -141,21 +189,60 @@ impl Report {
 
     /// The lines for a spreadsheet, with the names of their cells in the first.
     pub(crate) fn csv(&self) -> String {
-        let mut text = String::from(
-            "performance,category,currency,seats sold,seats returned,price,booking fees,discounts,refunds,refund fees,kept\n",
+        self.write_csv("", self.lines.iter().map(|line| (line, String::new())))
+    }
+
+    /// As [`Self::csv`], with two more columns at the end.
+    pub(crate) fn csv_by_channel(&self) -> String {
+        let lines = self
+            .channels
+            .iter()
+            .map(|part| (&part.line, format!(",{},{}", part.channel, quote_csv_text(&part.allotment))));
+        self.write_csv(",channel,allotment", lines)
+    }
+
+    /// Whether anything was sold otherwise than online in the public sale.
+    pub(crate) fn has_several_channels(&self) -> bool {
+        self.channels
+            .iter()
+            .any(|part| part.channel != v1::SalesChannel::Online.as_str_name() || !part.allotment.is_empty())
+    }
+
+    /// The lines by channel, their totals by channel and allotment, and the totals of all.
+    fn list_channels(&self) -> Vec<ChannelLine> {
+        let mut sums: BTreeMap<(&str, &'static str, &str), Line> = BTreeMap::new();
+        for ChannelLine { line, channel, allotment } in &self.channels {
+            sums.entry((&line.currency_code, channel, allotment)).or_default().add(line);
+        }
+        let sums = sums.into_iter().map(|((_, channel, allotment), line)| (line, channel, allotment));
+        let totals = sums.chain(self.totals.iter().map(|line| (line.clone(), "", ""))).map(
+            |(line, channel, allotment)| ChannelLine {
+                line: Line { performance: "all".to_owned(), units: self.units, ..line },
+                channel,
+                allotment: allotment.to_owned(),
+            },
+        );
+        self.channels.iter().cloned().chain(totals).collect()
+    }
+
+    /// Each line comes with the text of its further cells.
+    fn write_csv<'a>(&self, more_headings: &str, lines: impl Iterator<Item = (&'a Line, String)>) -> String {
+        let mut text = format!(
+            "performance,category,currency,seats sold,seats returned,price,booking fees,discounts,refunds,refund fees,kept{more_headings}\n",
         );
         // Excel needs the byte order mark to read UTF-8. Minor units are for programs, which need the exact names.
         let is_for_people = self.units == Units::Major;
         if is_for_people {
             text.insert(0, '\u{feff}');
         }
-        for line in &self.lines {
+        for (line, more_cells) in lines {
             let quoted = |text: &str| {
                 if is_for_people { quote_csv_text(&escape_controls(text)) } else { quote_csv_text(text) }
             };
             let mut cells = vec![quoted(&short(&line.performance)), quoted(&line.category)];
             cells.extend(line.cells().into_iter().skip(2));
             text += &cells.join(",");
+            text += &more_cells;
             text += "\n";
         }
         text
@@ -223,11 +310,40 @@ impl Row for Line {
     }
 }
 
+impl Row for ChannelLine {
+    const HEADER: &'static [&'static str] = &[
+        "performance",
+        "category",
+        "channel",
+        "allotment",
+        "currency",
+        " sold",
+        " returned",
+        " price",
+        " fees",
+        " discounts",
+        " refunds",
+        " refund fees",
+        " kept",
+    ];
+
+    fn cells(&self) -> Vec<String> {
+        let channel = v1::SalesChannel::from_str_name(self.channel).map_or("all", short_channel);
+        let mut cells = self.line.cells();
+        cells.splice(2..2, [channel.to_owned(), self.allotment.clone()]);
+        cells
+    }
+}
+
 impl Shown for Report {
     fn text(&self) -> String {
         let totals = self.totals.iter().map(|total| Line { performance: "all".to_owned(), ..total.clone() });
         let rows: Vec<_> = self.lines.iter().cloned().chain(totals).collect();
-        let mut text = vec![table(&rows, "nothing was sold or given back")];
+        let mut text = vec![if self.has_several_channels() {
+            table(&self.list_channels(), "")
+        } else {
+            table(&rows, "nothing was sold or given back")
+        }];
         text.extend(self.verdict());
         text.join("\n")
     }
@@ -306,6 +422,19 @@ agrees with the payment provider's books: 7 payments, 2 of them with another sum
         let minor = report.in_units(Units::Minor);
         assert!(minor.csv().ends_with("\n\"carmen\",\"'=1+1\",USD,2,1,1000,10,100,200,20,-5\n"));
         assert_eq!(minor.text().matches(" 1000 ┆").count(), 2);
+    }
+
+    #[test]
+    fn channels_are_separate_for_people_and_merged_in_the_released_formats() {
+        let channel = v1::SalesChannel::Complimentary.into();
+        let gift = v1::ReportLine { channel, allotment: "house".into(), ..line("vip", 3) };
+        let lines = vec![line("vip", 2), line("stalls", 1), gift];
+        let report = Report::from(v1::Report { lines, ..v1::Report::default() }).in_units(Units::Minor);
+        let json = serde_json::to_value(&report).unwrap();
+        assert_eq!([&json["lines"][0]["seats_sold"], &json["channels"][2]["seats_sold"]], [5, 3]);
+        assert_eq!(report.csv().lines().nth(1), Some(r#""carmen","vip",KRW,5,2,2000,20,200,400,40,1420"#));
+        assert!(report.csv_by_channel().ends_with(",3,1,1000,10,100,200,20,710,COMPLIMENTARY,\"house\"\n"));
+        assert_eq!(report.text().matches("┆ complimentary ┆ house ").count(), 2, "{}", report.text());
     }
 
     #[test]

@@ -49,13 +49,32 @@ pub(crate) fn pick_seats(all: &[Seat], indexes: &[u32]) -> Vec<Seat> {
     picked
 }
 
-/// One text for each row.
+/// One text for each row or standing area. Only entry numbers are joined into ranges.
 pub(crate) fn label_seats(seats: &[Seat]) -> Vec<String> {
+    label_rows(seats, |seat| seat.standing)
+}
+
+/// As [`label_seats`], with ranges such as `5-12` in every row.
+pub(crate) fn label_ranges(seats: &[Seat]) -> Vec<String> {
+    label_rows(seats, |_| true)
+}
+
+fn label_rows(seats: &[Seat], may_join: fn(&Seat) -> bool) -> Vec<String> {
+    let number = |seat: &Seat| seat.number.parse::<u32>().ok().map(u64::from);
+    let follows = |one: &Seat, next: &Seat| {
+        may_join(one) && number(one).is_some_and(|one| number(next) == Some(one + 1))
+    };
     let rows = seats.chunk_by(|one, next| (&one.zone, &one.row) == (&next.zone, &next.row));
     let label = |row: &[Seat]| {
-        let numbers: Vec<&str> = row.iter().map(|seat| seat.number.as_str()).collect();
-        let Seat { zone, row, .. } = &row[0];
-        format!("{zone}, row {row}: {}", numbers.join(", "))
+        let runs = row.chunk_by(follows).map(|run| match run {
+            [first, .., last] => format!("{}-{}", first.number, last.number),
+            _ => run[0].number.clone(),
+        });
+        let numbers = runs.collect::<Vec<_>>().join(", ");
+        match &row[0] {
+            Seat { zone, standing: true, .. } => format!("{zone}, standing: {numbers}"),
+            Seat { zone, row, .. } => format!("{zone}, row {row}: {numbers}"),
+        }
     };
     rows.map(label).collect()
 }
@@ -79,5 +98,12 @@ mod tests {
         let unblocked = ChosenSeats::unblocked("performances/carmen", &seats[..1]);
         assert_eq!(unblocked.text(), "back in the sale of carmen: Stalls, row A: 1");
         assert_eq!(serde_json::to_value(&unblocked).expect("it serialises")["seats"], serde_json::json!([0]));
+        assert_eq!(label_ranges(&seats), ["Stalls, row A: 1-2", "Stalls, row B: 1"]);
+        let floor = ["1", "2", "3", "7"].map(|number| Seat {
+            zone: "Floor".into(),
+            standing: true,
+            ..seat(0, "", number)
+        });
+        assert_eq!(label_seats(&floor), ["Floor, standing: 1-3, 7"]);
     }
 }

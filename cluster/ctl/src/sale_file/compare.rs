@@ -6,6 +6,8 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use prost_reflect::{DynamicMessage, Kind, ReflectMessage as _, Value};
 
+use super::seat_selections::ALLOTTED_SEATS;
+
 pub(super) const TIMESTAMP: &str = "google.protobuf.Timestamp";
 pub(super) const DURATION: &str = "google.protobuf.Duration";
 const POINT: &str = "earlybird.v1.PlanPoint";
@@ -105,7 +107,10 @@ fn describe_part(value: &Value, kind: &Kind, zone: &TimeZone) -> (String, String
         return (text.clone(), text);
     };
     let (mut names, mut rest) = (Vec::new(), Vec::new());
-    for field in message.descriptor().fields() {
+    // These have a name of their own, so their other texts are values.
+    let has_own_name = matches!(message.descriptor().name(), "Allotment" | "TicketType");
+    // `apply` compares allotted seats itself, to show their labels.
+    for field in message.descriptor().fields().filter(|field| field.full_name() != ALLOTTED_SEATS) {
         // An amount of 0 is one, though it looks as if it was not set, unless that can be told.
         let is_amount = matches!(field.kind(), Kind::Int64) && !field.is_list() && !field.supports_presence();
         if !message.has_field(&field) && !is_amount {
@@ -113,7 +118,7 @@ fn describe_part(value: &Value, kind: &Kind, zone: &TimeZone) -> (String, String
         }
         let text = write_value(&message.get_field(&field), &field.kind(), zone);
         match field.kind() {
-            Kind::String | Kind::Enum(_) => names.push(text),
+            Kind::String | Kind::Enum(_) if !has_own_name || field.number() == 1 => names.push(text),
             _ => rest.push(format!("{} {text}", field.name())),
         }
     }

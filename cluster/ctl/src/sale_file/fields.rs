@@ -6,6 +6,7 @@ use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, Re
 
 use super::compare::{DURATION, TIMESTAMP};
 use super::faults::Origin;
+use super::seat_selections::{ALLOTTED_SEATS, SEATS_NEEDED, read_selection};
 use super::times::{TIME_NEEDED, read_span_from_start, read_time};
 use super::tree::{Content, Tree};
 
@@ -75,8 +76,14 @@ impl FieldReader<'_> {
     fn merge(&mut self, table: &Tree, outer: &str, message: &mut DynamicMessage) {
         let descriptor = message.descriptor();
         let own_keys = if outer.is_empty() { self.own_keys } else { &[] };
-        let is_writable =
-            |field: &FieldDescriptor| !outer.is_empty() || !SET_BY_SERVER.contains(&field.name());
+        let unwritable: &[&str] = match descriptor.name() {
+            "Venue" | "Performance" | "Show" => &SET_BY_SERVER,
+            "Campaign" => &["name", "issued", "create_time", "update_time", "etag"],
+            "CreateAccessCodesRequest" => &["parent", "count", "request_id"],
+            "StandingArea" => &["first_seat"],
+            _ => &[],
+        };
+        let is_writable = |field: &FieldDescriptor| !unwritable.contains(&field.name());
         let path_of = |key: &str| if outer.is_empty() { key.to_owned() } else { format!("{outer}.{key}") };
         for (key, tree) in table.entries().iter().filter(|(key, _)| !own_keys.contains(&key.as_str())) {
             let path = path_of(key);
@@ -118,6 +125,10 @@ impl FieldReader<'_> {
         field: &FieldDescriptor,
         present: Option<Value>,
     ) -> Option<Value> {
+        if field.full_name() == ALLOTTED_SEATS {
+            self.check_selections(tree, path);
+            return None;
+        }
         let kind = field.kind();
         if !field.is_list() {
             return self.read_value(tree, path, &kind, present);
@@ -136,6 +147,18 @@ impl FieldReader<'_> {
                 .unwrap_or_else(|| Value::default_value(&kind))
         });
         Some(Value::List(items.collect()))
+    }
+
+    /// Only the venue's seats turn these names into indexes, so the field stays empty here.
+    fn check_selections(&mut self, list: &Tree, path: &str) {
+        if list.items().is_empty() {
+            self.refuse(path, list, Some(SEATS_NEEDED.to_owned()));
+        }
+        for (index, item) in list.items().iter().enumerate() {
+            if let Err(cause) = read_selection(item) {
+                self.refuse(&format!("{path}[{index}]"), item, Some(cause));
+            }
+        }
     }
 
     /// The value of a message keeps the `present` fields that the table does not state.

@@ -14,6 +14,7 @@ mod ids;
 mod mistyped;
 mod performances;
 mod refund_steps;
+mod seat_selections;
 mod section;
 mod syntax;
 mod times;
@@ -25,6 +26,7 @@ use std::rc::Rc;
 
 use earlybird_proto::reflection::DESCRIPTORS;
 use jiff::tz::TimeZone;
+use prost_reflect::MessageDescriptor;
 
 pub(crate) use self::compare::FieldChange;
 pub(crate) use self::faults::{Faults, write_line};
@@ -35,7 +37,7 @@ use crate::failure::Failure;
 
 const FILE_BYTES_MAX: u64 = 16 << 20;
 
-const TABLES: [&str; 4] = ["venue", "show", "performances", "defaults"];
+const TABLES: [&str; 6] = ["venue", "show", "performances", "defaults", "access_codes", "campaigns"];
 pub(crate) const SEATING_PLAN: &str = "seating_plan";
 
 /// A sale file, as far as it could be read.
@@ -44,6 +46,8 @@ pub(crate) struct SaleFile {
     pub(crate) venue: Section,
     pub(crate) show: Option<Section>,
     pub(crate) performances: Vec<Section>,
+    pub(crate) code_sets: Vec<Section>,
+    pub(crate) campaigns: Vec<Section>,
     /// The errors that can be found without a node. A file that has any must not be applied.
     pub(crate) faults: Faults,
 }
@@ -84,8 +88,20 @@ impl SaleFile {
                 Section::read(table, performance_message.clone(), &zone, shares_lines, &mut faults)
             })
             .collect();
-        check_unique_ids(&performances, &mut faults);
-        Ok(Self { venue, show, performances, faults })
+        let code_sets = read_sections(
+            &root,
+            "access_codes",
+            &find_message("CreateAccessCodesRequest")?,
+            &zone,
+            &mut faults,
+        );
+        let campaigns = read_sections(&root, "campaigns", &find_message("Campaign")?, &zone, &mut faults);
+        for (sections, noun) in
+            [(&performances, "performance"), (&code_sets, "set of codes"), (&campaigns, "campaign")]
+        {
+            check_unique_ids(sections, noun, &mut faults);
+        }
+        Ok(Self { venue, show, performances, code_sets, campaigns, faults })
     }
 
     /// The content of the file that `seating_plan` names; none without that key.
@@ -103,6 +119,31 @@ fn find_single_table<'t>(root: &'t Tree, key: &str, faults: &mut Faults) -> Opti
     }
     // The first of `[[venue]]` is checked all the same.
     found.items().first().or(Some(found)).filter(|table| table.is_table())
+}
+
+/// The tables of a list such as `[[campaigns]]`. A table in single brackets is a list of one.
+fn read_sections(
+    root: &Tree,
+    key: &str,
+    message: &MessageDescriptor,
+    zone: &TimeZone,
+    faults: &mut Faults,
+) -> Vec<Section> {
+    let Some(found) = root.get(key) else { return Vec::new() };
+    let tables = if let Content::List(tables) = &found.content {
+        tables.as_slice()
+    } else {
+        std::slice::from_ref(found)
+    };
+    let mut sections = Vec::new();
+    for table in tables {
+        if table.is_table() {
+            sections.push(Section::read(Rc::clone(table), message.clone(), zone, false, faults));
+        } else {
+            faults.add(&table.origin, format!("a table is needed: start each with [[{key}]]"));
+        }
+    }
+    sections
 }
 
 /// Checks the keys of a venue that are not written as the API has them. Returns the table in the form of the API, and the time zone.
@@ -146,13 +187,13 @@ fn read_venue_keys(venue: &Rc<Tree>, faults: &mut Faults) -> (Rc<Tree>, TimeZone
     (table, zone)
 }
 
-fn check_unique_ids(performances: &[Section], faults: &mut Faults) {
+fn check_unique_ids(sections: &[Section], noun: &str, faults: &mut Faults) {
     let mut lines: HashMap<&str, usize> = HashMap::new();
-    for section in performances.iter().filter(|section| !section.is_wrong("id")) {
+    for section in sections.iter().filter(|section| !section.is_wrong("id")) {
         let (Ok(id) | Err(id)) = section.table.find("id");
         if let Some(earlier) = lines.insert(&section.id, id.origin.line) {
             let message = format!(
-                "the id {:?} is used on line {earlier} already; each performance needs its own",
+                "the id {:?} is used on line {earlier} already; each {noun} needs its own",
                 section.id
             );
             faults.add(&id.origin, message);
@@ -163,3 +204,6 @@ fn check_unique_ids(performances: &[Section], faults: &mut Faults) {
 #[cfg(test)]
 #[path = "sale_file_tests.rs"]
 mod tests;
+
+#[cfg(test)]
+mod seat_selection_tests;

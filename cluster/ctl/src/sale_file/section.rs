@@ -14,8 +14,10 @@ use super::faults::Faults;
 use super::fields::{WrongField, merge_table};
 use super::ids::{check_id, suggest_id};
 use super::refund_steps::find_unreachable_steps;
+use super::seat_selections::read_selection;
 use super::tree::Tree;
 use crate::failure::Failure;
+use crate::seat_names::SeatSelection;
 
 #[derive(Debug)]
 pub(crate) struct Section {
@@ -77,6 +79,14 @@ impl Section {
         self.table.find(path).is_ok()
     }
 
+    /// The items of a list of seats, each with its path. Wrong items have been reported, and are left out.
+    pub(crate) fn read_selections(&self, path: &str) -> Vec<(String, SeatSelection)> {
+        let items = self.table.find(path).map(Tree::items).unwrap_or_default().iter().enumerate();
+        items
+            .filter_map(|(index, item)| Some((format!("{path}[{index}]"), read_selection(item).ok()?)))
+            .collect()
+    }
+
     /// Whether a field comes from a file of its own, which states all of it.
     pub(crate) fn is_complete(&self, path: &str) -> bool {
         self.table.find(path).is_ok_and(|field| field.is_complete)
@@ -106,7 +116,7 @@ impl Section {
             return self.add_fault(faults, "id", Failure::from(status));
         }
         for wrong in violations {
-            let messages = ["performance.", "venue.", "show."];
+            let messages = ["performance.", "venue.", "show.", "campaign."];
             let path = messages.into_iter().find_map(|message| wrong.field.strip_prefix(message));
             self.add_fault(
                 faults,

@@ -19,3 +19,26 @@ fn plan_is_counted_and_drawn_without_a_node() {
     std::fs::write(&list, "{}").unwrap();
     check_unsent(&["check-plan", &list], 1, "seats.csv: missing field `zones`");
 }
+
+#[test]
+fn standing_areas_and_companion_seats_are_listed() {
+    let folder = tempfile::tempdir().unwrap();
+    let [list, svg] = ["seats.csv", "seats.svg"].map(|name| folder.path().join(name).display().to_string());
+    let rows = "Stalls,A,1,Wheelchair,\nStalls,A,2,Companion,\nStalls,A,3,R,\nFloor,,,GA,500\n";
+    std::fs::write(&list, format!("zone,row,seat,category,capacity\n{rows}")).unwrap();
+    let output = run(&["check-plan", &list, "--svg", &svg, "--output", "json"]);
+    let shown: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!([&shown["seats"], &shown["rows"], &shown["wheelchair_places"]], [503, 1, 1]);
+    assert_eq!(
+        shown["standing_areas"],
+        serde_json::json!([{ "zone": "Floor", "category": "GA", "capacity": 500 }])
+    );
+    assert_eq!(shown["companion_seats"][0]["seat"], "Stalls, row A, seat 2");
+    assert_eq!(shown["best_seat"], "Stalls row A seat 3");
+    let drawn = std::fs::read_to_string(svg).unwrap();
+    assert_eq!(drawn.matches("<circle").count(), 3);
+    assert!(
+        drawn.contains("Floor, GA: 500 standing places") && drawn.contains("companion seat</title>"),
+        "{drawn}"
+    );
+}

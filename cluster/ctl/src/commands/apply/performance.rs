@@ -1,5 +1,6 @@
 //! The performances of a file.
 
+use std::collections::hash_map::Entry;
 use std::collections::{BTreeSet, HashMap};
 
 use earlybird_proto::names::of_performance;
@@ -9,10 +10,12 @@ use earlybird_proto::v1::{
 };
 use tonic::Code;
 
+use super::allotments::VenueSeats;
 use super::spelling::respell_performance;
 use super::steps::{Review, Wanted, late_refusal, mask, request_id};
 use super::terms::change_performance;
 use super::venue::WantedVenue;
+use crate::commands::seats::read_seats;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::sale_file::{FieldChange, Section};
@@ -26,12 +29,49 @@ pub(super) type WantedPerformance<'f> = Wanted<'f, Performance>;
 pub(super) struct HostVenues {
     own_name: String,
     by_name: HashMap<String, Venue>,
+    /// Read only for the venues of performances with allotments.
+    seats: HashMap<String, VenueSeats>,
 }
 
 impl HostVenues {
-    pub(super) fn new(own: &WantedVenue<'_>) -> Self {
+    pub(super) fn new(own: &mut WantedVenue<'_>) -> Self {
         let Wanted { name, wanted, .. } = &own.venue;
-        Self { own_name: name.clone(), by_name: HashMap::from([(name.clone(), wanted.clone())]) }
+        let seats = own.new_seats.take().map(|seats| (name.clone(), VenueSeats::new(seats)));
+        Self {
+            own_name: name.clone(),
+            by_name: HashMap::from([(name.clone(), wanted.clone())]),
+            seats: HashMap::from_iter(seats),
+        }
+    }
+
+    /// Sets the seats of the allotments that the file states, and returns how they change.
+    async fn allot_seats(
+        &mut self,
+        on: &Node,
+        section: &Section,
+        before: &Performance,
+        wanted: &mut Performance,
+        review: &mut Review,
+    ) -> Result<Vec<FieldChange>, Failure> {
+        if !section.has_field("allotments") {
+            return Ok(Vec::new());
+        }
+        let seats = match self.seats.entry(wanted.venue.clone()) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(new) => {
+                let exists = self.by_name.contains_key(&wanted.venue);
+                new.insert(VenueSeats::new(if exists {
+                    read_seats(on, wanted.venue.clone()).await?
+                } else {
+                    Vec::new()
+                }))
+            }
+        };
+        if !seats.allot(section, &mut wanted.allotments, review) {
+            // The error is reported, and the node would only repeat it.
+            wanted.allotments.clone_from(&before.allotments);
+        }
+        Ok(seats.compare(before, wanted))
     }
 
     /// The parts of a performance's venue that `ValidatePerformance` reads.
@@ -87,7 +127,8 @@ pub(super) async fn compare_performance<'f>(
     let (before, mut wanted) = change_performance(section, &hosts.own_name, present.unwrap_or_default())?;
     let venue = hosts.find(on, section, &wanted, review).await?;
     respell_performance(&mut wanted, &before, &venue.categories);
-    let changes = section.compare(&before, &wanted)?;
+    let allotted = hosts.allot_seats(on, section, &before, &mut wanted, review).await?;
+    let changes = [allotted, section.compare(&before, &wanted)?].concat();
 
     let is_fixed = |field: &str| exists && FIXED_FIELDS.contains(&field);
     for FieldChange { field, before, .. } in changes.iter().filter(|change| is_fixed(change.outer_field())) {

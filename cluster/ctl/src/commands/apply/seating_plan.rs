@@ -2,12 +2,13 @@
 
 use earlybird_engine::SeatIndex;
 use earlybird_plans::{
-    FrontPoint, ImportedPlan, NamedFront, SeatView, SeatingHints, check_hints, import_plan,
+    FrontPoint, ImportedPlan, NamedFront, NewStandingArea, SeatView, SeatingHints, check_hints, import_venue,
 };
 use earlybird_proto::v1::venue_front::Place;
 use earlybird_proto::v1::{ListSeatsRequest, Seat, Venue};
 use earlybird_text::names::find_name;
 
+use super::standing_areas::STANDING_AREAS;
 use super::steps::Review;
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -18,6 +19,7 @@ const SEATS_PER_PAGE: i32 = 10_000;
 /// Imports the plan of a new venue, and notes its front and its warnings. None if the plan cannot be imported.
 pub(super) fn import_new_plan(
     plan: &[u8],
+    areas: &[NewStandingArea],
     section: &Section,
     wanted: &Venue,
     review: &mut Review,
@@ -26,16 +28,22 @@ pub(super) fn import_new_plan(
     if hints.front.is_none() && wanted.front.as_ref().is_some_and(|front| front.place.is_some()) {
         section.add_fault(&mut review.faults, "front", "the point is out of range");
     }
-    let error = match import_plan(plan, &hints) {
+    let error = match import_venue(plan, &hints, areas) {
         Ok(ImportedPlan { venue, front, warnings }) => {
-            review.notes.push(format!("The front of venues/{} is {front}.", section.id));
+            review.notes.extend(
+                (!plan.is_empty()).then(|| format!("The front of venues/{} is {front}.", section.id)),
+            );
             review.notes.extend(warnings.iter().map(|warning| format!("warning: seating_plan: {warning}")));
             return Some(venue);
+        }
+        Err(error) if error.path.starts_with(STANDING_AREAS) => {
+            section.add_fault(&mut review.faults, &error.path, &error);
+            return None;
         }
         Err(error) => error,
     };
     // The import stops at its first error. If that is in a hint, the seats are still needed, and the other hints may be wrong too.
-    let seats = import_seats(plan).ok();
+    let seats = import_seats(plan, areas).ok();
     let hint_errors = seats.iter().flat_map(|venue| {
         let front = SeatingHints { front: hints.front.clone(), ..SeatingHints::default() };
         let categories = hints.wheelchair_categories.iter().enumerate().map(|(index, name)| {
@@ -53,6 +61,21 @@ pub(super) fn import_new_plan(
         section.add_fault(&mut review.faults, &path, format!("{path}: {message}"));
     }
     seats
+}
+
+/// The seats with the names by which a file chooses them, as a node will list them.
+pub(super) fn list_seats(venue: &earlybird_plans::Venue) -> Vec<Seat> {
+    let seats = (0..).map_while(|seat| Some((seat, venue.seat(SeatIndex(seat))?)));
+    let convert = |(seat, view): (u32, SeatView<'_>)| Seat {
+        seat,
+        zone: view.zone.to_owned(),
+        row: view.row.to_owned(),
+        number: view.label.number.to_string(),
+        category: view.category.to_owned(),
+        standing: view.is_standing,
+        ..Seat::default()
+    };
+    seats.map(convert).collect()
 }
 
 /// A point that is out of range is left out.
@@ -82,25 +105,29 @@ fn warn_of_edited_hints(planned: &SeatingHints, section: &Section, present: &Ven
 }
 
 /// Imports a plan with a front that is valid in every plan.
-fn import_seats(plan: &[u8]) -> Result<earlybird_plans::Venue, earlybird_plans::PlanError> {
+fn import_seats(
+    plan: &[u8],
+    areas: &[NewStandingArea],
+) -> Result<earlybird_plans::Venue, earlybird_plans::PlanError> {
     let hints =
         SeatingHints { front: Some(NamedFront::Point(FrontPoint::default())), ..SeatingHints::default() };
-    import_plan(plan, &hints).map(|imported| imported.venue)
+    import_venue(plan, &hints, areas).map(|imported| imported.venue)
 }
 
 /// Refuses a plan whose seats are not those of the existing venue: the seats of a venue never change.
 pub(super) async fn compare_plan(
     on: &Node,
     plan: &[u8],
+    areas: &[NewStandingArea],
     section: &Section,
     present: &Venue,
     review: &mut Review,
 ) -> Result<(), Failure> {
-    let imported = import_plan(plan, &SeatingHints::default()).map(|imported| imported.venue);
+    let imported = import_venue(plan, &SeatingHints::default(), areas).map(|imported| imported.venue);
     if let Ok(planned) = &imported {
         warn_of_edited_hints(&planned.hints(), section, present, review);
     }
-    let message = match imported.or_else(|_| import_seats(plan)) {
+    let message = match imported.or_else(|_| import_seats(plan, areas)) {
         Err(error) => format!("seating_plan: {error}"),
         Ok(planned) => {
             let Some(difference) = find_difference(on, &planned, present).await? else { return Ok(()) };
@@ -120,7 +147,11 @@ async fn find_difference(
     planned: &earlybird_plans::Venue,
     present: &Venue,
 ) -> Result<Option<String>, Failure> {
-    if planned.capacity() != present.capacity as usize {
+    // The file may leave out the areas that were added to the plan, as it may leave out any field.
+    let added = present.standing_areas.iter().filter(|area| area.first_seat as usize >= planned.capacity());
+    if planned.capacity() + added.map(|area| area.capacity as usize).sum::<usize>()
+        != present.capacity as usize
+    {
         return Ok(Some(format!(
             "it has {} seats, and the venue has {}",
             planned.capacity(),
@@ -162,6 +193,10 @@ fn compare_seat(planned: SeatView<'_>, present: &Seat) -> Option<String> {
         if find_name(&[present], planned).is_none() {
             return Some(format!("{} has the {what} {planned:?} instead of {present:?}", seat()));
         }
+    }
+    // The position of a standing place is only for drawing.
+    if present.standing {
+        return None;
     }
     let has_moved = |hundredths: i32, units: f64| (f64::from(hundredths) - units * 100.0).abs() > 1.5;
     let label = planned.label;

@@ -1,7 +1,8 @@
 //! Spells the names in a file as the node does. Otherwise `vip` for `VIP` would be a difference at every run.
 
 use earlybird_proto::v1::venue_front::Place;
-use earlybird_proto::v1::{Performance, Venue, seat_price};
+use earlybird_proto::v1::{Campaign, Performance, Venue, seat_price};
+use earlybird_text::codes::code_key;
 use earlybird_text::names::find_name;
 
 /// A name that matches none of `known` stays as it is, and the node reports it.
@@ -24,6 +25,22 @@ pub(super) fn respell_performance(wanted: &mut Performance, present: &Performanc
     let grades: Vec<&String> = present.phases.iter().flat_map(|phase| &phase.grades).collect();
     for grade in wanted.phases.iter_mut().flat_map(|phase| &mut phase.grades) {
         respell(grade, &grades);
+    }
+    let grades: Vec<&String> = present.allotments.iter().flat_map(|allotment| &allotment.grades).collect();
+    for grade in wanted.allotments.iter_mut().flat_map(|allotment| &mut allotment.grades) {
+        respell(grade, &grades);
+    }
+    let grades: Vec<&String> = present.ticket_types.iter().flat_map(|kind| &kind.grades).collect();
+    for grade in wanted.ticket_types.iter_mut().flat_map(|kind| &mut kind.grades) {
+        respell(grade, &grades);
+    }
+}
+
+pub(super) fn respell_campaign(wanted: &mut Campaign, present: &Campaign) {
+    wanted.claim_grades.iter_mut().for_each(|grade| respell(grade, &present.claim_grades));
+    wanted.categories.iter_mut().for_each(|category| respell(category, &present.categories));
+    if code_key(&wanted.promo_code) == code_key(&present.promo_code) {
+        wanted.promo_code.clone_from(&present.promo_code);
     }
 }
 

@@ -94,6 +94,7 @@ pub(super) fn request_id() -> String {
 /// The fields of a message that these changes are about.
 pub(super) fn mask(changes: &[FieldChange]) -> FieldMask {
     let mut paths: Vec<String> = changes.iter().map(|change| change.outer_field().to_owned()).collect();
+    paths.sort_unstable();
     paths.dedup();
     FieldMask { paths }
 }

@@ -1,14 +1,20 @@
 //! The last line of `apply`: how many resources it creates, updates and leaves alone.
 
-/// The collections of the API, in the order in which they are changed.
-const COLLECTIONS: [&str; 3] = ["venues", "performances", "shows"];
+/// The collections of the API, in the order in which they are changed, each with the noun for one resource.
+const COLLECTIONS: [(&str, &str); 5] = [
+    ("venues", "venue"),
+    ("performances", "performance"),
+    ("shows", "show"),
+    ("accessCodeSets", "code set"),
+    ("campaigns", "campaign"),
+];
 
 /// Counts by the index in [`COLLECTIONS`].
 #[derive(Default)]
 pub(super) struct Summary {
-    created: [usize; 3],
-    updated: [usize; 3],
-    unchanged: [usize; 3],
+    created: [usize; COLLECTIONS.len()],
+    updated: [usize; COLLECTIONS.len()],
+    unchanged: [usize; COLLECTIONS.len()],
 }
 
 impl Summary {
@@ -19,7 +25,7 @@ impl Summary {
             (true, true) => &mut self.updated,
             (false, true) => &mut self.created,
         };
-        for (count, collection) in counts.iter_mut().zip(COLLECTIONS) {
+        for (count, (collection, _)) in counts.iter_mut().zip(COLLECTIONS) {
             *count += usize::from(name.starts_with(collection));
         }
     }
@@ -32,10 +38,9 @@ impl Summary {
         };
         let parts =
             verbs.iter().zip([self.created, self.updated, self.unchanged]).filter_map(|(verb, counts)| {
-                let counted =
-                    counts.iter().zip(COLLECTIONS).filter(|(count, _)| **count > 0).map(|(count, plural)| {
-                        format!("{count} {}", if *count == 1 { plural.trim_end_matches('s') } else { plural })
-                    });
+                let counted = counts.iter().zip(COLLECTIONS).filter(|(count, _)| **count > 0).map(
+                    |(count, (_, noun))| format!("{count} {noun}{}", if *count == 1 { "" } else { "s" }),
+                );
                 let counted: Vec<String> = counted.collect();
                 (!counted.is_empty()).then(|| format!("{verb} {}", counted.join(", ")))
             });

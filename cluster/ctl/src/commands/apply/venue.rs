@@ -2,11 +2,12 @@
 
 use earlybird_proto::names::of_venue;
 use earlybird_proto::v1::{
-    GetVenueRequest, ImportVenueRequest, UpdateVenueRequest, ValidateVenueRequest, Venue,
+    GetVenueRequest, ImportVenueRequest, Seat, StandingArea, UpdateVenueRequest, ValidateVenueRequest, Venue,
 };
 
-use super::seating_plan::{compare_plan, import_new_plan};
+use super::seating_plan::{compare_plan, import_new_plan, list_seats};
 use super::spelling::respell_venue;
+use super::standing_areas::{check_unchanged, list_new_areas, to_new_areas};
 use super::steps::{Review, Wanted, late_refusal, mask, request_id};
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -17,6 +18,10 @@ pub(super) struct WantedVenue<'f> {
     pub(super) venue: Wanted<'f, Venue>,
     /// The plan of a new venue, as it was checked.
     seating_plan: Vec<u8>,
+    /// The areas that the file adds to those of the plan.
+    standing_areas: Vec<StandingArea>,
+    /// The seats of a new venue; empty if its plan cannot be imported. None if the venue exists.
+    pub(super) new_seats: Option<Vec<Seat>>,
 }
 
 pub(super) async fn compare_venue<'f>(
@@ -29,13 +34,21 @@ pub(super) async fn compare_venue<'f>(
     let present = review.take_found(section, on.catalog().get_venue(on.quick(request)).await)?;
     let exists = present.is_some();
     let mut before = present.unwrap_or_else(|| Venue { name: name.clone(), ..Venue::default() });
-    let mut seating_plan = Vec::new();
-    match file.read_seating_plan() {
-        Some(Ok(plan)) if exists => compare_plan(on, &plan, section, &before, review).await?,
+    let (mut seating_plan, mut new_seats) = (Vec::new(), (!exists).then(Vec::new));
+    let standing_areas = section.change(&Venue::default())?.standing_areas;
+    let areas = to_new_areas(&standing_areas);
+    let has_other_areas =
+        exists && !check_unchanged(section, &standing_areas, &before.standing_areas, review);
+    let is_standing_only = !exists && !areas.is_empty();
+    match file.read_seating_plan().or_else(|| is_standing_only.then(|| Ok(Vec::new()))) {
+        Some(Ok(_)) if has_other_areas => {}
+        Some(Ok(plan)) if exists => compare_plan(on, &plan, &areas, section, &before, review).await?,
         Some(Ok(plan)) => {
-            if let Some(planned) = import_new_plan(&plan, section, &section.change(&before)?, review) {
+            if let Some(planned) = import_new_plan(&plan, &areas, section, &section.change(&before)?, review)
+            {
                 before.categories = planned.layout.0.categories.iter().map(ToString::to_string).collect();
                 before.capacity = u32::try_from(planned.capacity()).map_err(Failure::failed)?;
+                new_seats = Some(list_seats(&planned));
             }
             seating_plan = plan;
         }
@@ -45,7 +58,7 @@ pub(super) async fn compare_venue<'f>(
         Some(Err(cause)) => section.add_fault(&mut review.faults, SEATING_PLAN, cause),
         None if exists => {}
         None => {
-            let message = "the venue is new, so a seating_plan is needed: the name of a file beside this one";
+            let message = "the venue is new, so a seating_plan is needed: the name of a file beside this one, unless it has only standing_areas";
             section.add_fault(&mut review.faults, SEATING_PLAN, message);
         }
     }
@@ -64,14 +77,23 @@ pub(super) async fn compare_venue<'f>(
         review.take_verdict(section, on.catalog().validate_venue(on.quick(request)).await.map(drop))?;
     }
     if !exists {
+        changes.extend(list_new_areas(&standing_areas));
+    }
+    if !seating_plan.is_empty() {
         let after = format!("{} bytes", seating_plan.len());
         changes.push(FieldChange { field: SEATING_PLAN.to_owned(), before: String::new(), after });
     }
-    Ok(WantedVenue { venue: Wanted { section, name, exists, wanted, changes }, seating_plan })
+    Ok(WantedVenue {
+        venue: Wanted { section, name, exists, wanted, changes },
+        seating_plan,
+        standing_areas,
+        new_seats,
+    })
 }
 
 fn change_venue(section: &Section, present: &Venue) -> Result<(Venue, Vec<FieldChange>), Failure> {
     let mut wanted = section.change(present)?;
+    wanted.standing_areas.clone_from(&present.standing_areas);
     respell_venue(&mut wanted, present);
     let changes = section.compare(present, &wanted)?;
     Ok((wanted, changes))
@@ -86,7 +108,7 @@ pub(super) async fn put_venue(on: &Node, venue: WantedVenue<'_>) -> Result<(), F
             request_id: request_id(),
             front: wanted.front,
             wheelchair_categories: wanted.wheelchair_categories,
-            ..Default::default()
+            standing_areas: venue.standing_areas,
         };
         let imported = on.catalog().import_venue(on.patient(request)).await;
         let imported = imported.map_err(|status| late_refusal(section, status))?.into_inner();

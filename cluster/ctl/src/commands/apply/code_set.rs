@@ -1,0 +1,97 @@
+//! The access codes of a file. Codes are only ever added.
+
+use std::collections::{BTreeSet, HashMap};
+
+use earlybird_proto::Reason;
+use earlybird_proto::v1::{AccessCode, CreateAccessCodesRequest};
+use earlybird_text::codes::code_key;
+use earlybird_text::names::find_name;
+
+use super::scope::find_scope;
+use super::steps::{Review, Wanted};
+use crate::code_list::check_code;
+use crate::commands::codes::{add_codes, read_codes};
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::{CODE_SETS, short};
+use crate::sale_file::{FieldChange, SaleFile, Section};
+
+/// The request has the codes that the set lacks.
+pub(super) type WantedCodes<'f> = Wanted<'f, CreateAccessCodesRequest>;
+
+pub(super) async fn compare_codes<'f>(
+    on: &Node,
+    file: &SaleFile,
+    section: &'f Section,
+    review: &mut Review,
+) -> Result<WantedCodes<'f>, Failure> {
+    let name = format!("{CODE_SETS}{}", section.id);
+    let mut wanted =
+        section.change(&CreateAccessCodesRequest { parent: name.clone(), ..Default::default() })?;
+    wanted.buyers_max = wanted.buyers_max.max(1);
+    wanted.performances = find_scope(on, file, section, &wanted.performances, review).await?;
+    check_terms(section, &wanted, review);
+    let present = match read_codes(on, &name).await {
+        Err(Failure::NotFound(Reason::AccessCodeNotFound, _)) => Vec::new(),
+        read => read?,
+    };
+    let by_key: HashMap<String, &AccessCode> =
+        present.iter().map(|code| (code_key(&code.code), code)).collect();
+    let differing = wanted
+        .codes
+        .iter()
+        .filter_map(|code| by_key.get(&code_key(code)))
+        .filter(|code| !has_terms(code, &wanted));
+    let differing: Vec<&&AccessCode> = differing.collect();
+    if let Some(first) = differing.first() {
+        review.notes.push(format!(
+            "warning: {name}: {} of the file's codes, such as {}, are revoked or have other terms; an existing code never changes",
+            differing.len(),
+            first.code
+        ));
+    }
+    let mut new_keys = BTreeSet::new();
+    wanted.codes.retain(|code| !by_key.contains_key(&code_key(code)) && new_keys.insert(code_key(code)));
+    let changes = Vec::from_iter((!wanted.codes.is_empty()).then(|| describe_addition(&wanted)));
+    Ok(Wanted { section, name, exists: !present.is_empty(), wanted, changes })
+}
+
+/// The API has no method that validates codes without storing them.
+fn check_terms(section: &Section, wanted: &CreateAccessCodesRequest, review: &mut Review) {
+    if wanted.grade.trim().is_empty() {
+        section.add_fault(&mut review.faults, "grade", "a grade is needed, such as grade = \"fan\"");
+    }
+    if wanted.codes.is_empty() {
+        section.add_fault(&mut review.faults, "codes", "codes are needed, such as codes = [\"RADIO2027\"]");
+    }
+    for (index, code) in wanted.codes.iter().enumerate() {
+        if let Err(cause) = check_code(code) {
+            section.add_fault(&mut review.faults, &format!("codes[{index}]"), format!("the code {cause}"));
+        }
+    }
+}
+
+fn has_terms(code: &AccessCode, wanted: &CreateAccessCodesRequest) -> bool {
+    code.revoke_time.is_none()
+        && code.buyers_max == wanted.buyers_max
+        && find_name(&[&code.grade], &wanted.grade).is_some()
+        && BTreeSet::from_iter(&code.performances) == BTreeSet::from_iter(&wanted.performances)
+}
+
+fn describe_addition(wanted: &CreateAccessCodesRequest) -> FieldChange {
+    let CreateAccessCodesRequest { codes, grade, buyers_max, performances, .. } = wanted;
+    let codes = if codes.len() <= 3 { codes.join(", ") } else { format!("{} codes", codes.len()) };
+    let scope = match performances.as_slice() {
+        [] => "all performances".to_owned(),
+        [one] => short(one),
+        several => format!("{} performances", several.len()),
+    };
+    let after = format!("{codes}: grade {grade}, buyers_max {buyers_max}, for {scope}");
+    FieldChange { field: "codes".to_owned(), before: String::new(), after }
+}
+
+pub(super) async fn put_codes(on: &Node, set: WantedCodes<'_>) -> Result<(), Failure> {
+    let mut terms = set.wanted;
+    let codes = std::mem::take(&mut terms.codes);
+    add_codes(on, &terms, &codes).await.map(drop)
+}

@@ -1,0 +1,160 @@
+//! `codes`: generates, imports, lists, exports and revokes access codes.
+
+use std::io::{Write as _, stdout};
+
+use earlybird_proto::v1::{
+    AccessCode, CreateAccessCodesRequest, ListAccessCodesRequest, RevokeAccessCodeRequest,
+};
+use earlybird_tables::escape_controls;
+use uuid::Uuid;
+
+use super::pages::{read_all, read_first};
+use super::retry::call_until_known;
+use super::target::find_performances;
+use crate::cli::{CodeTerms, CodesCommand, Manner};
+use crate::code_list::{CodeList, ListedCodes};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::id_of;
+use crate::output::{Listing, Output, progress};
+use crate::rows::{CodeImport, CodeRow, write_codes_csv};
+
+/// Codes of one request, which is one transaction. The API accepts 10,000.
+const BATCH_CODES: u32 = 5_000;
+
+pub(super) async fn codes(on: &Node, manner: Manner, command: CodesCommand) -> Result<(), Failure> {
+    match command {
+        CodesCommand::Generate { terms, count } => {
+            let terms = write_request(on, terms).await?;
+            let counts = (0..count).step_by(BATCH_CODES as usize).map(|done| BATCH_CODES.min(count - done));
+            let requests = counts.map(|count| CreateAccessCodesRequest { count, ..terms.clone() });
+            print_csv(manner.output, create_codes(on, requests, count as usize).await?)
+        }
+        CodesCommand::Add { terms, codes } => {
+            print_table(manner.output, add_codes(on, &write_request(on, terms).await?, &codes).await?)
+        }
+        CodesCommand::Import { terms, list } => import(on, manner, terms, &list).await,
+        CodesCommand::List { set, rows } => print_table(
+            manner.output,
+            read_first(rows, async |size, token| read_page(on, &set, size, token).await).await?,
+        ),
+        CodesCommand::Export { set } => print_csv(manner.output, read_codes(on, &set).await?),
+        CodesCommand::Revoke { set, codes } => revoke(on, manner, &set, codes).await,
+    }
+}
+
+async fn write_request(on: &Node, terms: CodeTerms) -> Result<CreateAccessCodesRequest, Failure> {
+    let CodeTerms { set: parent, grade, buyers: buyers_max, targets } = terms;
+    let performances = find_performances(on, &targets).await?;
+    Ok(CreateAccessCodesRequest { parent, grade, performances, buyers_max, ..Default::default() })
+}
+
+async fn import(on: &Node, manner: Manner, terms: CodeTerms, list: &CodeList) -> Result<(), Failure> {
+    let ListedCodes { codes, repeated, empty, .. } = list.read()?;
+    let terms = write_request(on, terms).await?;
+    // A title or a total that was read as a code shows at one of the ends.
+    let [first, last] =
+        [codes.first(), codes.last()].map(|code| escape_controls(code.map_or("", String::as_str)));
+    confirm(
+        manner,
+        &format!("Add {} codes, from {first} to {last}, to {}?", codes.len(), id_of(&terms.parent)),
+    )?;
+    add_codes(on, &terms, &codes).await?;
+    manner.output.print(&CodeImport {
+        set: terms.parent,
+        codes: codes.len(),
+        repeated_rows: repeated,
+        empty_rows: empty,
+    })
+}
+
+/// Adds `codes` with the other fields of `terms`. A code that the set has already stays as it is.
+pub(super) async fn add_codes(
+    on: &Node,
+    terms: &CreateAccessCodesRequest,
+    codes: &[String],
+) -> Result<Vec<AccessCode>, Failure> {
+    let batches = codes.chunks(BATCH_CODES as usize);
+    let requests = batches.map(|codes| CreateAccessCodesRequest { codes: codes.to_vec(), ..terms.clone() });
+    create_codes(on, requests, codes.len()).await
+}
+
+async fn create_codes(
+    on: &Node,
+    requests: impl Iterator<Item = CreateAccessCodesRequest>,
+    total: usize,
+) -> Result<Vec<AccessCode>, Failure> {
+    let (bar, mut created) = (progress(total as u64, "{wide_bar} {human_pos}/{human_len} codes"), Vec::new());
+    for request in requests {
+        let request = CreateAccessCodesRequest { request_id: Uuid::new_v4().to_string(), ..request };
+        match call_until_known(async || {
+            on.access_codes().create_access_codes(on.patient(request.clone())).await
+        })
+        .await
+        {
+            Ok(response) => created.extend(response.access_codes),
+            Err(status) => {
+                bar.finish_and_clear();
+                if !created.is_empty() {
+                    eprintln!(
+                        "The first {} of {total} codes were added, and `codes export` prints them.",
+                        created.len()
+                    );
+                }
+                return Err(status.into());
+            }
+        }
+        bar.set_position(created.len() as u64);
+    }
+    bar.finish_and_clear();
+    Ok(created)
+}
+
+async fn revoke(on: &Node, manner: Manner, set: &str, codes: Vec<String>) -> Result<(), Failure> {
+    confirm(manner, &format!("Revoke {} of {} for good?", codes.join(", "), id_of(set)))?;
+    let mut revoked = Vec::new();
+    for code in codes {
+        let request = RevokeAccessCodeRequest { parent: set.to_owned(), code };
+        match call_until_known(async || on.access_codes().revoke_access_code(on.quick(request.clone())).await)
+            .await
+        {
+            Ok(code) => revoked.push(code),
+            Err(status) => {
+                eprintln!(
+                    "Stopped at {}, after revoking {} codes.",
+                    escape_controls(&request.code),
+                    revoked.len()
+                );
+                return Err(status.into());
+            }
+        }
+    }
+    print_table(manner.output, revoked)
+}
+
+pub(super) async fn read_codes(on: &Node, set: &str) -> Result<Vec<AccessCode>, Failure> {
+    read_all(async |size, token| read_page(on, set, size, token).await).await
+}
+
+async fn read_page(
+    on: &Node,
+    set: &str,
+    page_size: i32,
+    page_token: String,
+) -> Result<(Vec<AccessCode>, String), Failure> {
+    let request = ListAccessCodesRequest { parent: set.to_owned(), page_size, page_token };
+    let page = on.access_codes().list_access_codes(on.quick(request)).await?.into_inner();
+    Ok((page.access_codes, page.next_page_token))
+}
+
+fn print_table(output: Output, codes: Vec<AccessCode>) -> Result<(), Failure> {
+    output.print(&Listing::new(codes.into_iter().map(CodeRow::from).collect(), "no codes"))
+}
+
+fn print_csv(output: Output, codes: Vec<AccessCode>) -> Result<(), Failure> {
+    if output == Output::Json {
+        return print_table(output, codes);
+    }
+    stdout().write_all(write_codes_csv(codes).as_bytes()).map_err(Failure::failed)
+}
