@@ -58,8 +58,8 @@ own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http:/
 
 # PLAN is a seating plan of your own, and ORIGIN a page that may call the node: make shop PLAN=my-hall.json ORIGIN=http://localhost:5173
 .PHONY: shop
-shop: ## Open a shop on this machine, with concerts to sell and payments that are simulated
-	$(CARGO) build --locked --profile quick --bin earlybird --bin toss-sim
+shop: ## Open a shop on this machine, with concerts and a play to sell and payments that are simulated
+	$(CARGO) build --locked --profile quick --bin earlybird --bin earlybirdctl --bin toss-sim
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; export PROGRAMS="$(TARGET)/quick"; \
 	(cd node/web && npm ci --silent && npm run --silent generate); exec node node/web/shop/local.mjs $${PLAN:+"$$PLAN"}
 
@@ -262,11 +262,15 @@ check-web: ## Whether node/web/dist/ is what its sources give
 venues: ## Write the example venues again
 	$(PYTHON) venues/make_arena.py --plan arena
 	$(PYTHON) venues/make_arena.py --plan club
+	$(PYTHON) venues/make_arena.py --plan pop-hall
+	$(PYTHON) venues/make_arena.py --plan theatre
 
 .PHONY: check-venues
 check-venues: ## Whether the example venues are sound and as their script writes them
 	$(PYTHON) venues/make_arena.py --check venues/arena.json
 	$(PYTHON) venues/make_arena.py --check venues/club.json
+	$(PYTHON) venues/make_arena.py --check venues/pop-hall.json
+	$(PYTHON) venues/make_arena.py --check venues/theatre.json
 
 .PHONY: check-manifests
 check-manifests: ## Whether manifests, alerts and dashboard under k8s/ are valid and fit each other and the program

@@ -20,9 +20,11 @@ from pathlib import Path
 import arena
 import club
 import draw
+import pop_hall
 import seating
+import theatre
 
-PLANS = {"arena": arena, "club": club}
+PLANS = {"arena": arena, "club": club, "pop-hall": pop_hall, "theatre": theatre}
 
 
 def faults(plan, expected_seats):

@@ -8,6 +8,7 @@ import { basename, extname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Earlybird, fromJson, RefundPolicySchema } from "@earlybird/sdk";
+import { applySamples, describeCodes } from "./samples.mjs";
 import { openShop } from "./server.mjs";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -114,24 +115,27 @@ async function main(plans) {
   const folder = join(ROOT, "target/shop");
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  const house = await openHouse({ folder, programs: process.env.PROGRAMS ?? join(ROOT, "target/quick"), port: Number(process.env.PORT ?? 8000), origin: process.env.ORIGIN });
+  const programs = process.env.PROGRAMS ?? join(ROOT, "target/quick");
+  const house = await openHouse({ folder, programs, port: Number(process.env.PORT ?? 8000), origin: process.env.ORIGIN });
   if (plans.length) await Promise.all(plans.map((plan, index) => sell(house.api, plan, `show-${index + 1}`, "Opening night", drawnConcert)));
   else {
     const arena = join(ROOT, "venues/arena.json");
-    const first = await sell(house.api, arena, "first-light", "Haeun: First Light", drawnConcert);
-    const second = await sell(house.api, arena, "second-light", "Haeun: First Light", async prices => ({ ...(await drawnConcert(prices)), startTime: eveningIn(91) }));
+    const first = await sell(house.api, arena, "first-light", "First Light", drawnConcert);
+    const second = await sell(house.api, arena, "second-light", "First Light", async prices => ({ ...(await drawnConcert(prices)), startTime: eveningIn(91) }));
     await house.api.shows.createShow({
       showId: "first-light",
-      show: { title: "First Light", artist: "Haeun", genre: "Concert", runningTime: { seconds: 7_800n, nanos: 0 }, ageMin: 8, dates: [{ performance: first }, { performance: second }] },
+      show: { title: "First Light", genre: "Concert", posterUrl: `${house.url}/posters/first-light.svg`, runningTime: { seconds: 7_800n, nanos: 0 }, ageMin: 8, dates: [{ performance: first }, { performance: second }] },
     });
     await sell(house.api, join(ROOT, "venues/club.json"), "late-set", "Late set at the club", drawnConcert);
+    await applySamples(house, folder, programs);
   }
   await giveCoupons(house.api);
   console.log(`The shop is open: ${house.url}`);
   console.log(`Watch its sales:  ${house.console}`);
+  if (!plans.length) console.log((await describeCodes(house.api)).join("\n"));
   console.log(`To build your own page, use ${house.browsers} from the browser and ${house.node} from your backend.`);
   console.log("The prices are examples, with the first category as the most expensive. You can change them in the console.");
-  console.log("A released seat goes back on sale after a resale delay of up to two minutes. Until then it is shown as on hold.");
+  console.log(`${plans.length ? "A" : "In the arena and the club, a"} released seat goes back on sale after a resale delay of up to two minutes. Until then it is shown as on hold.`);
   console.log("Press Ctrl-C to stop.");
   await new Promise(resolve => process.once("SIGINT", resolve).once("SIGTERM", resolve));
   await house.close();

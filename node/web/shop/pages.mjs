@@ -2,6 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { formatAmount, formatMoney } from "../src/money.mjs";
+import { calendar } from "./calendar.mjs";
 import { html } from "./html.mjs";
 import { formatTime } from "./words.mjs";
 
@@ -9,17 +10,20 @@ import { formatTime } from "./words.mjs";
 const STATES = ["", "PAYING", "PAID", "DECLINED", "REFUNDING", "PARTIALLY_REFUNDED", "REFUNDED", "AWAITING_DEPOSIT"];
 /** These go on by themselves, so their page looks again. */
 const PASSING = ["PAYING", "REFUNDING", "AWAITING_DEPOSIT"];
-/** A show with more dates lists them as a compact grid. */
+/** A show with more dates lists them in a calendar. */
 const DATE_ROWS_MAX = 5;
 
+const CODE_FIELD = html`maxlength="64" autocomplete="off" autocapitalize="characters" spellcheck="false"`;
+
 const head = words => html`
-  <header class="head" slot="head">
+  <header class="head">
     <a class="brand" href="/"><img src="/icon.svg" alt="" width="24" height="24">earlybird</a>
     <a href="/orders">${words.mine}</a>
     <a href="?language=${words.other}" lang="${words.other}">${words.otherName}</a>
   </header>`;
 
-const layout = ({ words }, { title, body, script, isPassing, isWide }) => html`<!doctype html>
+/** @type {(visit: { words: { language: string } }, page: { title: string, body: object, script?: object, isPassing?: boolean, isWide?: boolean }) => object} */
+export const layout = ({ words }, { title, body, script, isPassing, isWide }) => html`<!doctype html>
 <html lang="${words.language}">
   <head>
     <meta charset="utf-8">
@@ -37,26 +41,41 @@ const layout = ({ words }, { title, body, script, isPassing, isWide }) => html`<
 /** Those facts that there are. */
 const joinFacts = (between, ...facts) => facts.filter(Boolean).flatMap((fact, index) => (index ? [between, fact] : [fact]));
 
+/** The reason of a failure in words, or nothing if it is null. */
+export const notice = (words, failure) =>
+  failure != null && html`<p class="notice" role="alert">${Object.hasOwn(words.failures, failure) ? words.failures[failure] : words.failed}</p>`;
+
 export const message = (visit, text, back = "/") =>
   layout(visit, { title: text, body: html`<h1>${text}</h1><p><a class="button" href="${back}">${back === "/" ? visit.words.shows : visit.words.back}</a></p>` });
 
 /** Each row is a show with its `dates`, or a performance that belongs to none. */
-export function performances(visit, rows, search) {
+export function performances(visit, rows, search, day) {
   const { words } = visit;
   const number = count => count.toLocaleString(words.language);
-  const link = ({ performance, phase, venue, counts, lowestMinor, isPaused, isPresale }, title, isCompact = false) => {
-    const when = time => formatTime(time, words, venue, isCompact ? "medium" : "full");
-    const cheapest = lowestMinor !== null && words.from(formatMoney(lowestMinor + performance.bookingFeeMinor, performance.currencyCode, words.language));
-    const isOpen = Number(phase.openTime.seconds) * 1000 <= Date.now();
+  const from = ({ performance, lowestMinor }) => lowestMinor !== null && words.from(formatMoney(lowestMinor + performance.bookingFeeMinor, performance.currencyCode, words.language));
+  const isOpen = ({ phase }) => Number(phase.openTime.seconds) * 1000 <= Date.now();
+  const left = ({ performance, venue, counts }) =>
+    counts.free ? (venue?.standingAreas.length ? words.ticketsLeft : words.left)(number(counts.free), number(performance.capacity)) : words.soldOut;
+  const inCalendar = date => {
+    const { performance, phase, venue, counts, isPaused, isPresale } = date;
+    const isSoldOut = counts?.free === 0;
+    const facts = [formatTime(performance.startTime, words, venue), venue?.displayName, isOpen(date) ? from(date) : words.opens(formatTime(phase.openTime, words, venue)),
+      isPaused && words.paused, isPresale && words.presale, counts && left(date)];
+    const note = isSoldOut ? "soldOut" : isPaused ? "paused" : !isOpen(date) ? "soon" : isPresale && "presale";
+    return { label: joinFacts(", ", ...facts).join(""), note: words.dayNotes[note] ?? "", isClosed: Boolean(note) && note !== "presale" };
+  };
+  const link = (date, title) => {
+    const { performance, phase, venue, counts, isPaused, isPresale } = date;
+    const when = time => formatTime(time, words, venue);
     return html`
       <li><a href="/${performance.name}">
         ${title}
         <p>${joinFacts(html`<br>`, when(performance.startTime), venue?.displayName)}</p>
         <p class="sale">
-          <b>${isOpen ? cheapest : words.opens(when(phase.openTime))}</b>
+          <b>${isOpen(date) ? from(date) : words.opens(when(phase.openTime))}</b>
           ${(isPaused || isPresale) && html`<strong class="status">${joinFacts(" · ", isPaused && words.paused, isPresale && words.presale)}</strong>`}
           ${counts && html`<progress max="${performance.capacity}" value="${counts.free}" aria-hidden="true"></progress>
-          ${counts.free ? words.left(number(counts.free), number(performance.capacity)) : words.soldOut}`}
+          ${left(date)}`}
         </p>
       </a></li>`;
   };
@@ -64,13 +83,22 @@ export function performances(visit, rows, search) {
     if (!show) return dates.map(date => link(date, html`<h2>${date.performance.displayName}</h2>`));
     const { title, artist, genre, runningTime, ageMin } = show;
     const facts = joinFacts(" · ", artist, genre, runningTime && words.lasts(number(Number(runningTime.seconds) / 60)), ageMin && words.fromAge(ageMin));
-    const isCompact = dates.length > DATE_ROWS_MAX;
+    const dated = dates.filter(date => date.performance.startTime);
+    const hasCalendar = dated.length > DATE_ROWS_MAX;
+    const listed = dates.filter(date => !hasCalendar || !date.performance.startTime);
+    const [cheapest] = dates.filter(date => date.lowestMinor !== null).sort((a, b) => Number(a.lowestMinor - b.lowestMinor));
     return html`
       <li class="show">
         ${poster && html`<img src="${poster}" alt="">`}
-        <h2>${title}</h2>
-        <p>${facts}</p>
-        <ul class="${isCompact && "compact"}">${dates.map(date => link(date, !date.performance.startTime && html`<h3>${date.performance.displayName}</h3>`, isCompact))}</ul>
+        <header>
+          <h2>${title}</h2>
+          <p>${facts}</p>
+          ${hasCalendar && html`<p>${joinFacts(" · ", ...new Set(dates.map(date => date.venue?.displayName)), cheapest && html`<b>${from(cheapest)}</b>`)}</p>`}
+        </header>
+        <div class="dates">
+          ${hasCalendar && calendar(words, dated, inCalendar)}
+          <ul>${listed.map(date => link(date, !date.performance.startTime && html`<h3>${date.performance.displayName}</h3>`))}</ul>
+        </div>
       </li>`;
   };
   return layout(visit, {
@@ -78,39 +106,72 @@ export function performances(visit, rows, search) {
     body: html`
       <h1>${words.shows}</h1>
       <form class="search" role="search" action="/">
-        <input type="search" name="q" value="${search}" aria-label="${words.searchBy}" placeholder="${words.searchBy}"><button>${words.search}</button>
+        <input type="search" name="q" value="${search}" aria-label="${words.searchBy}" placeholder="${words.searchBy}">
+        <input type="date" name="date" value="${day}" aria-label="${words.date}"><button>${words.search}</button>
       </form>
-      ${rows.length ? html`<ul class="shows">${rows.map(describe)}</ul>` : html`<p>${search ? words.noMatch : words.none}</p>`}`,
+      ${rows.length ? html`<ul class="shows">${rows.map(describe)}</ul>` : html`<p>${search || day ? words.noMatch : words.none}</p>`}
+      ${(search || day) && html`<p><a href="/">${words.showAll}</a></p>`}`,
   });
 }
 
-export const seats = (visit, { performance, buyer, server, token, lastsS }) =>
+export const MAP_SCRIPTS = html`<script type="module" src="/seats.js"></script><script type="module" src="/earlybird-seat-map.js"></script>`;
+
+/** The element, with further `attributes`. `belowHead` stands between the shop's head and the panel. */
+export const seatMap = (words, { performance, buyer, server, token, lastsS, code }, attributes, belowHead) => html`
+  <earlybird-seat-map server="${server}" performance="${performance.name}" buyer="${buyer}" token="${token}" token-lasts="${lastsS}"
+    time-zone="${words.timeZone}" ${code && html`access-code="${code}"`} ${attributes}><div slot="head">${head(words)}${belowHead}</div></earlybird-seat-map>`;
+
+/** The field is folded unless a presale is running, to leave the map its room on a phone. */
+function accessCode(words, { performance, code, failure, isPresale }) {
+  const form = body => html`<form class="code" method="post" action="/code/${performance.name}">${body}</form>`;
+  if (code) return html`<div class="access">${form(html`<p role="status">${words.codeApplied(code)}</p><button class="link">${words.removeCode}</button>`)}</div>`;
+  return html`<details class="access" ${(isPresale || failure !== null) && "open"}><summary>${isPresale ? words.presaleCode : words.haveCode}</summary>
+    ${form(html`<input name="code" aria-label="${words.accessCode}" placeholder="${words.accessCode}" required ${CODE_FIELD}><button>${words.useCode}</button>`)}
+    ${notice(words, failure)}</details>`;
+}
+
+export const seats = (visit, sale) =>
   layout(visit, {
-    title: performance.displayName,
+    title: sale.performance.displayName,
     isWide: true,
-    script: html`<script type="module" src="/seats.js"></script><script type="module" src="/earlybird-seat-map.js"></script>`,
-    body: html`<main class="seats"><h1 class="spoken">${performance.displayName}</h1>
-      <earlybird-seat-map server="${server}" performance="${performance.name}" buyer="${buyer}" token="${token}" token-lasts="${lastsS}"
-        time-zone="${visit.words.timeZone}">${head(visit.words)}</earlybird-seat-map></main>`,
+    script: MAP_SCRIPTS,
+    body: html`<main class="seats"><h1 class="spoken">${sale.performance.displayName}</h1>
+      ${seatMap(visit.words, sale, "", sale.asksForCode && accessCode(visit.words, sale))}</main>`,
   });
 
 const money = (words, { performance }, amount) => formatMoney(amount, performance.currencyCode, words.language);
 
-const title = (words, { performance, venue }) =>
+export const title = (words, { performance, venue }) =>
   html`<header class="title"><h2>${performance.displayName}</h2><p>${joinFacts(", ", formatTime(performance.startTime, words, venue), venue.displayName)}</p></header>`;
 
 const nameType = (words, type) => words.types[type] ?? type;
 
-/** Seats as people look for them at the door, priced with their booking fee as on the seat map. `mark` adds to a ticket. */
-function tickets(words, show, charges, mark = () => "") {
+/**
+ * Seats as people look for them at the door, priced with their booking fee as on the seat map. `mark` adds to a ticket.
+ * @type {(words: import("./visit.mjs").Words, show: object, charges: import("@earlybird/sdk").SeatCharge[], mark?: (charge: import("@earlybird/sdk").SeatCharge) => unknown) => object}
+ */
+export function tickets(words, show, charges, mark = () => "") {
   const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
   const rows = charges.map(charge => {
-    const { block, row, number } = show.venue.seats[charge.seat];
-    return html`<li class="ticket price-${show.ranks.get(charge.category)}"><dl>${fact(words.block, block)}${fact(words.row, row)}${fact(words.seat, number)}</dl>
+    const { block, row, number, standing } = show.venue.seats[charge.seat];
+    const place = standing ? [fact(words.area, block), fact(words.entryNumber, number)] : [fact(words.block, block), fact(words.row, row), fact(words.seat, number)];
+    return html`<li class="ticket price-${show.ranks.get(charge.category)}"><dl class="${standing && "standing"}">${place}</dl>
       <p><span>${charge.category}${charge.ticketType && `, ${nameType(words, charge.ticketType)}`}</span><b>${money(words, show, charge.priceMinor + charge.feeMinor)}</b></p>${mark(charge)}</li>`;
   });
   return html`<ul class="tickets">${rows}</ul>`;
 }
+
+/**
+ * The number of exchanges that the buyer may still make in an order.
+ * @type {(order: import("@earlybird/sdk").Order, performance: import("@earlybird/sdk").Performance) => number}
+ */
+export const countExchangesLeft = ({ state, exchanges }, { exchangesMax, cancellation, phases }) =>
+  ["PAID", "PARTIALLY_REFUNDED"].includes(STATES[state]) && !cancellation && phases.some(({ closeTime }) => Number(closeTime.seconds) * 1000 > Date.now())
+    ? Math.max(0, exchangesMax - exchanges.filter(({ boxOffice }) => !boxOffice).length)
+    : 0;
+
+/** Standing places are counted as tickets, not as seats. */
+const countSeats = (words, { venue }, seats) => (seats.some(seat => venue.seats[seat].standing) ? words.tickets : words.seats)(seats.length);
 
 const sum = (name, amount, kind) => html`<p class="sum ${kind}"><span>${name}</span><b>${amount}</b></p>`;
 
@@ -151,8 +212,9 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated
   // These cost something else than their category says. What, the list of charges tells.
   const ownPrices = new Set((show.performance.seatPrices ?? []).flatMap(({ seats }) => seats));
   const choice = ({ seat, category, ticketType }) => {
-    const title = (name, amount) => (ownPrices.has(seat) ? nameType(words, name) : `${nameType(words, name)}: ${money(words, show, amount + show.performance.bookingFeeMinor)}`);
-    const types = quote.ticketTypes.flatMap(({ name, prices }) => prices.filter(price => price.category === category).map(({ amountMinor }) => ({ value: `${seat}:${name}`, title: title(name, amountMinor) })));
+    const title = (name, amount) => (ownPrices.has(seat) ? nameType(words, name) : `${nameType(words, name)}: ${money(words, show, amount)}`);
+    const fee = waivesBookingFee => (waivesBookingFee ? 0n : show.performance.bookingFeeMinor);
+    const types = quote.ticketTypes.flatMap(({ name, prices, waivesBookingFee }) => prices.filter(price => price.category === category).map(({ amountMinor }) => ({ value: `${seat}:${name}`, title: title(name, amountMinor + fee(waivesBookingFee)) })));
     return types.length > 1 && html`<label>${words.ticket} <select name="ticket">${types.map(option(`${seat}:${ticketType}`))}</select></label>`;
   };
   const apply = html`<button formaction="/choice/${hold.name}">${words.apply}</button>`;
@@ -168,7 +230,7 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated
     script: html`${toss && html`<script src="https://js.tosspayments.com/v2/standard"></script>`}<script type="module" src="/pay.js"></script>`,
     body: html`
       <h1 class="spoken">${words.pay}</h1>${title(words, show)}
-      ${failure !== null && html`<p class="notice" role="alert">${Object.hasOwn(words.failures, failure) ? words.failures[failure] : words.failed}</p>`}
+      ${notice(words, failure)}
       <p class="clock"><b role="timer" data-remaining="${Number(seconds) * 1000 + nanos / 1e6}"></b> ${words.toPay}</p>
       <form id="pay" method="post" action="/pay/${hold.name}" ${toss && html`data-client="${toss.clientKey}" data-order="${toss.orderId}" data-title="${show.performance.displayName}" data-currency="${currencyCode}"`}>
         <input type="hidden" name="amount" value="${formatAmount(quote.payableMinor, currencyCode)}">
@@ -180,6 +242,8 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated
             <select id="coupon" name="coupon"><option value="">${words.noCoupon}</option>${coupons.map(option(coupon))}</select>${apply}
             <p id="unapplied" role="status" hidden>${words.applyFirst}</p></div>`
           : quote.ticketTypes.length > 1 && html`<noscript>${apply}</noscript>`}
+        <div class="coupon"><label for="promo">${words.promoCode}</label>
+          <input id="promo" name="promo" ${CODE_FIELD}><button formaction="/choice/${hold.name}">${words.useCode}</button></div>
         <div class="sums" role="status">${extras(words, show, quote.charges, quote.discountMinor)}${sum(words.total, payable)}</div>
         ${refundTerms(words, show)}
         ${quote.payableMinor > 0n && (toss ? html`<div id="methods"></div><div id="agreement"></div><p id="problem" class="notice" role="alert" hidden>${words.failed}</p>` : isSimulated ? banks : html`<p>${words.paidLater(currencyCode)}</p>`)}
@@ -194,10 +258,10 @@ export function orders(visit, found, held) {
   const holdRow = ({ hold, ...show }) => {
     const until = formatTime(hold.expireTime, words, show.venue, "medium");
     return html`
-    <li><a href="/${show.performance.name}">${title(words, show)}<p class="sale"><b>${words.seats(hold.seats.length)}</b> <strong class="status">${(hold.offer ? words.offered : words.held)(until)}</strong></p></a></li>`;
+    <li><a href="/${show.performance.name}">${title(words, show)}<p class="sale"><b>${countSeats(words, show, hold.seats)}</b> <strong class="status">${(hold.offer ? words.offered : words.held)(until)}</strong></p></a></li>`;
   };
   const row = ({ order, ...show }) => html`
-    <li><a href="/${order.name}">${title(words, show)}<p class="sale"><b>${words.seats(order.seatsLeft.length || order.seats.length)}</b> ${words.states[STATES[order.state]]}</p></a></li>`;
+    <li><a href="/${order.name}">${title(words, show)}<p class="sale"><b>${countSeats(words, show, order.seatsLeft.length ? order.seatsLeft : order.seats)}</b> ${words.states[STATES[order.state]]}</p></a></li>`;
   return layout(visit, {
     title: words.mine,
     isPassing: found.some(({ order }) => PASSING.includes(STATES[order.state])),
@@ -210,7 +274,7 @@ const hasReceipt = ({ receiptUrl }) => Boolean(receiptUrl) && !receiptUrl.starts
 
 const isCancelled = ({ state, declineReason }) => STATES[state] === "DECLINED" && declineReason === "DEPOSIT_CANCELLED";
 
-export function order(visit, { order, lacksSeats, isSimulated, ...show }) {
+export function order(visit, { order, lacksSeats, failure, isSimulated, ...show }) {
   const { words } = visit;
   const state = STATES[order.state];
   const canReturn = ["PAID", "PARTIALLY_REFUNDED"].includes(state);
@@ -226,14 +290,17 @@ export function order(visit, { order, lacksSeats, isSimulated, ...show }) {
     isPassing: PASSING.includes(state),
     body: html`
       <h1>${heading}</h1>${title(words, show)}
-      ${lacksSeats && html`<p class="notice" role="alert">${words.tickFirst}</p>`}
+      ${notice(words, failure)}${lacksSeats && html`<p class="notice" role="alert">${words.tickFirst}</p>`}
+      ${canReturn && order.exchanges.length > 0 && html`<p role="status">${words.exchanged(formatTime(order.exchanges.at(-1).exchangeTime, words, show.venue, "medium"))}</p>`}
+      ${canReturn && order.seatsLeft.some(seat => show.venue.seats[seat].standing) && html`<p>${words.entryNote}</p>`}
       ${state === "AWAITING_DEPOSIT" && account && sum(words.account, `${account.bankCode} ${account.accountNumber}`)}
       <form action="/refund/${order.name}">
         ${tickets(words, show, order.charges, mark)}
         ${extras(words, show, order.charges, order.discountMinor)}
         ${sum(words.total, money(words, show, order.amountMinor))}
         ${order.refundedMinor > 0n && sum(words.returned, money(words, show, order.refundedMinor), "small")}
-        ${canReturn && html`<button>${words.next}</button>`}
+        ${canReturn && html`<div class="actions">
+          ${countExchangesLeft(order, show.performance) > 0 && html`<a class="button" href="/exchange/${order.name}">${words.exchange}</a>`}<button>${words.next}</button></div>`}
       </form>
       ${state === "AWAITING_DEPOSIT" && html`<p><a class="button" href="/cancel/${order.name}">${words.cancel}</a></p>`}
       <p>${words.order(order.name.split("/").at(-1))}${hasReceipt(order) && html` · <a href="${order.receiptUrl}">${words.receipt}</a>`}</p>`,

@@ -4,15 +4,20 @@
 //      │                                   └──── @earlybird/sdk ────► node
 //      └── <earlybird-seat-map>, with a session that the backend has opened ──► node
 
-import { createHash, randomBytes } from "node:crypto";
-import { readFile } from "node:fs/promises";
+import { randomBytes } from "node:crypto";
+import { readdir, readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { Code, Coupon_State, Earlybird, EarlybirdError, Hold_State, HoldNotFound, Order_State, PaymentInProgress, SalePhase_Kind } from "@earlybird/sdk";
 import { parseAmount } from "../src/money.mjs";
+import { enterCode, findAccess, readCodes, takesCodes } from "./access-codes.mjs";
+import { findLocalStart } from "./calendar.mjs";
+import { exchange, showExchange } from "./exchanges.mjs";
+import { readCachedSeats, readOrder, readPerformance, TOSS_CURRENCIES } from "./lookups.mjs";
 import * as pages from "./pages.mjs";
 import { SimulatedBank } from "./simulated-bank.mjs";
+import { createToken, createUuid, goTo, hash } from "./visit.mjs";
 import { WORDS } from "./words.mjs";
 
 const here = path => new URL(path, import.meta.url);
@@ -20,6 +25,8 @@ const FILES = {
   "/shop.css": ["text/css", here("public/shop.css")],
   "/seats.js": ["text/javascript", here("public/seats.js")],
   "/pay.js": ["text/javascript", here("public/pay.js")],
+  "/exchange.js": ["text/javascript", here("public/exchange.js")],
+  ...Object.fromEntries((await readdir(here("public/posters"))).map(name => [`/posters/${name}`, ["image/svg+xml", here(`public/posters/${name}`)]])),
   "/icon.svg": ["image/svg+xml", here("../dist/demo/icon.svg")],
   "/earlybird-seat-map.js": ["text/javascript", here("../dist/element/earlybird-seat-map.js")],
 };
@@ -34,8 +41,6 @@ const VISITED_MAX = 20;
 const PAYMENT_MS_MAX = 3_000;
 /** A page waits this long for a call, with its retries. */
 const CALL_MS_MAX = 10_000;
-/** The currencies that Toss Payments takes. Others are paid by `BeginPayment` and `SettlePayment`. */
-const TOSS_CURRENCIES = ["KRW", "USD", "JPY"];
 /** What the pages may load. The provider's window needs its own hosts, and styles in its markup. */
 const TOSS = "https://*.tosspayments.com";
 const policy = (shop, withToss) => [
@@ -47,6 +52,7 @@ const policy = (shop, withToss) => [
 const ROUTES = [
   ["GET", /^\/$/, listPerformances],
   ["GET", /^\/(performances\/[^/]+)$/, showSeats],
+  ["POST", /^\/code\/(performances\/[^/]+)$/, enterCode],
   ["GET", /^\/session\/(performances\/[^/]+)$/, openSession],
   ["GET", /^\/pay\/(performances\/[^/]+\/holds\/\d+)$/, showPayment],
   ["POST", /^\/pay\/(performances\/[^/]+\/holds\/\d+)$/, pay],
@@ -56,6 +62,8 @@ const ROUTES = [
   ["GET", /^\/(performances\/[^/]+\/orders\/\d+)$/, showOrder],
   ["GET", /^\/refund\/(performances\/[^/]+\/orders\/\d+)$/, quoteRefund],
   ["POST", /^\/refund\/(performances\/[^/]+\/orders\/\d+)$/, refund],
+  ["GET", /^\/exchange\/(performances\/[^/]+\/orders\/\d+)$/, showExchange],
+  ["POST", /^\/exchange\/(performances\/[^/]+\/orders\/\d+)$/, exchange],
   ["GET", /^\/cancel\/(performances\/[^/]+\/orders\/\d+)$/, askToCancel],
   ["POST", /^\/cancel\/(performances\/[^/]+\/orders\/\d+)$/, cancelDeposit],
 ];
@@ -110,14 +118,12 @@ async function answer(shop, request, url) {
     if (method === "POST" && request.headers.origin !== url.origin) return refuseForeign(words);
     const { cookie, buyer, seal } = readBuyer(request);
     const form = method === "POST" ? new URLSearchParams(await readBody(request)) : url.searchParams;
-    const page = await handle({ shop, buyer, seal, words, form, visited: readVisited(request) }, found[1]);
+    const page = await handle({ shop, buyer, seal, words, form, visited: readVisited(request), codes: readCodes(readCookie(request, "codes")) }, found[1]);
     const cookies = [cookie, `language=${words.language}; Path=/; SameSite=Lax; Max-Age=31536000`, ...(page.cookies ?? [])];
     return { ...page, headers: { "set-cookie": cookies, ...page.headers } };
   }
   throw new EarlybirdError("no such page", { code: Code.NotFound });
 }
-
-const goTo = location => ({ status: 303, headers: { location } });
 
 const refuseForeign = words => ({ status: 403, body: pages.message({ words }, words.foreign) });
 
@@ -139,8 +145,6 @@ function readBuyer(request) {
   return { buyer: `guest-${hash(secret).slice(0, 20)}`, seal: hold => hash(`${hold} ${secret}`).slice(0, 32), cookie: `guest=${secret}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000` };
 }
 
-const hash = text => createHash("sha256").update(text).digest("hex");
-
 const readCookie = (request, name) => new RegExp(`(?:^|; )${name}=([\\w-]+)`).exec(request.headers.cookie ?? "")?.[1];
 
 /** @type {(request: import("node:http").IncomingMessage) => string[]} */
@@ -161,37 +165,6 @@ async function readBody(request) {
     if (body.length > FORM_BYTES_MAX) throw new EarlybirdError("the form is too large", { code: Code.InvalidArgument });
   }
   return body;
-}
-
-/** The seats of a venue, by index. */
-async function readSeats({ catalog }, parent) {
-  const seats = await catalog.listSeats.all({ parent, pageSize: 10_000 }).toArray();
-  // "Lower 106" is "106" on a ticket, if no other block is.
-  const blocks = [...new Set(seats.map(seat => seat.zone))];
-  const short = blocks.map(block => block.match(/ (\S*\d\S*|[A-Z]{1,2})$/)?.[1] ?? block);
-  const names = new Map(blocks.map((block, index) => [block, short.indexOf(short[index]) === short.lastIndexOf(short[index]) ? short[index] : block]));
-  return seats.map(({ zone, row, number, category }) => ({ block: names.get(zone), row, number, category }));
-}
-
-/** The seats of a venue never change, unlike its name and its time zone. */
-function readCachedSeats({ api, seats }, name) {
-  if (!seats.has(name)) seats.set(name, readSeats(api, name).catch(error => (seats.delete(name), Promise.reject(error))));
-  return seats.get(name);
-}
-
-/** A venue with its seats. */
-async function readVenue(shop, name) {
-  const [{ displayName, timeZone }, ofVenue] = await Promise.all([shop.api.catalog.getVenue({ name }), readCachedSeats(shop, name)]);
-  return { displayName, timeZone, seats: ofVenue };
-}
-
-/** A performance, with its venue and the rank of each category's price, by which tickets have their colour. */
-async function readPerformance(shop, name) {
-  const performance = await shop.api.catalog.getPerformance({ name });
-  if (!TOSS_CURRENCIES.includes(performance.currencyCode)) shop.bank?.watch(name);
-  const amounts = [...new Set(performance.prices.map(price => price.amountMinor))].sort((a, b) => Number(b - a));
-  const ranks = new Map(performance.prices.map(({ category, amountMinor }) => [category, amounts.indexOf(amountMinor) % 4]));
-  return { performance, ranks, venue: await readVenue(shop, performance.venue) };
 }
 
 /** The lowest price that a seat has. A category may have no seats, and a seat may have a price of its own. */
@@ -239,7 +212,10 @@ async function listPerformances({ shop, words, form }) {
   ]);
   const venueOf = new Map(venues.map(venue => [venue.name, venue]));
   const search = form.get("q")?.trim() ?? "";
-  const matching = onSale.filter(({ performance: { name, displayName, venue } }) => {
+  const day = form.get("date") ?? "";
+  const matching = onSale.filter(({ performance }) => {
+    const { name, displayName, venue } = performance;
+    if (day && findLocalStart({ performance, venue: venueOf.get(venue) }, words)[0] !== day) return false;
     const show = shows.get(name);
     return matchesSearch(search, [displayName, venueOf.get(venue)?.displayName, show?.title, show?.artist, show?.genre]);
   });
@@ -253,30 +229,29 @@ async function listPerformances({ shop, words, form }) {
   for (const date of dates) {
     const show = shows.get(date.performance.name);
     const name = show?.name ?? date.performance.name;
-    if (!rows.has(name)) rows.set(name, { show, poster: shop.pictures && show?.posterUrl, dates: [] });
+    if (!rows.has(name)) rows.set(name, { show, poster: (shop.pictures || show?.posterUrl.startsWith(`${shop.url}/`)) && show?.posterUrl, dates: [] });
     rows.get(name).dates.push(date);
   }
-  return { body: pages.performances({ words }, [...rows.values()], search) };
+  return { body: pages.performances({ words }, [...rows.values()], search, day) };
 }
 
 /** The first token comes with the page, so that the seat map need not ask for it. */
-async function showSeats({ shop, words, buyer, visited }, name) {
+async function showSeats(visit, name) {
+  const { shop, words, buyer, visited, form } = visit;
   const performance = await shop.api.catalog.getPerformance({ name });
-  const body = pages.seats({ words }, { performance, buyer, server: shop.browsers, ...(await createToken({ shop, buyer }, name)) });
-  return { body, cookies: [writeVisited([performance.name, ...visited])] };
+  const [session, { code, failure = form.get("failure"), cookies = [] }] = await Promise.all([createToken(visit, name), findAccess(visit, performance)]);
+  const now = BigInt(Math.floor(Date.now() / 1000));
+  const isPresale = performance.phases.some(({ kind, openTime, closeTime }) => kind === SalePhase_Kind.PRESALE && openTime.seconds <= now && now < closeTime.seconds);
+  const body = pages.seats({ words }, { performance, buyer, server: shop.browsers, ...session, code, failure, isPresale, asksForCode: takesCodes(performance) });
+  return { body, cookies: [writeVisited([performance.name, ...visited]), ...cookies] };
 }
 
 async function openSession(visit, performance) {
   return { type: "application/json", body: JSON.stringify({ buyer: visit.buyer, ...(await createToken(visit, performance)) }) };
 }
 
-/** With this token the page acts for its buyer, in this performance, for some minutes. */
-async function createToken({ shop, buyer }, performance) {
-  const session = await shop.api.browsers.createBrowserSession({ performance, buyerId: buyer, origin: shop.url });
-  return { token: session.token, lastsS: Number(session.remaining.seconds) };
-}
-
-async function showPayment({ shop, words, buyer, seal, form }, name) {
+async function showPayment(visit, name) {
+  const { shop, words, buyer, seal, form } = visit;
   const { api } = shop;
   const hold = await api.seating.getHold({ name, buyerId: buyer }).catch(error => {
     if (!(error instanceof HoldNotFound)) throw error;
@@ -286,11 +261,13 @@ async function showPayment({ shop, words, buyer, seal, form }, name) {
   const show = await readPerformance(shop, performance);
   let { coupon, tickets } = readChoice(form);
   let failure = form.get("failure") ?? readProviderCode(form.get("code"));
-  const quote = await api.coupons.quotePrice({ hold: name, buyerId: buyer, coupon, tickets }).catch(error => {
+  const { code: accessCode, grade } = await findAccess(visit, show.performance);
+  const quote = await api.coupons.quotePrice({ hold: name, buyerId: buyer, coupon, tickets, accessCode }).catch(error => {
     // What can no longer be chosen is left out.
     [coupon, failure] = ["", error.reason];
-    return api.coupons.quotePrice({ hold: name, buyerId: buyer });
+    return api.coupons.quotePrice({ hold: name, buyerId: buyer, accessCode });
   });
+  quote.ticketTypes = quote.ticketTypes.filter(({ boxOfficeOnly, grades }) => !boxOfficeOnly && (!grades.length || grades.includes(grade)));
   const isTossCurrency = TOSS_CURRENCIES.includes(show.performance.currencyCode);
   const toss = shop.tossClientKey && isTossCurrency && { clientKey: shop.tossClientKey, orderId: `${show.performance.paymentOrderIdPrefix}${name.split("/").at(-1)}` };
   return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, isSimulated: !shop.tossClientKey, seal: seal(name), coupons: await listCoupons(shop, buyer, show.performance), failure }) };
@@ -320,42 +297,50 @@ function payPage(hold, { coupon, tickets }, failure = {}) {
 async function listCoupons({ api }, buyer, { name: performance, currencyCode }) {
   const [{ coupons }, { campaigns }] = await Promise.all([api.coupons.listCoupons({ memberId: buyer }), api.coupons.listCampaigns({})]);
   const names = new Map(campaigns.map(campaign => [campaign.name, campaign.displayName]));
-  const ofOtherCurrency = new Set(campaigns.filter(campaign => campaign.currencyCode && campaign.currencyCode !== currencyCode).map(({ name }) => name));
+  const isFor = ({ performances }) => !performances.length || performances.some(name => name === performance || (name.endsWith("--") && performance.startsWith(name)));
+  const unusable = new Set(campaigns.filter(campaign => (campaign.currencyCode && campaign.currencyCode !== currencyCode) || !isFor(campaign)).map(({ name }) => name));
   const taken = new Set(coupons.map(coupon => coupon.campaign));
   const now = BigInt(Math.floor(Date.now() / 1000));
-  const isOpen = ({ claimable, claimGrades, endTime, name, performances }) =>
-    claimable && !claimGrades.length && !taken.has(name) && !ofOtherCurrency.has(name) && (!endTime || endTime.seconds > now) && (!performances.length || performances.includes(performance));
+  const isOpen = ({ claimable, claimGrades, promoCode, endTime, name }) =>
+    claimable && !claimGrades.length && !promoCode && !taken.has(name) && !unusable.has(name) && (!endTime || endTime.seconds > now);
   return [
-    ...coupons.filter(coupon => coupon.state === Coupon_State.ISSUED && !ofOtherCurrency.has(coupon.campaign)).map(({ name, campaign }) => ({ value: name, title: names.get(campaign) ?? campaign })),
+    ...coupons.filter(coupon => coupon.state === Coupon_State.ISSUED && !unusable.has(coupon.campaign)).map(({ name, campaign }) => ({ value: name, title: names.get(campaign) ?? campaign })),
     ...campaigns.filter(isOpen).map(({ name, displayName }) => ({ value: name, title: displayName })),
   ];
 }
 
 async function choose({ shop, buyer, form }, hold) {
   const { coupon, tickets } = readChoice(form);
-  if (!coupon.startsWith("campaigns/")) return payPage(hold, { coupon, tickets });
+  const promoCode = form.get("promo")?.trim();
+  const isCampaign = coupon.startsWith("campaigns/");
+  if (!promoCode && !isCampaign) return payPage(hold, { coupon, tickets });
   try {
     // Only for somebody who is about to pay: the stock is limited.
     await shop.api.seating.getHold({ name: hold, buyerId: buyer });
-    const claimed = await shop.api.coupons.claimCoupon({ campaign: coupon, memberId: buyer });
+    const claim = promoCode ? { promoCode, performance: hold.replace(/\/holds.*/, "") } : { campaign: coupon };
+    const claimed = await shop.api.coupons.claimCoupon({ ...claim, memberId: buyer });
     return payPage(hold, { coupon: claimed.name, tickets });
   } catch (error) {
-    return payPage(hold, { coupon: "", tickets }, { failure: error.reason });
+    const failure = (promoCode && { INVALID_FIELD: "PROMO_CODE_INVALID", LIMIT_REACHED: "PROMO_CODE_USED" }[error.reason]) || error.reason;
+    return payPage(hold, { coupon: isCampaign ? "" : coupon, tickets }, { failure });
   }
 }
 
 /** Pays a hold, with the key that the provider's window has returned, or the form of the simulator. */
-async function pay({ shop, buyer, seal, words, form }, hold) {
+async function pay(visit, hold) {
+  const { shop, buyer, seal, words, form } = visit;
   // The provider sends the buyer back by a link, and any site could make one.
   if (form.get("seal") !== seal(hold)) return refuseForeign(words);
   // A coupon that was not applied yet changes the price, which the buyer has to see first.
-  if (form.get("coupon")?.startsWith("campaigns/")) return choose({ shop, buyer, form }, hold);
+  if (form.get("coupon")?.startsWith("campaigns/") || form.get("promo")?.trim()) return choose({ shop, buyer, form }, hold);
   const [paymentKey, choice] = [form.get("paymentKey") ?? "", readChoice(form)];
-  const { currencyCode } = await shop.api.catalog.getPerformance({ name: hold.replace(/\/holds.*/, "") });
+  const performance = await shop.api.catalog.getPerformance({ name: hold.replace(/\/holds.*/, "") });
+  const { currencyCode } = performance;
   // In major units, as the provider's window returns it.
   const amountMinor = parseAmount(form.get("amount") ?? "0", currencyCode);
   if (amountMinor === null) return payPage(hold, choice, { failure: "AMOUNT_MISMATCH" });
-  const request = { hold, buyerId: buyer, amountMinor, paymentKey, ...choice };
+  const accessCode = choice.tickets.length ? (await findAccess(visit, performance)).code : "";
+  const request = { hold, buyerId: buyer, amountMinor, paymentKey, accessCode, ...choice };
   const begin = TOSS_CURRENCIES.includes(currencyCode) ? shop.api.orders.payHold : shop.api.orders.beginPayment;
   try {
     // A page that is sent twice pays once.
@@ -368,8 +353,6 @@ async function pay({ shop, buyer, seal, words, form }, hold) {
     return payPage(hold, choice, { failure: error.reason });
   }
 }
-
-const createUuid = text => hash(text).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
 
 async function listOrders({ shop, words, buyer, visited }) {
   const held = await Promise.all(visited.map(async parent => {
@@ -384,15 +367,8 @@ async function listOrders({ shop, words, buyer, visited }) {
   return { body: pages.orders({ words }, orders.map((order, index) => ({ order, ...shows[index] })), held.flat()) };
 }
 
-async function readOrder({ shop, buyer }, name) {
-  const order = await shop.api.orders.getOrder({ name });
-  // The node trusts its caller to say who buys, so it is for the shop to look.
-  if (order.buyerId !== buyer) throw new EarlybirdError("the order is of somebody else", { code: Code.NotFound });
-  return { order, ...(await readPerformance(shop, name.replace(/\/orders.*/, ""))) };
-}
-
 async function showOrder(visit, name) {
-  return { body: pages.order(visit, { ...(await readOrder(visit, name)), isSimulated: !visit.shop.tossClientKey }) };
+  return { body: pages.order(visit, { ...(await readOrder(visit, name)), failure: visit.form.get("failure"), isSimulated: !visit.shop.tossClientKey }) };
 }
 
 async function quoteRefund(visit, name) {

@@ -50,6 +50,8 @@ if (opening) {
   opening.catch(tell);
   form.addEventListener("submit", event => {
     if (event.submitter?.hasAttribute("formaction")) return;
+    // The shop applies a typed promo code first, and shows the new total.
+    if (form.elements.promo.value.trim()) return;
     event.preventDefault();
     const choice = new URLSearchParams([...new FormData(form)].filter(([name]) => ["coupon", "ticket", "seal"].includes(name)));
     const address = path => Object.assign(new URL(path, location.origin), { search: choice }).href;
