@@ -35,7 +35,7 @@ const PAGE = attributes => `<!doctype html><html lang="${attributes.lang ?? "en"
 // The element is as high as the window, and its events are kept for the tests. Its tokens come from the shop's backend.
 const SCRIPT = `document.body.style.margin = 0; document.querySelector("h1").style.cssText = "position: absolute; clip-path: inset(50%)";
 const element = document.querySelector("earlybird-seat-map"); element.style.height = "100dvh"; window.told = [];
-for (const name of ["change", "pay", "error"]) element.addEventListener("earlybird-" + name, event => window.told.push([name, event.detail]));
+for (const name of ["change", "pay", "pick", "error"]) element.addEventListener("earlybird-" + name, event => window.told.push([name, event.detail]));
 element.addEventListener("earlybird-token", async () => {
   const response = await fetch("/session?buyer=" + element.getAttribute("buyer") + "&performance=" + element.getAttribute("performance"));
   element.setAttribute("token", await response.text());
@@ -110,6 +110,7 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
   shop.openSession = async (buyerId, wanted) => (await client(Browsers).createBrowserSession({ performance: wanted === MATINEE ? wanted : performance, buyerId, origin: shop.url })).token;
   return {
     performance,
+    client,
     seating: client(Seating),
     waitlist: client(Waitlist),
     admin: client(Admin),

@@ -39,6 +39,13 @@ fn write_names(rows: &[RowSeats<'_>]) -> String {
     if !wheelchair.is_empty() {
         names["wheelchair"] = wheelchair.into();
     }
+    let companions: Vec<[u32; 2]> = (0_u32..)
+        .zip(rows.iter().flatten())
+        .filter_map(|(index, (seat, _))| Some([index, seat.companion_of?.0]))
+        .collect();
+    if !companions.is_empty() {
+        names["companions"] = json!(companions);
+    }
     names.to_string()
 }
 

@@ -1,0 +1,192 @@
+// <earlybird-seat-map> with standing areas, companion seats, allotments, access codes and picking.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { AccessCodes } from "../api/earlybird/v1/access_codes_pb.js";
+import { Allotments } from "../api/earlybird/v1/allotments_pb.js";
+import { checkPage, eventually } from "./house.mjs";
+import { COMPANION, FLOOR, fromNow, PERFORMANCE, photograph, range, sellInventory, WHEELCHAIR } from "./inventory.mjs";
+import { chosen, element, findMap, hears, house, isAt, locate, open, page, panel, PHONE, press, rest, seesFree, shows, tabTo, visit } from "./seat-map.mjs";
+
+async function openInventory(terms, attributes, browser) {
+  await open();
+  await sellInventory(house, terms);
+  await house.client(AccessCodes).createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", codes: ["TIDE-FAN"], requestId: randomUUID() });
+  await revisit(attributes, browser);
+}
+
+async function revisit(attributes, browser) {
+  await visit(house.page({ performance: PERFORMANCE, ...attributes }), browser);
+  await findMap();
+}
+
+const click = async seat => page.mouse.click(...(await locate(seat)));
+const hold = (buyerId, seats) => house.seating.holdSeats({ performance: PERFORMANCE, buyerId, seats, requestId: randomUUID() });
+const held = async () => (await house.seating.listHolds({ parent: PERFORMANCE, buyerId: "ann" })).holds.flatMap(({ seats }) => seats);
+const entryNumbers = () => panel().locator(".entry div:last-child dd").allTextContents();
+const lastPick = () => page.evaluate(() => window.told.findLast(([name]) => name === "pick")?.[1].seats);
+const FAN_CLUB = { id: "fan-club", displayName: "Fan club", seats: [0, 1, ...range(FLOOR, 10)], grades: ["fan"] };
+
+test("a buyer presses a standing area, chooses a quantity and gets entry numbers", async () => {
+  await openInventory();
+  await hold("bob", [FLOOR]);
+  await click(FLOOR);
+  await panel().getByRole("button", { name: /Floor.*199 left.*₩40,000/ }).waitFor();
+  await press("More places");
+  await shows("₩120,000");
+  await checkPage(page);
+  await photograph(page, "standing");
+  await press("Reserve 3 standing places");
+  await shows("Pay ₩120,000");
+  assert.deepEqual(await entryNumbers(), ["2", "3", "4"]);
+  await hears(/Floor, entry number 2\./);
+  await checkPage(page);
+  await photograph(page, "standing-held");
+  assert.deepEqual(page.faults, []);
+});
+
+test("a standing area is reached by keyboard and from the list", async () => {
+  await openInventory();
+  await tabTo();
+  await eventually("the floor", async () => {
+    await page.keyboard.press("ArrowUp");
+    return /Floor, Standing, ₩40,000, 200 left/.test(await element().locator(".spoken").textContent());
+  });
+  await page.keyboard.press("Enter");
+  await isAt("area");
+  await tabTo("Reserve 2 standing places");
+  await page.keyboard.press("Enter");
+  await isAt("pay");
+  assert.deepEqual(await held(), [FLOOR, FLOOR + 1]);
+
+  await revisit({ buyer: "bob" });
+  await press("List");
+  await element().getByRole("combobox").selectOption("1");
+  await press("Choose a quantity of standing places");
+  await press("Reserve 2 standing places");
+  await shows("Pay ₩80,000");
+  assert.deepEqual(await entryNumbers(), ["3", "4"]);
+});
+
+test("50,000 standing places are sold on a phone, in Korean, without listing them", async () => {
+  await openInventory({ hasSeats: false, capacity: 50_000 }, { lang: "ko" }, PHONE);
+  await shows("잔여 50,000매");
+  assert.deepEqual(await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name).filter(name => name.includes("ListSeats"))), []);
+  await page.touchscreen.tap(...(await locate(0)));
+  await isAt("area");
+  await checkPage(page);
+  await photograph(page, "standing-only-phone");
+  await element().getByRole("button", { name: "스탠딩 2매 선택 완료" }).tap();
+  await shows("입장 번호");
+  assert.deepEqual(await entryNumbers(), ["1", "2"]);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a full standing area has a waitlist, which offers a place that comes back", async () => {
+  await openInventory({ capacity: 2 });
+  await hold("bob", [FLOOR]);
+  const { name } = await hold("cy", [FLOOR + 1]);
+  await panel().getByRole("button", { name: /^Standing/ }).click();
+  await shows("No places are available in this area.");
+  await press("Join the waitlist");
+  await panel().locator(".waiting").getByText(/^Floor.*position #1/).waitFor();
+  await house.seating.releaseHold({ name, buyerId: "cy", requestId: randomUUID() });
+  await shows("Buy for ₩40,000");
+  assert.deepEqual(await entryNumbers(), ["2"]);
+});
+
+test("a companion seat is chosen with its wheelchair place, and refused without it", async () => {
+  // So few standing places that the hall comes from `/places`.
+  await openInventory({ capacity: 10 });
+  await click(COMPANION);
+  assert.deepEqual(await chosen(), [WHEELCHAIR, COMPANION]);
+  await hears(/companion seat.*Only with wheelchair space C 1/);
+  await shows("A companion seat is sold only together with its wheelchair space.");
+  await click(WHEELCHAIR);
+  assert.deepEqual(await chosen(), []);
+  await click(WHEELCHAIR);
+  await photograph(page, "companion");
+  await press("Add companion seat C 2");
+  await press("Reserve 2 seats");
+  await shows("Pay ₩60,000");
+  await press("Release seats");
+  await shows("Find the best 2 seats");
+
+  await hold("bob", [WHEELCHAIR]);
+  await revisit({ buyer: "cy" });
+  await eventually("a taken place", () => page.evaluate(seat => document.querySelector("earlybird-seat-map").state.sale.states[seat] !== 0, WHEELCHAIR));
+  await click(COMPANION);
+  await press("Reserve 1 seat");
+  await panel().locator(".notice").getByText(/only together with its wheelchair space.*Stalls, row C, seat 1/).waitFor();
+});
+
+test("a released companion seat is chosen alone", async () => {
+  await openInventory({ companionReleaseTime: fromNow(-60) });
+  await click(COMPANION);
+  await press("Reserve 1 seat");
+  await shows("Pay ₩30,000");
+  assert.deepEqual(await held(), [COMPANION]);
+});
+
+test("an access code opens an allotment, whose seats return to it until it is released", async () => {
+  await openInventory({ allotments: [FAN_CLUB] });
+  await shows("210 of 222 places left");
+  await element().evaluate(map => map.setAttribute("access-code", "tide fan"));
+  await shows("set aside for: Fan club");
+  await shows("222 of 222 places left");
+  await rest();
+  await photograph(page, "allotment");
+  await click(0);
+  await hears(/available \(Fan club\)/);
+  await click(5);
+  await shows("must be reserved separately");
+  await press("Reserve 1 seat");
+  await shows("Pay ₩50,000");
+  await press("Release seats");
+  await seesFree(0);
+
+  await click(FLOOR);
+  await press("Reserve 2 standing places");
+  await shows("Pay ₩80,000");
+  assert.deepEqual(await entryNumbers(), ["1", "2"]);
+  await press("Release seats");
+  await house.client(Allotments).releaseAllotment({ performance: PERFORMANCE, allotment: "fan-club", requestId: randomUUID() });
+  await panel().locator(".allotments").waitFor({ state: "detached" });
+  await click(1);
+  await click(5);
+  await press("Reserve 2 seats");
+  await shows("Pay ₩100,000");
+});
+
+test("a wrong code, a used code and an allotment that opens later are explained", async () => {
+  await openInventory({ allotments: [{ ...FAN_CLUB, openTime: fromNow(1_800) }] }, { "access-code": "WRONG" });
+  await shows("This access code is not valid for this performance.");
+  await revisit({ "access-code": "TIDE-FAN" });
+  await shows(/Fan club\. You can book from/);
+  await click(0);
+  await press("Reserve 1 seat");
+  await shows(/not available to you right now\. You can book from/);
+  await house.client(AccessCodes).redeemAccessCode({ performance: PERFORMANCE, buyerId: "ann", code: "TIDE-FAN" });
+  await revisit({ buyer: "bob", "access-code": "TIDE-FAN", lang: "ko" });
+  await press("2석 자동 배정");
+  await shows("이미 사용된 인증 코드입니다.");
+});
+
+test("picking tells the selection, keeps to its limit and holds nothing", async () => {
+  await openInventory({}, { mode: "pick", "pick-max": "2" });
+  for (const seat of [4, 3, 2]) await click(seat);
+  await shows("You cannot select more seats.");
+  assert.deepEqual(await lastPick(), [4, 3]);
+  assert.equal(await panel().locator(".main").count(), 0);
+  await checkPage(page);
+  await hold("bob", [4]);
+  await shows("1 of 2 selected");
+  assert.deepEqual(await lastPick(), [3]);
+  await click(FLOOR);
+  await press("Select 1 standing place");
+  assert.deepEqual(await lastPick(), [3, FLOOR]);
+  await photograph(page, "pick");
+  assert.deepEqual(await held(), []);
+  assert.deepEqual(page.faults, []);
+});
