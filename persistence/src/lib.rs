@@ -22,6 +22,7 @@
 //! needs its predecessor. Of two batches that follow the same entry, the primary key refuses the second: their rows begin with
 //! the same number.
 
+mod access_codes;
 mod admin_changes;
 mod admin_log;
 mod base;
@@ -48,14 +49,18 @@ mod store;
 #[cfg(feature = "testing")]
 pub mod testing;
 
+pub use access_codes::{
+    AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict,
+    AccessCodesOutcome, NewAccessCodes,
+};
 pub use admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
 pub use admin_log::{AdminCallRow, AdminLogStore};
 pub use base::columns::PAGE_ROWS_MAX;
 pub use base::disk_error::DiskError;
 pub use base::error::{AppendError, Cause, OpenError, StoreError};
 pub use base::ids::{
-    Bucket, BuyerId, CampaignId, CouponId, Epoch, Form, HoldId, Incarnation, JobId, NodeId, OrderId,
-    PerformanceId, ReceiverId, Seat, Sequence, ShowId, UnixMillis, VenueId, ViewVersion,
+    AccessCodeSetId, Bucket, BuyerId, CampaignId, CouponId, Epoch, Form, HoldId, Incarnation, JobId, NodeId,
+    OrderId, PerformanceId, ReceiverId, Seat, Sequence, ShowId, UnixMillis, VenueId, ViewVersion,
 };
 pub use base::options::StoreOptions;
 pub use base::requests::{CreateOutcome, Fingerprint, RequestId};

@@ -4,6 +4,7 @@
 
 use async_trait::async_trait;
 
+use crate::access_codes::AccessCodeStore;
 use crate::admin_changes::AdminChangeStore;
 use crate::admin_log::AdminLogStore;
 use crate::catalog::CatalogStore;
@@ -50,6 +51,7 @@ combine!(SaleStore: JournalStore + ErasureStore, "For loading performances and w
 #[async_trait]
 pub trait Store:
     AdminLogStore
+    + AccessCodeStore
     + ReceiverStore
     + AuditStore
     + BillingStore

@@ -4,6 +4,7 @@
 
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests may read the machine's clocks"))]
 
+pub mod access_codes;
 pub mod audit;
 pub mod catalog;
 pub mod changes;

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use earlybird_core::access_codes::describe_use;
 use earlybird_core::members::GradesBusy;
 use earlybird_core::sale::reply::Unavailable;
 use earlybird_core::sale::shard::Shard;
@@ -12,7 +13,7 @@ use earlybird_engine::{Action, BuyerId, Grade, RequestId};
 
 use super::Api;
 use super::auth::Caller;
-use super::errors::{Problem, Reason};
+use super::errors::Problem;
 use super::request::CheckedRequest;
 use super::wire::validate;
 
@@ -76,7 +77,11 @@ impl Api {
     ) -> Result<Option<Grade>, Problem> {
         let named = validate::grade(grade)?.filter(|_| caller.may_name_grade());
         match (validate::access_code("access_code", access_code)?, named) {
-            (Some(key), _) => self.look_up_code(performance, buyer, &key).map(Some),
+            (Some(key), _) => {
+                let id = performance.strip_prefix("performances/").unwrap_or(performance);
+                let wanted = describe_use(&id.into(), &buyer.0, &key, false);
+                Ok(Some(self.node.access_codes.use_code(wanted).await?))
+            }
             (None, Some(named)) => Ok(Some(named)),
             (None, None) => self.look_up_member_grade(&buyer.0).await,
         }
@@ -85,11 +90,7 @@ impl Api {
     /// Sets the grade of a mutation that needs one, if it is in memory.
     pub(super) fn fill_grade(&self, checked: &mut CheckedRequest, shard: &Shard) -> GradeLookup {
         if checked.access_code().is_some() {
-            // A code that was revoked after the hold must not stop a payment that needs no grade.
-            let is_payment =
-                matches!(checked.action, Action::BeginPayment { .. } | Action::BeginOutsidePayment { .. });
-            let is_needed = !is_payment || grade_matters(&checked.action, shard);
-            return if is_needed { GradeLookup::Needed } else { GradeLookup::NotNeeded };
+            return self.fill_grade_of_code(checked, shard);
         }
         let Some(buyer) = checked.buyer_without_grade() else { return GradeLookup::NotNeeded };
         if !grade_matters(&checked.action, shard) {
@@ -104,6 +105,23 @@ impl Api {
         }
     }
 
+    #[cold]
+    fn fill_grade_of_code(&self, checked: &mut CheckedRequest, shard: &Shard) -> GradeLookup {
+        // A code that was revoked after the hold must not stop a payment that needs no grade.
+        let is_payment =
+            matches!(checked.action, Action::BeginPayment { .. } | Action::BeginOutsidePayment { .. });
+        if is_payment && !grade_matters(&checked.action, shard) {
+            return GradeLookup::NotNeeded;
+        }
+        let (Some(buyer), Some(key)) = (checked.buyer(), checked.access_code()) else {
+            return GradeLookup::NotNeeded;
+        };
+        let wanted = describe_use(&shard.performance().id, &buyer.0, key, true);
+        let Some(grade) = self.node.access_codes.cached_grade(&wanted) else { return GradeLookup::Needed };
+        checked.set_grade(Some(grade));
+        GradeLookup::NotNeeded
+    }
+
     /// Looks up the grade of a mutation in the store, and redeems its access code.
     ///
     /// # Errors
@@ -114,15 +132,14 @@ impl Api {
         if shard.read_state(|state| state.has_answered(request)) {
             return Ok(None);
         }
-        match code_key {
-            Some(key) => self.look_up_code(&shard.performance().name, &buyer, &key).map(Some),
-            None => self.look_up_member_grade(&buyer.0).await,
+        let Some(key) = code_key else { return self.look_up_member_grade(&buyer.0).await };
+        let wanted = describe_use(&shard.performance().id, &buyer.0, &key, true);
+        match self.node.access_codes.use_code(wanted).await {
+            Ok(grade) => Ok(Some(grade)),
+            // The first attempt was still undecided when this look-up began.
+            Err(_) if shard.preview_holds([request].into_iter()).is_retry(request) => Ok(None),
+            Err(error) => Err(error.into()),
         }
-    }
-
-    #[allow(clippy::unused_self, reason = "no codes can be created yet")]
-    fn look_up_code(&self, _performance: &str, _buyer: &BuyerId, _key: &str) -> Result<Grade, Problem> {
-        Err(Problem::new(Reason::AccessCodeInvalid, "the access code is unknown"))
     }
 
     /// None for a buyer who is not a member.

@@ -13,6 +13,7 @@ use earlybird_core::config::{Config, GrpcConfig};
 use earlybird_core::node::Node;
 use earlybird_proto::FILE_DESCRIPTOR_SET;
 use earlybird_proto::cluster::peer_server::PeerServer;
+use earlybird_proto::v1::access_codes_server::AccessCodesServer;
 use earlybird_proto::v1::admin_server::AdminServer;
 use earlybird_proto::v1::browsers_server::BrowsersServer;
 use earlybird_proto::v1::catalog_server::CatalogServer;
@@ -112,6 +113,7 @@ impl GrpcServer {
         api.add(WaitlistServer::new(services.clone()).max_decoding_message_size(max));
         api.add(OrdersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(MembersServer::new(services.clone()).max_decoding_message_size(max));
+        api.add(AccessCodesServer::new(services.clone()).max_decoding_message_size(max));
         api.add(CouponsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(JobsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(PaymentsServer::new(services.clone()).max_decoding_message_size(max));

@@ -17,7 +17,7 @@ const CORE_LAYERS: Layers = &[
     &["deliveries", "payments"],
     &["audit", "changes", "cluster", "coupons", "shows"],
     &["sale"],
-    &["catalog", "jobs", "members"],
+    &["access_codes", "catalog", "jobs", "members"],
     &["config", "runtime"],
 ];
 
@@ -27,7 +27,7 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["store"],
     &["shows"],
     &["admin_changes"],
-    &["coupons", "erasures", "members"],
+    &["access_codes", "coupons", "erasures", "members"],
     &["commits", "seals"],
     &["journal"],
     &["admin_log", "catalog", "clock", "cluster", "differences", "jobs", "orders", "payments", "receivers"],

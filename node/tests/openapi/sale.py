@@ -106,6 +106,12 @@ class Sale:
         return self.change("Coupons/IssueCoupon", campaign=self.campaign, memberId="ann")["name"]
 
     @cached_property
+    def set(self):
+        name = f"accessCodeSets/{new_id()}"
+        self.change("AccessCodes/CreateAccessCodes", parent=name, grade="fan", count=1)
+        return name
+
+    @cached_property
     def job(self):
         return self.change("Jobs/StartJob", kind="coupon-expiry")["name"]
 
@@ -184,6 +190,11 @@ class Sale:
                 return {"campaign": self.describe_campaign()}
             case "UpdateCampaign":
                 return {"campaign": {"name": self.campaign, "displayName": "Hello"}, "updateMask": "displayName"}
+            case "CreateAccessCodes":
+                return {"grade": "fan", "count": 2}
+            case "RedeemAccessCode" | "RevokeAccessCode":
+                [listed] = self.server.call("AccessCodes/ListAccessCodes", parent=self.set)["accessCodes"][:1]
+                return {"code": listed["code"]}
             case "IssueCoupons":
                 return {"everyone": True}
             case "StartJob":

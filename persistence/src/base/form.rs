@@ -77,7 +77,8 @@ macro_rules! additions {
             "venue_hints",
             "commit_shift",
             "order_references",
-            "promo_codes"
+            "promo_codes",
+            "access_codes"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

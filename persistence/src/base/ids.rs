@@ -67,6 +67,10 @@ text_id! {
     ShowId
 }
 text_id! {
+    /// Names a set of access codes.
+    AccessCodeSetId
+}
+text_id! {
     /// Names a node of the cluster.
     NodeId
 }

@@ -22,6 +22,7 @@ macro_rules! for_both_stores {
     };
 }
 
+mod access_codes;
 mod admin_changes;
 mod admin_log;
 mod catalog;

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says where")]
 
+mod access_codes;
 mod admin_changes;
 mod append;
 mod catalog;
@@ -65,6 +66,12 @@ macro_rules! conformance {
 }
 
 conformance! {
+    access_codes::{
+        access_codes_are_added_all_or_none,
+        retry_returns_the_access_codes_that_were_generated_first,
+        access_code_is_bound_to_its_first_buyers,
+        racing_batches_keep_to_buyers_max,
+    },
     append::{
         entries_come_back_in_order,
         an_empty_batch_is_nothing,

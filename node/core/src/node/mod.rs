@@ -13,6 +13,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
+use crate::access_codes::AccessCodes;
 use crate::audit::seals::keep_sealing;
 use crate::audit::{AuditReport, LiveAuditError, audit_live};
 use crate::catalog::Catalog;
@@ -67,6 +68,7 @@ pub struct Node {
     /// Sends the changes to other systems by webhooks.
     pub deliveries: Arc<Deliveries>,
     pub members: Arc<Members>,
+    pub access_codes: Arc<AccessCodes>,
     pub coupons: Arc<Coupons>,
     /// Background work in steps, such as bulk issues of coupons.
     pub jobs: Arc<Jobs>,
@@ -151,6 +153,9 @@ impl Node {
         let (grading, claiming) = (Arc::clone(&members), Arc::clone(&coupons));
         tasks.spawn(async move { grading.run_grades().await });
         tasks.spawn(async move { claiming.decide_claims().await });
+        let access_codes = AccessCodes::new(store.clone());
+        let redeeming = Arc::clone(&access_codes);
+        tasks.spawn(async move { redeeming.decide_uses().await });
         let reconciliation = Reconciliation::new(Arc::clone(&payments));
         let mut kinds = job_kinds(&store, &directory, &payments, &reconciliation, cluster.journal_form());
         kinds.extend(coupons.job_kinds(store.clone(), config));
@@ -170,6 +175,7 @@ impl Node {
             changes,
             deliveries,
             members,
+            access_codes,
             coupons,
             jobs,
             ack_timeout: config.lane.ack_timeout,

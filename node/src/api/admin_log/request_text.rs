@@ -18,6 +18,9 @@ use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 /// Messages within a request that are told by their name, which is their first field.
 const NAMED_MESSAGES: [&str; 5] = ["Campaign", "Performance", "Receiver", "Show", "Venue"];
 
+/// Fields with access codes, which are secrets.
+const CODE_FIELDS: [&str; 3] = ["access_code", "code", "codes"];
+
 /// The argument of a job whose value is left out: who was erased is not to be kept.
 const ERASED_ARGUMENT: &[u8] = b"buyer";
 
@@ -57,7 +60,7 @@ impl SaidValues {
     /// Bytes and most messages are left out: those are a buyer's bank account, members, or a seating plan.
     fn read_value(&mut self, field: &FieldDescriptor, value: Value<'_>) {
         match (field.kind(), value) {
-            _ if field.name() == "request_id" => {}
+            _ if field.name() == "request_id" || CODE_FIELDS.contains(&field.name()) => {}
             (Kind::Message(inner), Value::Bytes(entry)) if field.is_map() => self.read_entry(&inner, entry),
             (Kind::Message(inner), Value::Bytes(message)) => self.read_message(&inner, message),
             // Erasure looks for the stored form of a buyer id.

@@ -10,6 +10,7 @@
 //! Why a hold was refused: `rejection.rs`. Why the node did not decide a command: `failure.rs`. Refused coupons:
 //! `coupon.rs`.
 
+mod access_code;
 mod coupon;
 mod failure;
 mod rejection;

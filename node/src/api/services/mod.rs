@@ -1,6 +1,7 @@
 //! The services of `earlybird.v1`: each method reads its request, asks the node, and writes the reply.
 //! `CONTRIBUTING.md` has the steps to a new method.
 
+mod access_codes;
 mod admin;
 pub(crate) mod browsers;
 pub mod catalog;

@@ -109,6 +109,17 @@ pub fn campaign<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Probl
     }
 }
 
+/// The `{set}` of `accessCodeSets/{set}`.
+///
+/// # Errors
+/// `INVALID_FIELD` for `field` when the name has another form.
+pub fn access_code_set<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
+    match name.strip_prefix("accessCodeSets/") {
+        Some(id) => chosen_id(field, id).map(|()| id),
+        None => Err(malformed_name(field, name, "accessCodeSets/{set}")),
+    }
+}
+
 /// The `{coupon}` of `coupons/{coupon}`.
 ///
 /// # Errors

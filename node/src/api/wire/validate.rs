@@ -19,6 +19,7 @@ pub const GRADE_BYTES_MAX: usize = 32;
 const GRADE_SPELLING_BYTES_MAX: usize = 4 * GRADE_BYTES_MAX;
 /// Room for any spelling of a code of 64 characters.
 const TYPED_CODE_BYTES_MAX: usize = 1_024;
+const CODE_KEY_BYTES_MAX: usize = 256;
 const DISPLAY_NAME_CHARS_MAX: usize = 200;
 const PAYMENT_KEY_CHARS_MAX: usize = 200;
 /// Texts that are other resources in the provider's URLs, where a payment's key would stand.
@@ -112,10 +113,10 @@ pub fn grade_form(text: &str) -> Result<(), String> {
 /// `INVALID_FIELD` for `field` when it is too long or has control characters.
 pub fn access_code(field: &'static str, typed: &str) -> Result<Option<Box<str>>, Problem> {
     let typed = typed.trim();
-    if typed.len() > TYPED_CODE_BYTES_MAX {
-        return Err(Problem::invalid_field(field, format!("must have at most {TYPED_CODE_BYTES_MAX} bytes")));
-    }
-    let key = earlybird_text::codes::code_key(typed);
+    let key = (typed.len() <= TYPED_CODE_BYTES_MAX).then(|| earlybird_text::codes::code_key(typed));
+    let Some(key) = key.filter(|key| key.len() <= CODE_KEY_BYTES_MAX) else {
+        return Err(Problem::invalid_field(field, "is too long: a code has at most 64 characters"));
+    };
     if has_control_characters(&key) {
         return Err(Problem::invalid_field(field, "must not have control characters"));
     }
@@ -396,7 +397,7 @@ pub fn refund_account(wire: v1::RefundAccount) -> Result<RefundAccount, Problem>
     })
 }
 
-fn has_control_characters(text: &str) -> bool {
+pub(crate) fn has_control_characters(text: &str) -> bool {
     // Unicode has some more that end a line, or turn round what stands behind them, also in the lists of operators.
     let is_control = |character: char| {
         character.is_control() || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')

@@ -16,6 +16,7 @@ use crate::api::errors::Reason;
 
 static COUNTERS: &[(&str, &str)] = &[
     ("earlybird_members_imported_total", "rows of members that were imported"),
+    ("earlybird_access_codes_refused_total", "uses of access codes that were invalid or used up"),
     ("earlybird_connections_refused_total", "gRPC connections that found no place: see grpc.connections_max"),
     ("earlybird_tls_handshakes_failed_total", "connections whose client could not agree on encryption"),
     ("earlybird_token_key_fetches_failed_total", "failed fetches of the token issuer's public keys"),

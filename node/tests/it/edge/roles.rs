@@ -25,7 +25,16 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 14] = [
+const METHODS: [(&str, &[(&str, For)]); 15] = [
+    (
+        "AccessCodes",
+        &[
+            ("CreateAccessCodes", Administrators),
+            ("ListAccessCodes", Administrators),
+            ("RedeemAccessCode", Buyers),
+            ("RevokeAccessCode", Administrators),
+        ],
+    ),
     (
         "Admin",
         &[
@@ -195,6 +204,10 @@ fn body(method: &str) -> Vec<u8> {
         "UnblockSeats" => {
             v1::UnblockSeatsRequest { performance, seats, request_id: request_id() }.encode_to_vec()
         }
+        "RedeemAccessCode" => {
+            v1::RedeemAccessCodeRequest { performance, buyer_id: "alice".into(), code: "FAN".into() }
+                .encode_to_vec()
+        }
         "DeletePerformance" => {
             v1::DeletePerformanceRequest { name: performance, request_id: request_id() }.encode_to_vec()
         }
@@ -254,6 +267,7 @@ const FOR_ONE_BUYER: [&str; 15] = [
 fn house_body(method: &str) -> Vec<u8> {
     let name = match method {
         "GetVenue" | "UpdateVenue" | "DeleteVenue" | "ListSeats" | "ValidateVenue" => "venues/club",
+        "CreateAccessCodes" | "ListAccessCodes" | "RevokeAccessCode" => "accessCodeSets/fans",
         "GetShow" | "UpdateShow" | "DeleteShow" | "ValidateShow" => "shows/carmen",
         "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
             "campaigns/summer"

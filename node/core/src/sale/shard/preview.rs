@@ -62,6 +62,12 @@ impl HoldPreview<'_> {
             .then_some(taken)
     }
 
+    /// Whether an earlier attempt of a request was answered, or waits for its decision.
+    #[must_use]
+    pub fn is_retry(&self, request: RequestId) -> bool {
+        self.waiting.contains(&request) || self.state.has_answered(request)
+    }
+
     /// Why a hold of named seats is rejected now. None if the actor has to answer it, and for all other commands.
     ///
     /// Commands that the same caller sent before may still be undecided. Only those that give seats back could turn a rejection

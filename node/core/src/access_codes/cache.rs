@@ -1,0 +1,132 @@
+//! Caches redemptions, so that a buyer's further requests with a code do not wait for the store.
+//!
+//! Codes and their buyers are cached apart. One read of a shared code then serves all buyers who have redeemed it.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use earlybird_engine::Grade;
+use earlybird_persistence::{AccessCodeKey, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict, BuyerId};
+use quick_cache::sync::Cache;
+use tokio::time::Instant;
+
+/// How long a code counts as not revoked. The API promises five seconds.
+const CODE_KEPT_FOR: Duration = Duration::from_secs(4);
+/// How long a buyer counts as bound to a code. Only an erasure ends a binding.
+const BINDING_KEPT_FOR: Duration = Duration::from_secs(60);
+const CODES_MAX: usize = 20_000;
+const BINDINGS_MAX: usize = 200_000;
+
+pub(super) struct RedemptionCache {
+    codes: Cache<AccessCodeKey, (Arc<AccessCodeTerms>, Instant)>,
+    bindings: Cache<(AccessCodeKey, BuyerId), Instant>,
+    /// Grows with each revocation through this node.
+    evictions: AtomicU64,
+}
+
+/// The moment before a read of the store.
+#[derive(Clone, Copy)]
+pub(super) struct CacheReading {
+    since: Instant,
+    evictions: u64,
+}
+
+impl RedemptionCache {
+    pub(super) fn new() -> Self {
+        Self {
+            codes: Cache::new(CODES_MAX),
+            bindings: Cache::new(BINDINGS_MAX),
+            evictions: AtomicU64::new(0),
+        }
+    }
+
+    pub(super) fn is_bound(&self, wanted: &AccessCodeUse, now: Instant) -> bool {
+        let since = self.bindings.get(&(wanted.key.clone(), wanted.buyer.clone()));
+        since.is_some_and(|since| now - since < BINDING_KEPT_FOR)
+    }
+
+    pub(super) fn find_grade(&self, wanted: &AccessCodeUse, now: Instant) -> Option<Grade> {
+        let (terms, since) = self.codes.get(&wanted.key)?;
+        let is_valid = now - since < CODE_KEPT_FOR && terms.include(&wanted.performance);
+        (is_valid && self.is_bound(wanted, now)).then(|| Grade(terms.grade.clone()))
+    }
+
+    /// Call it after the code was revoked in the store.
+    pub(super) fn evict_code(&self, key: &AccessCodeKey) {
+        self.evictions.fetch_add(1, Ordering::AcqRel);
+        self.codes.remove(key);
+    }
+
+    pub(super) fn begin_reading(&self, now: Instant) -> CacheReading {
+        CacheReading { since: now, evictions: self.evictions.load(Ordering::Acquire) }
+    }
+
+    pub(super) fn keep_verdicts(
+        &self,
+        reading: CacheReading,
+        uses: &[AccessCodeUse],
+        verdicts: &[AccessCodeVerdict],
+    ) {
+        for (wanted, verdict) in uses.iter().zip(verdicts) {
+            if let AccessCodeVerdict::Redeemed(terms) = verdict {
+                self.codes.insert(wanted.key.clone(), (Arc::clone(terms), reading.since));
+                self.bindings.insert((wanted.key.clone(), wanted.buyer.clone()), reading.since);
+            }
+        }
+        // A code may have been revoked since the read. This check follows the insert, and the eviction follows the
+        // revocation, so one of the two removes the stale entry.
+        if self.evictions.load(Ordering::Acquire) != reading.evictions {
+            for wanted in uses {
+                self.codes.remove(&wanted.key);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use earlybird_persistence::UnixMillis;
+
+    use super::*;
+
+    fn use_by(buyer: &str, performance: &str) -> AccessCodeUse {
+        let key = AccessCodeKey("fan2027".into());
+        AccessCodeUse { key, buyer: buyer.into(), performance: performance.into(), redeems: true }
+    }
+
+    fn keep(cache: &RedemptionCache, reading: CacheReading, buyer: &str) {
+        let terms = AccessCodeTerms {
+            grade: "fan".into(),
+            performances: vec!["carmen".into()],
+            created_at: UnixMillis(0),
+        };
+        cache.keep_verdicts(
+            reading,
+            &[use_by(buyer, "carmen")],
+            &[AccessCodeVerdict::Redeemed(terms.into())],
+        );
+    }
+
+    #[test]
+    fn code_is_read_again_within_five_seconds_for_all_its_buyers() {
+        let (cache, start) = (RedemptionCache::new(), Instant::now());
+        let is_known = |buyer, performance, now| cache.find_grade(&use_by(buyer, performance), now).is_some();
+        keep(&cache, cache.begin_reading(start), "ann");
+        assert!(is_known("ann", "carmen", start));
+        assert!(!is_known("ann", "aida", start) && !is_known("ben", "carmen", start));
+        let later = start + Duration::from_secs(5);
+        assert!(!is_known("ann", "carmen", later));
+        keep(&cache, cache.begin_reading(later), "ben");
+        assert!(is_known("ann", "carmen", later));
+    }
+
+    #[test]
+    fn read_that_a_revocation_overtook_is_not_cached() {
+        let (cache, wanted, now) = (RedemptionCache::new(), use_by("ann", "carmen"), Instant::now());
+        let reading = cache.begin_reading(now);
+        cache.evict_code(&wanted.key);
+        keep(&cache, reading, "ann");
+        assert_eq!(cache.find_grade(&wanted, now), None);
+    }
+}

@@ -1,0 +1,138 @@
+//! `CreateAccessCodes`. Its errors name a code by its position, because messages can reach logs and traces.
+
+use std::collections::HashSet;
+
+use earlybird_core::access_codes::{generate_code, stored_code_key};
+use earlybird_core::runtime::time::to_store;
+use earlybird_engine::{Form, Rejection};
+use earlybird_persistence::{
+    AccessCodeKey, AccessCodeSetId, AccessCodeTerms, AccessCodesOutcome, Fingerprint, NewAccessCodes,
+    PerformanceId,
+};
+use earlybird_proto::names::organiser_of;
+use earlybird_proto::v1;
+use earlybird_text::codes::code_key;
+use earlybird_text::names::is_invisible;
+use prost::Message as _;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::reply::{count_fitting, wire_access_code};
+use crate::api::Api;
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::{names, validate};
+
+const CODES_MAX: usize = 10_000;
+const PERFORMANCES_MAX: usize = 100;
+const CODE_CHARS_MIN: usize = 3;
+const CODE_CHARS_MAX: usize = 64;
+
+impl Api {
+    pub(super) async fn create_access_codes(
+        &self,
+        set: AccessCodeSetId,
+        mut request: v1::CreateAccessCodesRequest,
+    ) -> Result<v1::CreateAccessCodesResponse, Problem> {
+        let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
+        let fingerprint = Fingerprint(xxh3_64(&request.encode_to_vec()));
+        let grade = validate::grade(request.grade.trim().to_owned())?;
+        let grade = grade.ok_or_else(|| Problem::invalid_field("grade", "required"))?.0;
+        let performances = check_performances(&set, &request.performances)?;
+        let all_codes = check_codes(&set, &request)?;
+        // An older node would ignore the code of a request.
+        if self.node.cluster.journal_form().form_to_write() < Form::V9 {
+            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
+        }
+        // Codes for a mistyped performance would be sent to buyers before anyone noticed.
+        for id in &performances {
+            if self.node.store.performance(id).await?.is_none() {
+                let message = format!("no such performance: {}", names::of_performance(id));
+                return Err(Problem::new(Reason::PerformanceNotFound, message));
+            }
+        }
+        let mut seen = HashSet::new();
+        let new = NewAccessCodes {
+            request: (request_id, fingerprint),
+            set,
+            terms: AccessCodeTerms { grade, performances, created_at: to_store(self.node.clock.now()) },
+            buyers_max: request.buyers_max.max(1),
+            codes: all_codes.iter().filter(|(key, _)| seen.insert(key.clone())).cloned().collect(),
+            are_generated: request.codes.is_empty(),
+        };
+        match self.node.store.create_access_codes(&new).await? {
+            AccessCodesOutcome::Stored(rows) => {
+                let all_fit = count_fitting(&rows) == rows.len();
+                let access_codes = rows.iter().map(|row| wire_access_code(row, all_fit)).collect();
+                Ok(v1::CreateAccessCodesResponse { access_codes })
+            }
+            AccessCodesOutcome::InOtherSet(key, other) => {
+                let index = all_codes.iter().position(|(given, _)| *given == key).unwrap_or_default();
+                let other = format!("accessCodeSets/{other}");
+                let problem = Problem::new(Reason::CodeExists, "");
+                Err(problem
+                    .with_field(format!("codes[{index}]"), format!("is already in {other}"))
+                    .with_fact("set", other))
+            }
+            AccessCodesOutcome::RequestIdReused => Err(Problem::request_id_reused()),
+        }
+    }
+}
+
+fn check_performances(set: &AccessCodeSetId, given: &[String]) -> Result<Vec<PerformanceId>, Problem> {
+    if given.len() > PERFORMANCES_MAX {
+        return Err(Problem::invalid_field("performances", format!("must be at most {PERFORMANCES_MAX}")));
+    }
+    let mut ids: Vec<PerformanceId> = Vec::new();
+    for name in given {
+        let id = PerformanceId::from(names::performance("performances", name)?);
+        if organiser_of(id.as_str()) != organiser_of(set.as_str()) {
+            let what = format!("{name} and the set must belong to the same organiser");
+            return Err(Problem::invalid_field("performances", what));
+        }
+        if !ids.contains(&id) {
+            ids.push(id);
+        }
+    }
+    Ok(ids)
+}
+
+/// Checks the codes to import, or generates `count` codes. Returns each with its key.
+fn check_codes(
+    set: &AccessCodeSetId,
+    request: &v1::CreateAccessCodesRequest,
+) -> Result<Vec<(AccessCodeKey, Box<str>)>, Problem> {
+    let too_many = |field| Problem::invalid_field(field, format!("must be at most {CODES_MAX} in one call"));
+    let codes: Result<Vec<String>, Problem> = match (request.count as usize, request.codes.len()) {
+        (0, 0) | (1.., 1..) => {
+            Err(Problem::invalid_field("count", "exactly one of count and codes is required"))
+        }
+        (count, _) if count > CODES_MAX => Err(too_many("count")),
+        (_, given) if given > CODES_MAX => Err(too_many("codes")),
+        (0, _) => request.codes.iter().enumerate().map(|(index, code)| check_imported(index, code)).collect(),
+        (count, _) => {
+            let generated: Option<_> = (0..count).map(|_| generate_code()).collect();
+            generated
+                .ok_or_else(|| Problem::new(Reason::Internal, "the operating system gives no random bytes"))
+        }
+    };
+    Ok(codes?
+        .into_iter()
+        .map(|code| (stored_code_key(set.as_str(), &code_key(&code)), code.into()))
+        .collect())
+}
+
+/// Returns the code without surrounding spaces and invisible characters.
+fn check_imported(index: usize, given: &str) -> Result<String, Problem> {
+    let visible: String = given.chars().filter(|character| !is_invisible(*character)).collect();
+    let code = visible.trim();
+    let is_long_enough = |key: Box<str>| key.chars().count() >= CODE_CHARS_MIN;
+    if code.chars().count() <= CODE_CHARS_MAX
+        && !validate::has_control_characters(code)
+        && validate::access_code("codes", code).ok().flatten().is_some_and(is_long_enough)
+    {
+        return Ok(code.to_owned());
+    }
+    let what = format!(
+        "must have at least {CODE_CHARS_MIN} characters besides spaces and hyphens, at most {CODE_CHARS_MAX} in all, and no control characters"
+    );
+    Err(Problem::new(Reason::InvalidField, "").with_field(format!("codes[{index}]"), what))
+}

@@ -1,0 +1,1 @@
+SELECT fingerprint FROM access_code_batch WHERE batch_id = $1

@@ -1,0 +1,45 @@
+//! Access codes.
+
+use async_trait::async_trait;
+
+use crate::access_codes::queries;
+use crate::access_codes::{
+    AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
+    NewAccessCodes,
+};
+use crate::base::error::StoreError;
+use crate::base::ids::{AccessCodeSetId, UnixMillis};
+
+for_both_stores!(
+    #[async_trait]
+    impl AccessCodeStore for SqlStore {
+        async fn create_access_codes(&self, new: &NewAccessCodes) -> Result<AccessCodesOutcome, StoreError> {
+            on!(self.workers, |connection| queries::create_access_codes(connection, new))
+        }
+
+        async fn list_access_codes(
+            &self,
+            set: &AccessCodeSetId,
+            after: Option<&AccessCodeKey>,
+            limit: usize,
+        ) -> Result<Vec<AccessCodeRow>, StoreError> {
+            on!(self.readers, |connection| queries::list_access_codes(connection, set, after, limit))
+        }
+
+        async fn revoke_access_code(
+            &self,
+            set: &AccessCodeSetId,
+            key: &AccessCodeKey,
+            now: UnixMillis,
+        ) -> Result<Option<AccessCodeRow>, StoreError> {
+            on!(self.workers, |connection| queries::revoke_access_code(connection, set, key, now))
+        }
+
+        async fn use_access_codes(
+            &self,
+            uses: &[AccessCodeUse],
+        ) -> Result<Vec<AccessCodeVerdict>, StoreError> {
+            on!(self.workers, |connection| queries::use_access_codes(connection, uses))
+        }
+    }
+);
