@@ -73,7 +73,10 @@ mod tests {
             attempts.begin_attempt(&guess(buyer, performance, number), start + Duration::from_secs(second))
         };
         for number in 0..10 {
-            assert_eq!([begin("ann", "carmen", number, number), begin("ann", "aida", number, number)], [Ok(()); 2]);
+            assert_eq!(
+                [begin("ann", "carmen", number, number), begin("ann", "aida", number, number)],
+                [Ok(()); 2]
+            );
         }
         assert_eq!(begin("ann", "carmen", 10, 10), Err(Duration::from_secs(50)));
         assert_eq!([begin("ben", "carmen", 10, 10), begin("ann", "blue--carmen", 10, 10)], [Ok(()); 2]);

@@ -46,6 +46,18 @@ async fn erase_guest(plan: Plan) -> House {
     let mut house = House::build(plan.with("EARLYBIRD_JOBS__LEASE", "1s")).await;
     let mut coupons = spring(&house, Discount::AmountMinor(1_000)).await;
     issue(&mut coupons, GUEST).await;
+    let mut codes = v1::access_codes_client::AccessCodesClient::new(house.server.channel());
+    let create = v1::CreateAccessCodesRequest {
+        parent: "accessCodeSets/fans".into(),
+        grade: "fan".into(),
+        codes: vec!["FAN".into()],
+        request_id: request_id(),
+        ..Default::default()
+    };
+    codes.create_access_codes(create).await.expect("a good code");
+    let redeem =
+        v1::RedeemAccessCodeRequest { performance: NAME.into(), buyer_id: GUEST.into(), code: "FAN".into() };
+    codes.redeem_access_code(redeem).await.expect("a valid code");
     house.hold(OTHER, &[1]).await.expect("a free seat");
     let hold = house.hold(GUEST, &[0]).await.expect("a free seat");
     house.seating.clone().release_hold(release_request(&hold)).await.expect("it lives");

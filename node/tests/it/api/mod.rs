@@ -1,5 +1,6 @@
 //! The API over gRPC: every method, every reason, on unary calls and sessions.
 
+mod access_codes;
 mod bank_refunds;
 mod batch_session;
 mod cancellation;

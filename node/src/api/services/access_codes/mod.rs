@@ -30,7 +30,6 @@ fn require_code(typed: &str) -> Result<Box<str>, Problem> {
     validate::access_code("code", typed)?.ok_or_else(|| Problem::invalid_field("code", "required"))
 }
 
-#[tonic::async_trait]
 impl AccessCodes for Services {
     async fn create_access_codes(
         &self,
