@@ -44,7 +44,12 @@ impl Api {
         let asks_for_grade =
             settings.ticket_types.iter().any(|known| settings.ticket_asks_for_grade(&known.name));
         let grade = if asks_for_grade && !is_box_office {
-            self.resolve_grade(caller, &info.name, &buyer, request.grade, &request.access_code).await?
+            let is_needed = charges.iter().any(|charge| settings.ticket_asks_for_grade(&charge.ticket_type));
+            match self.resolve_grade(caller, &info.name, &buyer, request.grade, &request.access_code).await {
+                // As in a payment, a code that was revoked after the hold does not stop tickets that need no grade.
+                Err(problem) if problem.reason == Reason::AccessCodeInvalid && !is_needed => None,
+                resolved => resolved?,
+            }
         } else {
             None
         };
