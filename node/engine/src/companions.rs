@@ -105,3 +105,79 @@ fn are_side_by_side(layout: &Layout, seats: &[SeatIndex]) -> bool {
     let mut runs = row.blocks.iter().flat_map(|block| block.windows(seats.len()));
     runs.any(|run| run.iter().all(|seat| seats.contains(seat)))
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::testing::*;
+    use crate::*;
+
+    const WHEELCHAIR: Option<CategoryIndex> = Some(CategoryIndex(1));
+    const RELEASE: Timestamp = Timestamp(OPENS.0 + 1_000);
+
+    /// Row 0 has the wheelchair places 0 and 3, with the companion seats 1 and 2 in the ordinary category. Row 1 has seats 4 to 7.
+    fn stage() -> Stage {
+        let mut layout = layout(&[&[4], &[4]]);
+        layout.categories.push("wheelchair".into());
+        for place in [0, 3] {
+            (layout.seats[place].category, layout.seats[place].is_for_wheelchair) = (CategoryIndex(1), true);
+        }
+        layout.companions = vec![(SeatIndex(1), SeatIndex(0)), (SeatIndex(2), SeatIndex(3))];
+        let extension = TermsExtension { companion_release_ms: Some(RELEASE.0), ..TermsExtension::default() };
+        let (price_minor_by_category, extension) = (vec![100, 100], Some(Box::new(extension)));
+        let returns = ReturnPolicy { is_drawn: true, ..ReturnPolicy::default() };
+        Stage::with(
+            layout,
+            Settings { price_minor_by_category, extension, returns, ..settings(Limits::default()) },
+        )
+    }
+
+    fn best(stage: &Stage, count: u32, category: Option<CategoryIndex>) -> Result<(Seats, bool), Rejection> {
+        let action =
+            Action::HoldBestAvailable { buyer: "ann".into(), grade: None, count, category, zone: None };
+        let Decision::Commit(entry) = stage.decide(action)? else { panic!("nothing to replay") };
+        let Event::Held { seats, together, .. } = &entry.events[0] else { panic!("{entry:?}") };
+        Ok((seats.clone(), together.unwrap()))
+    }
+
+    #[test]
+    fn a_companion_seat_needs_its_own_wheelchair_place() {
+        let mut stage = stage();
+        let alone = Err(Rejection::CompanionAlone([(SeatIndex(1), SeatIndex(0))].into()));
+        assert_eq!(stage.act(hold("ann", &[1, 3])), alone);
+        stage.buy("bob", &[0]);
+        assert_eq!(stage.act(hold("ann", &[1])), alone);
+        stage.hold("bob", &[1]);
+        stage.hold("ann", &[2, 3]);
+        assert_eq!(stage.act(join("cat", 1)), alone);
+    }
+
+    #[test]
+    fn best_available_skips_companion_seats_until_their_release() {
+        let mut stage = stage();
+        assert_eq!(best(&stage, 2, None), Ok((seats(&[4, 5]), true)));
+        assert_eq!(best(&stage, 5, None), Err(Rejection::NotEnoughSeats { free: 4 }));
+        stage.now = RELEASE;
+        assert_eq!(best(&stage, 2, None), Ok((seats(&[1, 2]), true)));
+        stage.hold("ann", &[1]);
+    }
+
+    #[test]
+    fn the_wheelchair_category_gives_places_with_their_companion_seats() {
+        let mut stage = stage();
+        assert_eq!(best(&stage, 1, WHEELCHAIR), Ok((seats(&[0]), true)));
+        assert_eq!(best(&stage, 2, WHEELCHAIR), Ok((seats(&[0, 1]), true)));
+        assert_eq!(best(&stage, 3, WHEELCHAIR), Ok((seats(&[0, 1, 3]), false)));
+        stage.hold("bob", &[0]);
+        assert_eq!(best(&stage, 2, WHEELCHAIR), Ok((seats(&[3, 2]), true)));
+        assert_eq!(best(&stage, 3, WHEELCHAIR), Err(Rejection::NotEnoughSeats { free: 2 }));
+    }
+
+    #[test]
+    fn a_returned_companion_seat_is_not_drawn() {
+        let mut stage = stage();
+        let hold = stage.hold("ann", &[0, 1]);
+        stage.hold("bob", &[4]);
+        stage.wait("cat", 4);
+        assert_eq!(offers(&stage.must(Action::ReleaseHold { buyer: "ann".into(), hold })), []);
+    }
+}

@@ -15,6 +15,7 @@ use earlybird_proto::FILE_DESCRIPTOR_SET;
 use earlybird_proto::cluster::peer_server::PeerServer;
 use earlybird_proto::v1::access_codes_server::AccessCodesServer;
 use earlybird_proto::v1::admin_server::AdminServer;
+use earlybird_proto::v1::allotments_server::AllotmentsServer;
 use earlybird_proto::v1::browsers_server::BrowsersServer;
 use earlybird_proto::v1::catalog_server::CatalogServer;
 use earlybird_proto::v1::changes_server::ChangesServer;
@@ -110,6 +111,7 @@ impl GrpcServer {
         api.add(catalog.max_decoding_message_size(IMPORT_BYTES_MAX));
         api.add(shows.max_decoding_message_size(max));
         let seating = seating_service(&services);
+        api.add(AllotmentsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(WaitlistServer::new(services.clone()).max_decoding_message_size(max));
         api.add(OrdersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(MembersServer::new(services.clone()).max_decoding_message_size(max));

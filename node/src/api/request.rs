@@ -6,12 +6,13 @@
 //! ```
 
 use earlybird_engine::{
-    Action, BuyerId, CategoryIndex, Command, Grade, Layout, Rejection, RequestId, RequestStamp, ZoneIndex,
+    Action, BuyerId, CategoryIndex, Command, Grade, Layout, Rejection, RequestId, RequestStamp, SeatChoice,
+    ZoneIndex,
 };
 use earlybird_persistence::{CouponId, RefundAccount};
 use tonic::Status;
 
-use super::auth::Caller;
+use super::auth::{Caller, Role};
 use super::errors::Problem;
 use super::metrics::CommandKind;
 use super::wire::validate;
@@ -88,7 +89,17 @@ impl CheckedRequest {
             self.set_grade(None);
         }
         self.by = caller.name_in_journal(self.buyer().map(|buyer| &*buyer.0)).into();
+        if let Action::HoldWithAccess { request, .. } = &mut self.action {
+            request.has_claim = caller.has_allotment(&request.origin.allotment);
+            if request.origin.is_box_office {
+                caller.may_see(self.performance())?;
+                return caller.require_role(Role::Cashier);
+            }
+        }
         match self.buyer() {
+            Some(buyer) if matches!(self.action, Action::ExtendHold { .. } | Action::ReleaseHold { .. }) => {
+                caller.may_serve_in(self.performance(), &buyer.0)
+            }
             Some(buyer) => caller.may_act_in(self.performance(), &buyer.0),
             None => {
                 caller.may_see(self.performance())?;
@@ -139,6 +150,11 @@ impl CheckedRequest {
             Action::Hold { buyer, grade: None, .. }
             | Action::HoldBestAvailable { buyer, grade: None, .. }
             | Action::JoinWaitlist { buyer, grade: None, .. } => Some(buyer),
+            Action::HoldWithAccess { buyer, grade: None, request }
+                if !request.has_claim && !request.origin.is_box_office =>
+            {
+                Some(buyer)
+            }
             Action::BeginPayment { buyer, tickets, .. }
             | Action::BeginOutsidePayment { buyer, tickets, .. }
                 if tickets.grade.is_none() =>
@@ -154,6 +170,7 @@ impl CheckedRequest {
     pub(crate) fn set_grade(&mut self, known: Option<Grade>) {
         if let Action::Hold { grade, .. }
         | Action::HoldBestAvailable { grade, .. }
+        | Action::HoldWithAccess { grade, .. }
         | Action::JoinWaitlist { grade, .. } = &mut self.action
         {
             *grade = known;
@@ -170,8 +187,8 @@ impl CheckedRequest {
     /// [`Rejection::UnknownFilter`] when the layout has no such category or zone.
     #[inline]
     pub(crate) fn into_command(mut self, layout: &Layout) -> Result<Command, Rejection> {
-        if let (Some(filter), Action::HoldBestAvailable { category, zone, .. }) =
-            (&self.filter, &mut self.action)
+        if let Some(filter) = &self.filter
+            && let Some((category, zone)) = filter_of(&mut self.action)
         {
             *category = find_name(&layout.categories, &filter.category, "category")?.map(CategoryIndex);
             *zone = find_name(&layout.zones, &filter.zone, "zone")?.map(ZoneIndex);
@@ -199,6 +216,19 @@ impl CheckedRequest {
             coupon: None,
             store_input: None,
         }
+    }
+}
+
+/// The category and zone of an action that asks for the best available seats.
+fn filter_of(action: &mut Action) -> Option<(&mut Option<CategoryIndex>, &mut Option<ZoneIndex>)> {
+    let choice = match action {
+        Action::HoldBestAvailable { category, zone, .. } => return Some((category, zone)),
+        Action::HoldWithAccess { request, .. } => &mut request.seats,
+        _ => return None,
+    };
+    match choice {
+        SeatChoice::Best(wish) => Some((&mut wish.category, &mut wish.zone)),
+        SeatChoice::Named(_) => None,
     }
 }
 

@@ -141,6 +141,11 @@ class Sale:
                 return {"reason": "A storm"}
             case "ResumeSale":
                 self.change("Admin/PauseSale", performance=self.performance, reason="A storm")
+            case "ListAllotments" | "ReleaseAllotment":
+                allotment = {"id": "club", "seats": [BLOCKED], "grades": ["club"]}
+                terms = {"name": self.performance, "allotments": [allotment]}
+                self.change("Admin/UpdatePerformance", performance=terms, updateMask="allotments")
+                return {"grade": "club"} if method == "ListAllotments" else {"allotment": "club"}
             case "JoinWaitlist":
                 self.hold_seat(TAKEN, "bob")
                 return {"seat": TAKEN}

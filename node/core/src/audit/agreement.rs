@@ -31,6 +31,13 @@ fn compare_seats(ledger: &Ledger, engine: &State, findings: &mut Findings) {
             SeatOwner::Order(order) => (SeatStatus::Sold, Some(SeatClaim::Order(order))),
             SeatOwner::Administrator => (SeatStatus::Blocked, None),
         };
+        let allotment = engine.allotment_of(seat).map_or("", |allotment| &allotment.id);
+        findings.require(Rule::Agreement, allotment == ledger.allotment_of(seat), || {
+            format!(
+                "seat {seat} is in allotment {:?} by the ledger, {allotment:?} by the engine",
+                ledger.allotment_of(seat)
+            )
+        });
         let agree = (status, claim) == (Some(expected.0), expected.1);
         findings.require(Rule::Agreement, agree, || {
             format!("seat {seat} is {owner} by the ledger, and {status:?} for {claim:?} by the engine")

@@ -23,11 +23,12 @@ pub(super) enum Rule {
     OrdersTable,
     LiveState,
     Limits,
+    Allotments,
 }
 
 impl Rule {
     /// All rules, in the order in which they are reported.
-    pub(super) const ALL: [Self; 20] = [
+    pub(super) const ALL: [Self; 21] = [
         Self::OneClaim,
         Self::StaysSold,
         Self::Money,
@@ -48,6 +49,7 @@ impl Rule {
         Self::OrdersTable,
         Self::LiveState,
         Self::Limits,
+        Self::Allotments,
     ];
 
     /// The id of the invariant, and a description of the check.
@@ -101,6 +103,10 @@ impl Rule {
                 ("I12", "the orders table has every order of the journal as the journal has it, and no other")
             }
             Self::LiveState => ("I12", "the live state is the state of the journal"),
+            Self::Allotments => (
+                "I15",
+                "an allotted seat is held through its allotment, and a companion seat with its wheelchair place",
+            ),
             Self::Limits => ("I13", "no buyer, hold or waitlist exceeds the limits of the performance"),
         }
     }
@@ -117,6 +123,7 @@ impl Rule {
             "I10" => Self::AllOrNothing,
             "I11" => Self::Counts,
             "I14" => Self::Coupons,
+            "I15" => Self::Allotments,
             _ => Self::Journal,
         }
     }

@@ -564,4 +564,6 @@ pub enum Decision {
 }
 
 #[cfg(test)]
+mod allotment_tests;
+#[cfg(test)]
 mod decide_tests;

@@ -1,5 +1,6 @@
 //! What must always hold, tried on random histories.
 
+mod allotments;
 mod audit;
 mod best_available;
 mod codec;

@@ -20,6 +20,7 @@ pub(super) struct Claims {
     pub(super) subject: String,
     pub(super) roles: Vec<Role>,
     pub(super) organiser: Option<String>,
+    pub(super) allotments: Vec<String>,
     pub(super) not_before: Timestamp,
     pub(super) expires_at: Timestamp,
 }
@@ -48,7 +49,10 @@ pub(super) fn read_claims(claims: &Map<String, Value>, config: &AuthConfig) -> R
     if organiser.as_deref().is_some_and(|organiser| !is_organiser(organiser)) {
         return Err(permission_denied("the token's organiser is not a valid organiser name"));
     }
-    Ok(Claims { subject, roles, organiser, not_before, expires_at })
+    // A claim of another type opens nothing. It is no error, because an issuer may use the name for its own purposes.
+    let allotments = claims.get("allotment").and_then(|claim| read_texts(claim).ok()).unwrap_or_default();
+    let allotments = allotments.into_iter().map(str::to_owned).collect();
+    Ok(Claims { subject, roles, organiser, allotments, not_before, expires_at })
 }
 
 /// Finds a claim by its name, or by a path such as `realm_access.roles`. Names may contain dots themselves, as

@@ -58,6 +58,8 @@ struct Identity {
     performance: Option<String>,
     /// The one organiser that a token is for.
     organiser: Option<String>,
+    /// The ids of the allotments that the token opens.
+    allotments: Vec<String>,
 }
 
 /// For how long a token lets streams go on.
@@ -81,14 +83,22 @@ impl Caller {
         roles: impl Into<Vec<Role>>,
         organiser: Option<String>,
     ) -> Self {
-        let (subject, roles) = (subject.into(), roles.into());
+        Self::of_token(subject.into(), roles.into(), organiser, Vec::new())
+    }
+
+    fn of_token(
+        subject: String,
+        roles: Vec<Role>,
+        organiser: Option<String>,
+        allotments: Vec<String>,
+    ) -> Self {
         let name_in_journal = match &roles {
             roles if roles.contains(&Role::Admin) => caller_name("admin", &subject),
             roles if roles.contains(&Role::Bff) => caller_name("bff", &subject),
             roles if roles.contains(&Role::Cashier) => caller_name("cashier", &subject),
             _ => Box::default(),
         };
-        let identity = Identity { subject, roles, name_in_journal, performance: None, organiser };
+        let identity = Identity { subject, roles, name_in_journal, performance: None, organiser, allotments };
         Self { identity: Some(Arc::new(identity)), token: None }
     }
 
@@ -147,6 +157,23 @@ impl Caller {
     /// `PERMISSION_DENIED`.
     pub fn may_act_in(&self, performance: &str, buyer_id: &str) -> Result<(), Status> {
         self.check_buyer(Some(performance), buyer_id)
+    }
+
+    /// Checks that the caller may read, extend or release the holds of this buyer. The box office may do so for every buyer.
+    ///
+    /// # Errors
+    /// `PERMISSION_DENIED`.
+    pub fn may_serve_in(&self, performance: &str, buyer_id: &str) -> Result<(), Status> {
+        if self.has_any_role(&[Role::Cashier]) {
+            return Ok(self.may_see(performance)?);
+        }
+        self.may_act_in(performance, buyer_id)
+    }
+
+    /// Whether the token's claim `allotment` has this id. Without authentication, only grades and the box office open an allotment.
+    #[must_use]
+    pub fn has_allotment(&self, id: &str) -> bool {
+        self.identity.as_ref().is_some_and(|identity| identity.allotments.iter().any(|own| own == id))
     }
 
     /// Checks that the caller may act for this buyer, whatever the performance.

@@ -102,6 +102,7 @@ fn caller_of(claims: SessionClaims) -> Caller {
         name_in_journal: Box::default(),
         performance: Some(performance),
         organiser: None,
+        allotments: Vec::new(),
     };
     Caller { identity: Some(Arc::new(identity)), token: None }
 }

@@ -208,7 +208,7 @@ impl Verifier {
                 "the token's algorithm is not accepted"
             })
         })?;
-        let Claims { subject, roles, organiser, not_before, expires_at } =
+        let Claims { subject, roles, organiser, allotments, not_before, expires_at } =
             read_claims(&jwt.decode_claims().ok_or_else(malformed)?, &self.config)?;
         let grace_ms = self.leeway_ms + millis(self.config.stream_grace);
         let life = TokenLife {
@@ -218,7 +218,7 @@ impl Verifier {
         Ok(VerifiedToken {
             caller: Caller {
                 token: Some(Arc::new(life)),
-                ..Caller::with_organiser(subject, roles, organiser)
+                ..Caller::of_token(subject, roles, organiser, allotments)
             },
             not_before,
             expires_at,

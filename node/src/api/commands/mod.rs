@@ -13,6 +13,7 @@ mod leave_waitlist;
 mod pause_sale;
 mod pay_hold;
 mod refund_order;
+mod release_allotment;
 mod release_hold;
 mod resume_sale;
 mod unblock_seats;
@@ -52,6 +53,7 @@ pub(super) const MUTATIONS: &[(CommandKind, &str, Option<u32>)] = &[
     describe::<v1::DeletePerformanceRequest>(),
     describe::<v1::BeginPaymentRequest>(),
     describe::<v1::CancelDepositRequest>(),
+    describe::<v1::ReleaseAllotmentRequest>(),
 ];
 
 const fn describe<M: Mutation>() -> (CommandKind, &'static str, Option<u32>) {

@@ -3,6 +3,7 @@
 
 mod access_codes;
 mod admin;
+mod allotments;
 pub(crate) mod browsers;
 pub mod catalog;
 mod changes;

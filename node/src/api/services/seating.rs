@@ -82,7 +82,7 @@ impl Seating for Services {
         caller.may_see(id)?;
         let shard = self.0.find_shard(id).await?;
         let buyer = validate::buyer(request.buyer_id)?;
-        caller.may_act_in(id, &buyer.0)?;
+        caller.may_serve_in(id, &buyer.0)?;
         let now = shard.now();
         let read_hold = |state: &State| {
             let view = state.hold(hold).and_then(|view| state.live_hold(now, view));
@@ -106,7 +106,7 @@ impl Seating for Services {
         let request = request.into_inner();
         let id = names::performance("parent", &request.parent)?;
         let buyer = validate::buyer(request.buyer_id)?;
-        caller.may_act_in(id, &buyer.0)?;
+        caller.may_serve_in(id, &buyer.0)?;
         let shard = self.0.find_shard(id).await?;
         let now = shard.now();
         let live = |state: &State| {

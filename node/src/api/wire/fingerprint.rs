@@ -90,6 +90,15 @@ impl Body<'_> {
         if grade.is_empty() { self } else { self.add_number(u64::MAX - 15).add_text(grade) }
     }
 
+    /// Adds the allotment and `box_office` of a hold, unless it is an ordinary one. They follow a number that is no length.
+    #[inline]
+    pub(crate) fn add_hold_origin(&mut self, allotment: &str, box_office: bool) -> &mut Self {
+        if allotment.is_empty() && !box_office {
+            return self;
+        }
+        self.add_number(u64::MAX - 5).add_text(allotment).add_number(box_office.into())
+    }
+
     /// Adds the fields of a message in the order of their numbers. A field that is not set adds nothing.
     pub(crate) fn add_message(&mut self, message: &impl Message) {
         self.0.extend(message.encode_to_vec());
@@ -214,6 +223,7 @@ mod tests {
 
     /// The values were computed outside this program, with the reference implementation of XXH3.
     #[test]
+    #[allow(clippy::needless_update, reason = "only some requests have further fields")]
     fn every_method_has_a_fixed_encoding() {
         macro_rules! request {
             ($request:ident { $($field:ident: $value:expr),* }) => {
@@ -290,6 +300,20 @@ mod tests {
         check!(
             4_876_374_898_199_658_200,
             PauseSaleRequest { performance: performance, reason: "ill", holds_wait: true }
+        );
+        check!(
+            16_601_456_655_516_088_861,
+            ReleaseAllotmentRequest { performance: performance, allotment: "club" }
+        );
+        check!(
+            377_434_881_928_188_918,
+            HoldSeatsRequest {
+                performance: performance,
+                buyer_id: "a",
+                seats: [1],
+                allotment: "club",
+                box_office: true
+            }
         );
         check!(927_654_586_712_456_186, ResumeSaleRequest { performance: performance });
         check!(13_705_779_575_497_949_038, DeletePerformanceRequest { name: performance });

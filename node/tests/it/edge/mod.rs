@@ -1,6 +1,7 @@
 //! The node's edge: command line, configuration, catalog, probes, tokens, drain.
 
 mod admin_calls;
+mod allotment_access;
 mod browsers;
 pub(crate) mod buyers;
 mod catalog;

@@ -25,7 +25,7 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 15] = [
+const METHODS: [(&str, &[(&str, For)]); 16] = [
     (
         "AccessCodes",
         &[
@@ -51,6 +51,8 @@ const METHODS: [(&str, &[(&str, For)]); 15] = [
             ("GetSaleFigures", Administrators),
         ],
     ),
+    // Without a buyer's name, the list is for the box office.
+    ("Allotments", &[("ListAllotments", Cashiers), ("ReleaseAllotment", Administrators)]),
     ("Browsers", &[("CreateBrowserSession", Frontends)]),
     (
         "Catalog",
@@ -220,6 +222,13 @@ fn body(method: &str) -> Vec<u8> {
         "CancelDeposit" => {
             v1::CancelDepositRequest { name, request_id: request_id(), ..Default::default() }.encode_to_vec()
         }
+        "ListAllotments" => {
+            v1::ListAllotmentsRequest { parent: performance, ..Default::default() }.encode_to_vec()
+        }
+        "ReleaseAllotment" => {
+            v1::ReleaseAllotmentRequest { performance, allotment: "house".into(), request_id: request_id() }
+                .encode_to_vec()
+        }
         "QuoteRefund" => v1::QuoteRefundRequest { name, ..Default::default() }.encode_to_vec(),
         "UpdatePerformance" => v1::UpdatePerformanceRequest {
             performance: Some(v1::Performance { name: performance, ..Default::default() }),
@@ -332,7 +341,7 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
     let server = server().await;
     let (channel, buyer) = (server.channel(), token("alice", "buyer"));
     // What an administrator may do depends on the request for these.
-    let depends = ["RefundOrder", "QuoteRefund", "CancelDeposit", "ListOrders"];
+    let depends = ["ListAllotments", "RefundOrder", "QuoteRefund", "CancelDeposit", "ListOrders"];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {
             if *is_for != Buyers && !depends.contains(method) {

@@ -46,8 +46,13 @@ pub(crate) fn token(subject: &str, role: &str) -> String {
 
 /// A token for one organiser, whose name is its subject as well.
 pub(super) fn organiser_token(organiser: &str, role: &str) -> String {
-    let mut claims = claims(organiser, role);
-    claims["organiser"] = json!(organiser);
+    token_with(organiser, role, "organiser", organiser)
+}
+
+/// A token with one more claim.
+pub(super) fn token_with(subject: &str, role: &str, claim: &str, value: &str) -> String {
+    let mut claims = claims(subject, role);
+    claims[claim] = json!(value);
     sign(&claims)
 }
 

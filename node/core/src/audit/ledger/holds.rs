@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use earlybird_engine::{BuyerId, Form, HoldId, Millis, OrderId, SeatIndex, Seats, Settings, Timestamp};
+use earlybird_engine::{
+    BOX_OFFICE_SEATS_MAX, BuyerId, Form, HoldId, Millis, OrderId, SeatIndex, Seats, Settings, Timestamp,
+};
 
 use super::buyers::BuyerNumber;
 use super::{Ledger, SeatOwner};
@@ -48,8 +50,12 @@ impl Ledger {
         self.require_open(findings);
         self.insert_hold(id, buyer, seats, deadline, findings);
         let (record, limits) = (self.buyers.get(buyer), &self.settings.limits);
-        let in_limits = record.claims <= limits.seats_per_buyer_max
-            && seats.len() <= limits.seats_per_hold_max as usize
+        let (buyer_max, hold_max) = match self.allotments.origin.is_box_office {
+            true => (u32::MAX, BOX_OFFICE_SEATS_MAX),
+            false => (limits.seats_per_buyer_max, limits.seats_per_hold_max),
+        };
+        let in_limits = record.claims <= buyer_max
+            && seats.len() <= hold_max as usize
             && deadline <= self.at.plus(limits.hold_total_ms_max);
         findings.require(Rule::Limits, in_limits, || {
             let name = &record.name.0;

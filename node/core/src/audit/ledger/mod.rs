@@ -3,6 +3,7 @@
 //!
 //! ```text
 //!  Entry ──► holds      claims on seats, deadlines      I1 I5 I10 I13
+//!       ├──► allotments who may hold which seat         I15
 //!       ├──► orders     payments and refunds            I2 I3 I4
 //!       ├──► coupons    which order uses which          I14
 //!       ├──► waitlists  joins, offers, who is eligible  I6 I7
@@ -14,6 +15,7 @@
 //!
 //! After a violation the ledger goes on as well as it can, so one fault may cause several violations.
 
+mod allotments;
 mod buyers;
 mod coupons;
 mod holds;
@@ -37,6 +39,7 @@ use hashbrown::HashMap;
 use super::findings::Findings;
 use super::report::Lateness;
 use super::rule::Rule;
+use allotments::AllotmentBook;
 use buyers::{BuyerBook, BuyerNumber};
 use coupons::CouponBook;
 use holds::Hold;
@@ -57,6 +60,7 @@ pub(super) struct Ledger {
     layout: Arc<Layout>,
     settings: Arc<Settings>,
     seats: SeatBook,
+    allotments: AllotmentBook,
     holds: HashMap<HoldId, Hold>,
     holds_accepted: u64,
     /// By number.
@@ -96,6 +100,7 @@ impl Ledger {
     pub(super) fn new(layout: Arc<Layout>, settings: Arc<Settings>, expiry_bound: Millis) -> Self {
         Self {
             seats: SeatBook::new(layout.capacity()),
+            allotments: AllotmentBook::new(&settings),
             layout,
             settings,
             holds: HashMap::new(),
@@ -131,6 +136,7 @@ impl Ledger {
         let extension = entry.extension.as_deref().cloned().unwrap_or_default();
         self.true_time = Timestamp(entry.at.0.saturating_sub(extension.clock_lead_ms));
         self.store_away_since = entry.store_away_since;
+        self.allotments.origin = extension.hold_origin.clone().unwrap_or_default();
         self.returns.begin_entry(&entry.events);
         self.timing.record_epoch(epoch, entry.at, findings);
         if let Some(stamp) = &entry.request {
@@ -179,13 +185,17 @@ impl Ledger {
     fn apply_event(&mut self, event: &Event, findings: &mut Findings) {
         match event {
             Event::Held { hold, buyer, seats, deadline, .. } => {
-                self.require_no_pause(findings);
+                if !self.allotments.origin.is_box_office {
+                    self.require_no_pause(findings);
+                }
                 let buyer = self.buyers.number_of(buyer);
+                self.require_access(buyer, seats, findings);
                 self.add_hold(*hold, buyer, seats, *deadline, findings);
             }
             Event::Offered { hold, buyer, seat, deadline, draw } => {
                 let buyer = self.buyers.number_of(buyer);
                 self.require_sale_not_over(*hold, findings);
+                self.require_offer_allowed(*seat, findings);
                 self.require_draw(*seat, draw.is_some(), findings);
                 match draw {
                     Some(draw) => self.offer_by_draw(*seat, buyer, *draw, findings),
@@ -238,10 +248,12 @@ impl Ledger {
             Event::TermsChanged { terms } => {
                 self.require_open(findings);
                 self.settings = Arc::new(terms.settings.clone());
+                self.allotments.follow_terms(&self.settings);
                 self.begins_at = terms.start_time;
                 self.has_withheld_offers = false;
                 self.reconsider_waiters();
             }
+            Event::AllotmentReleased { id } => self.release_allotment(id, findings),
             money => self.apply_money_event(money, findings),
         }
     }

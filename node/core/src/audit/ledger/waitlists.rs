@@ -158,6 +158,7 @@ impl Ledger {
             !self.is_sale_over()
                 && self.seats.owner(seat) == Some(SeatOwner::Nobody)
                 && self.queues.len(seat) > 0
+                && self.may_be_offered(seat)
         };
         let of_seats = self.seats_to_offer.iter().filter(|seat| is_wanted(**seat)).map(|&seat| {
             (seat, self.queues.waiters_before(seat, u64::MAX).find(|&waiter| self.is_eligible(waiter)))
@@ -197,7 +198,7 @@ impl Ledger {
         }
     }
 
-    fn buyer_of_seat(&self, seat: SeatIndex) -> Option<BuyerNumber> {
+    pub(super) fn buyer_of_seat(&self, seat: SeatIndex) -> Option<BuyerNumber> {
         match self.seats.owner(seat)? {
             SeatOwner::Hold(hold) | SeatOwner::Payment(hold) => Some(self.holds.get(&hold)?.buyer),
             SeatOwner::Order(order) => self.buyer_of_order(order),

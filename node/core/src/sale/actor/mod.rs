@@ -4,6 +4,7 @@
 mod expiry;
 mod long_commands;
 mod offers;
+mod releases;
 mod rest;
 mod timers;
 
@@ -94,6 +95,8 @@ pub(crate) struct ActorState {
     asked_store_at: Option<Instant>,
     /// Since when the store has taken nothing, while holds lapse or wait for it.
     store_away_since: Option<Timestamp>,
+    /// When the next allotment is to be released.
+    release_at: Option<Timestamp>,
     /// Seats that changed since the seat map was last published.
     changed: Vec<SeatIndex>,
     /// Whether the sale was paused, resumed or cancelled, or its terms were changed, since then.
@@ -124,11 +127,13 @@ impl Actor for ShardActor {
         state.shard.machine().pass_failpoint("shard-handle");
         match message {
             ShardMessage::Wake => {
+                state.release_due_allotments();
                 if state.decide_waiting_commands() {
                     myself.send_message(ShardMessage::Wake)?;
                 }
             }
             ShardMessage::Tick => {
+                state.release_due_allotments();
                 if state.expire_due_holds() {
                     myself.send_message(ShardMessage::Tick)?;
                 }
@@ -150,6 +155,7 @@ impl ActorState {
             unoffered: VecDeque::new(),
             asked_store_at: None,
             store_away_since: None,
+            release_at: shard.read_state(|state| Some(state.next_release()?.0)),
             changed: Vec::new(),
             is_sale_news: false,
             published_at: now,
@@ -326,10 +332,14 @@ impl ActorState {
         let news = self.offer_news_of(state, entry);
         let answer = evolve(state, entry, &mut self.changed);
         self.shard.set_last_entry_time(entry.at);
-        let is_news = |event: &Event| changes_sale(event) || matches!(event, Event::PerformanceCancelled);
+        let is_news = |event: &Event| {
+            changes_sale(event)
+                || matches!(event, Event::PerformanceCancelled | Event::AllotmentReleased { .. })
+        };
         if entry.events.iter().any(is_news) {
             self.shard.record_sale_change(state);
             self.is_sale_news = true;
+            self.release_at = state.next_release().map(|(release_at, _)| release_at);
         }
         self.timers.arm_for_entry(state, entry);
         let performance = &self.shard.performance;
@@ -381,7 +391,8 @@ impl ActorState {
 
     /// Sets the time at which the ticker sends the next `Tick`: the next deadline, or the next publication of the seat map.
     fn schedule_next_tick(&self) {
-        let expiry = self.timers.next_due().map_or(NEVER_MS, |due| due.0);
+        let expiry =
+            self.timers.next_due().into_iter().chain(self.release_at).min().map_or(NEVER_MS, |due| due.0);
         let overdue = if self.due_holds.is_empty() { NEVER_MS } else { 0 };
         let publication = match self.has_news() {
             true => self.shard.seat_map.next_publication(self.published_at).0,

@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
-use earlybird_engine::{Action, SeatIndex};
+use earlybird_engine::{Action, SeatChoice, SeatIndex};
 use earlybird_proto::Reason;
 
 use super::Shard;
@@ -52,6 +52,10 @@ impl SaleFigures {
     /// Counts the seats that a command asks for, if it wants to hold seats by their number.
     pub fn count_requests(&self, action: &Action) {
         if let Action::Hold { seats, .. } = action {
+            self.count_seats(seats);
+        } else if let Action::HoldWithAccess { request, .. } = action
+            && let SeatChoice::Named(seats) = &request.seats
+        {
             self.count_seats(seats);
         }
     }

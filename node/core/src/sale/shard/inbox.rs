@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use earlybird_engine::{Action, Command, RequestId, Urgency};
+use earlybird_engine::{Action, Command, RequestId, SeatChoice, Urgency};
 use hashbrown::HashMap;
 use hashbrown::hash_map::Entry;
 use parking_lot::Mutex;
@@ -50,8 +50,16 @@ impl QueuedCommand {
 
 /// The request of a hold of named seats: only these are looked for in the inbox.
 fn request_of_hold(command: &Command) -> Option<RequestId> {
-    let is_hold = matches!(command.action, Action::Hold { .. });
-    command.request.filter(|_| is_hold).map(|stamp| stamp.id)
+    command.request.filter(|_| holds_named_seats(&command.action)).map(|stamp| stamp.id)
+}
+
+#[inline]
+pub(super) fn holds_named_seats(action: &Action) -> bool {
+    match action {
+        Action::Hold { .. } => true,
+        Action::HoldWithAccess { request, .. } => matches!(request.seats, SeatChoice::Named(_)),
+        _ => false,
+    }
 }
 
 /// Why the inbox refused a command.

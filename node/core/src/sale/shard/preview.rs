@@ -7,6 +7,7 @@ use earlybird_engine::{
 use parking_lot::RwLockReadGuard;
 
 use super::Shard;
+use super::inbox::holds_named_seats;
 
 /// Most seats on their way back that each rejection is compared with.
 const RETURNING_MAX: usize = 256;
@@ -74,7 +75,9 @@ impl HoldPreview<'_> {
     /// into a success, so a caller with one of them in flight asks [`Self::allow_for_returns`] first.
     #[must_use]
     pub fn find_rejection(&self, command: &Command) -> Option<Rejection> {
-        let Action::Hold { .. } = command.action else { return None };
+        if !holds_named_seats(&command.action) {
+            return None;
+        }
         if command.request.is_some_and(|stamp| self.waiting.contains(&stamp.id)) {
             return None;
         }
@@ -83,6 +86,17 @@ impl HoldPreview<'_> {
             clock_lead => decide(&self.state, self.now, &Command { clock_lead, ..command.clone() }),
         };
         let rejection = rejection.err()?;
+        match rejection {
+            // An undecided hold may get the wheelchair place.
+            Rejection::CompanionAlone(_) => return None,
+            // The actor releases an allotment that is due before it decides.
+            Rejection::SeatBlocked(_)
+                if self.state.next_release().is_some_and(|(due, _)| due <= self.now) =>
+            {
+                return None;
+            }
+            _ => {}
+        }
         // A release also changes what its buyer may hold, so only other seats are certain to stay taken.
         if let Some(returning) = &self.returning
             && !matches!(&rejection, Rejection::SeatTaken(seats) if !seats.iter().any(|seat| returning.contains(seat)))

@@ -64,7 +64,7 @@ impl Shard {
     }
 
     /// The time by which sales open and close.
-    pub(super) fn true_time(&self) -> Timestamp {
+    pub(in crate::sale) fn true_time(&self) -> Timestamp {
         self.clock.node.now()
     }
 }

@@ -171,7 +171,13 @@ impl CatalogService {
             error => Problem::from(error).into(),
         });
         match created? {
-            CreateOutcome::Created => Ok(wire_performance(id.as_str(), venue.as_str(), &spec)),
+            CreateOutcome::Created => {
+                if spec.settings.allotments().iter().any(|allotment| allotment.release_at().is_some()) {
+                    // Only a loaded performance has timers. If another node owns it, the first call there starts them.
+                    let _ = self.node.directory.get_shard(&id).await;
+                }
+                Ok(wire_performance(id.as_str(), venue.as_str(), &spec))
+            }
             CreateOutcome::Replayed(row) => {
                 let spec = PerformanceSpec { created_at: from_store(row.created_at), ..spec };
                 Ok(wire_performance(id.as_str(), venue.as_str(), &spec))

@@ -120,7 +120,8 @@ fn performance_not_found(id: &PerformanceId) -> Problem {
 
 /// All that the checks of a performance read of a layout: the categories, and which of the named seats exist.
 fn stand_in_layout(venue: &v1::Venue, performance: &v1::Performance) -> Layout {
-    let last_named = performance.seat_prices.iter().flat_map(|price| &price.seats).max();
+    let allotted = performance.allotments.iter().flat_map(|allotment| &allotment.seats);
+    let last_named = performance.seat_prices.iter().flat_map(|price| &price.seats).chain(allotted).max();
     let seats = last_named.map_or(0, |last| last.saturating_add(1)).min(venue.capacity).min(SEATS_MAX as u32);
     let seat = |_| SeatPlace {
         category: CategoryIndex(0),

@@ -1,5 +1,6 @@
 //! The `Catalog` and `Shows` services: venues, performances and shows.
 
+mod allotments;
 mod create;
 mod dry_run;
 mod hints;
@@ -33,6 +34,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
+use allotments::hide_from_buyers;
 use listings::Listings;
 use performance::{show_changes, wire_cancellation, wire_performance};
 use seats::SeatQuery;
@@ -288,6 +290,7 @@ impl Catalog for CatalogService {
         if may_be_cancelled {
             self.show_cancellations(&mut performance, &id, &id, &caller).await?;
         }
+        hide_from_buyers(&mut performance, &caller);
         Ok(Response::new(performance.pop().ok_or_else(not_found)?))
     }
 
@@ -318,6 +321,7 @@ impl Catalog for CatalogService {
             self.show_stored_changes(&mut performances, &first.id, &last.id).await?;
             self.show_cancellations(&mut performances, &first.id, &last.id, &caller).await?;
         }
+        hide_from_buyers(&mut performances, &caller);
         Ok(Response::new(v1::ListPerformancesResponse { performances, next_page_token }))
     }
 }

@@ -4,10 +4,11 @@ use earlybird_core::catalog::{PerformanceChanges, PerformanceSpec};
 use earlybird_core::payments::order_reference_prefix;
 use earlybird_core::payments::refunds::performance_cancellation;
 use earlybird_core::runtime::time::from_store;
-use earlybird_engine::{Layout, Settings, Timestamp};
+use earlybird_engine::{Layout, Settings, TermsExtension, Timestamp};
 use earlybird_persistence::CancellationRow;
 use earlybird_proto::v1;
 
+use super::allotments::{check_allotments, wire_allotment};
 use super::limits::{check_limits, wire_limits};
 use super::phases::check_phases;
 use super::prices::{add_ticket_rules, check_booking_fee, check_prices, check_ticket_types};
@@ -19,6 +20,9 @@ use crate::api::wire::names;
 use crate::api::wire::time::{parse_time, wire_time};
 use crate::api::wire::validate;
 use crate::api::wire::violations::Violations;
+
+/// The highest value of `exchanges_max`. An order keeps each of its exchanges.
+const EXCHANGES_MAX: u32 = 100;
 
 /// Checks every field of a performance at a venue with this layout. The result may be used only if `wrong` stays empty.
 pub(super) fn check_spec(
@@ -45,6 +49,17 @@ pub(super) fn check_spec(
     if hold_ack.is_err() {
         wrong.add("performance.hold_ack", "must be DURABLE or MEMORY");
     }
+    if wire.exchanges_max > EXCHANGES_MAX {
+        wrong.add("performance.exchanges_max", format!("must be 0 to {EXCHANGES_MAX}"));
+    }
+    let companion_release = wire.companion_release_time.as_ref().map(parse_time);
+    let extension = TermsExtension {
+        allotments: check_allotments(&wire.allotments, layout, wrong),
+        companion_release_ms: companion_release
+            .and_then(|time| Some(wrong.check_value("performance.companion_release_time", time)?.0)),
+        exchanges_max: wire.exchanges_max,
+        ..TermsExtension::default()
+    };
     let mut spec = PerformanceSpec {
         display_name: wire.display_name.as_str().into(),
         start_time,
@@ -61,7 +76,7 @@ pub(super) fn check_spec(
             refunds,
             returns,
             deposit_ttl_ms,
-            extension: None,
+            extension: (extension != TermsExtension::default()).then(|| Box::new(extension)),
         },
         hold_ack_memory: hold_ack == Ok(v1::HoldAck::Memory),
         capacity: layout.capacity() as u32,
@@ -120,6 +135,9 @@ fn show_terms(
     shown.refund_policy = Some(wire_refund_policy(&settings.refunds));
     shown.return_policy = wire_return_policy(settings.returns);
     shown.deposit_ttl = wire_deposit_ttl(settings.deposit_ttl_ms);
+    shown.allotments = settings.allotments().iter().map(wire_allotment).collect();
+    shown.companion_release_time = settings.companion_release_time().map(wire_time);
+    shown.exchanges_max = settings.exchanges_max();
 }
 
 /// How a performance was cancelled, on the wire.

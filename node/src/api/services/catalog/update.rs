@@ -23,7 +23,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 11] = [
+pub(super) const FIELDS: [&str; 14] = [
     "display_name",
     "start_time",
     "prices",
@@ -35,6 +35,9 @@ pub(super) const FIELDS: [&str; 11] = [
     "refund_policy",
     "return_policy",
     "deposit_ttl",
+    "allotments",
+    "companion_release_time",
+    "exchanges_max",
 ];
 
 impl Api {
@@ -114,6 +117,9 @@ pub(super) fn change_terms(
             "limits" => changed.limits = wanted.limits,
             "refund_policy" => changed.refund_policy.clone_from(&wanted.refund_policy),
             "return_policy" => changed.return_policy = wanted.return_policy,
+            "allotments" => changed.allotments.clone_from(&wanted.allotments),
+            "companion_release_time" => changed.companion_release_time = wanted.companion_release_time,
+            "exchanges_max" => changed.exchanges_max = wanted.exchanges_max,
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }

@@ -19,7 +19,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use self::campaign::wire_campaign;
 use self::coupon::wire_coupon;
 use super::jobs;
-use crate::api::auth::Caller;
+use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::parse_time;
@@ -268,7 +268,9 @@ impl Coupons for Services {
     ) -> Result<Response<v1::PriceQuote>, Status> {
         let caller = Caller::of_request(&request);
         caller.may_see(names::performance_in(&request.get_ref().hold).unwrap_or_default())?;
-        caller.may_act_for(&request.get_ref().buyer_id)?;
+        if caller.require_role(Role::Cashier).is_err() {
+            caller.may_act_for(&request.get_ref().buyer_id)?;
+        }
         Ok(Response::new(self.0.quote_price(&caller, request.into_inner()).await?))
     }
 }

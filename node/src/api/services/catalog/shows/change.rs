@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use earlybird_core::catalog::{CategorySeats, ListedSale, ShowDate, ShowSpec};
-use earlybird_engine::{Millis, Sequence};
+use earlybird_engine::{Allotment, Millis, Sequence, Settings};
 use earlybird_persistence::{ChangeRequest, PerformanceId, ShowChange, ShowId, VenueId};
 use earlybird_proto::v1;
 use tonic::Status;
@@ -231,6 +231,7 @@ impl CatalogService {
         };
         let (capacity, seats) = (info.spec.capacity, CategorySeats::count(&info.layout));
         let taken = u32::try_from(store.count_seats_of_orders(id).await?).unwrap_or(capacity);
+        let free_seats = self.count_public_seats(id, &settings, capacity, taken).await;
         let is_cancelled = !store.cancellations(id, id).await?.is_empty();
         Ok(Some(ShowDate {
             performance: id.as_str().into(),
@@ -240,9 +241,29 @@ impl CatalogService {
             capacity,
             sale: ListedSale {
                 is_cancelled,
-                ..ListedSale::new(sequence, &seats, &settings, start_time, capacity.saturating_sub(taken))
+                ..ListedSale::new(sequence, &seats, &settings, start_time, free_seats)
             },
         }))
+    }
+
+    /// The free seats of the public sale. Orders do not tell how many allotted seats are free, so only the owner node counts them exactly.
+    /// Another node estimates, until the owner reports the next change.
+    async fn count_public_seats(
+        &self,
+        id: &PerformanceId,
+        settings: &Settings,
+        capacity: u32,
+        sold: u32,
+    ) -> u32 {
+        if !settings.allotments().is_empty()
+            && let Ok(shard) = self.node.directory.get_shard(id).await
+        {
+            return shard.read_state(|state| state.public_counts().free);
+        }
+        let now = self.node.clock.now();
+        let unreleased =
+            settings.allotments().iter().filter(|one| one.release_at().is_none_or(|due| now < due));
+        capacity.saturating_sub(sold.max(unreleased.map(Allotment::capacity).sum()))
     }
 
     /// The name of a venue for people, as it is now.

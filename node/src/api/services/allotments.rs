@@ -1,0 +1,66 @@
+//! The `Allotments` service.
+
+use earlybird_engine::{Allotment, SeatStatus, State};
+use earlybird_proto::v1::{self, allotments_server::Allotments};
+use tonic::{Request, Response, Status};
+
+use crate::api::Services;
+use crate::api::auth::{Caller, Role};
+use crate::api::wire::time::wire_time;
+use crate::api::wire::{names, validate};
+
+impl Allotments for Services {
+    async fn list_allotments(
+        &self,
+        request: Request<v1::ListAllotmentsRequest>,
+    ) -> Result<Response<v1::ListAllotmentsResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        let v1::ListAllotmentsRequest { parent, buyer_id, grade, access_code } = request.into_inner();
+        let id = names::performance("parent", &parent)?;
+        caller.may_see(id)?;
+        let buyer = (!buyer_id.is_empty()).then(|| validate::buyer(buyer_id)).transpose()?;
+        match &buyer {
+            Some(buyer) => caller.may_serve_in(id, &buyer.0)?,
+            None => caller.require_role(Role::Cashier)?,
+        }
+        let shard = self.0.find_shard(id).await?;
+        // Every seat map asks, so a performance without allotments for grades must not cost a look-up.
+        let has_grades = shard.terms().settings().allotments().iter().any(|one| !one.grades.is_empty());
+        let grade = match &buyer {
+            Some(buyer) if has_grades || !access_code.is_empty() => {
+                self.0.resolve_grade(&caller, &parent, buyer, grade, &access_code).await?
+            }
+            _ => None,
+        };
+        let allotments = shard.read_state(|state| {
+            let is_usable = |allotment: &Allotment| {
+                state.allotment_released_at(&allotment.id).is_none()
+                    && (allotment.admits(grade.as_ref()) || caller.has_allotment(&allotment.id))
+            };
+            let listed = state.settings().allotments().iter().filter(|one| buyer.is_none() || is_usable(one));
+            listed.map(|allotment| wire_status(state, allotment)).collect()
+        });
+        Ok(Response::new(v1::ListAllotmentsResponse { allotments }))
+    }
+
+    async fn release_allotment(
+        &self,
+        request: Request<v1::ReleaseAllotmentRequest>,
+    ) -> Result<Response<v1::ReleaseAllotmentResponse>, Status> {
+        self.0.run_mutation(request).await
+    }
+}
+
+fn wire_status(state: &State, allotment: &Allotment) -> v1::AllotmentStatus {
+    let released_at = state.allotment_released_at(&allotment.id);
+    let is_free = |seat: &_| released_at.is_none() && state.seat_status(*seat) == Some(SeatStatus::Free);
+    v1::AllotmentStatus {
+        id: allotment.id.clone(),
+        display_name: allotment.display_name.clone(),
+        capacity: allotment.capacity(),
+        free_seats: allotment.seats().filter(is_free).map(|seat| seat.0).collect(),
+        open_time: Some(wire_time(state.settings().opening_of(allotment))),
+        release_time: released_at.or(allotment.release_at()).map(wire_time),
+        released: released_at.is_some(),
+    }
+}

@@ -1,0 +1,91 @@
+//! Which tokens open an allotment and the box office.
+
+use earlybird_proto::Reason;
+use earlybird_proto::v1;
+use earlybird_proto::v1::catalog_client::CatalogClient;
+use earlybird_proto::v1::coupons_client::CouponsClient;
+use earlybird_proto::v1::seating_client::SeatingClient;
+
+use super::tokens::{server, token, token_with, with};
+use super::{CLUB, import, performance, reason, request_id};
+use crate::support::Server;
+
+const NAME: &str = "performances/night";
+
+/// A performance whose seats 0 and 1 are in the allotment `partner`, for the grade `fan`.
+async fn server_with_allotment() -> Server {
+    let (server, admin) = (server().await, token("ops", "admin"));
+    let mut catalog = CatalogClient::new(server.channel()).max_encoding_message_size(usize::MAX);
+    catalog.import_venue(with(&admin, import("club", CLUB))).await.expect("a good plan");
+    let mut request = performance("night");
+    let partner = v1::Allotment {
+        id: "partner".into(),
+        seats: vec![0, 1],
+        grades: vec!["fan".into()],
+        ..Default::default()
+    };
+    request.performance.get_or_insert_default().allotments = vec![partner];
+    catalog.create_performance(with(&admin, request)).await.expect("a good performance");
+    server
+}
+
+fn hold(box_office: bool) -> v1::HoldSeatsRequest {
+    v1::HoldSeatsRequest {
+        performance: NAME.into(),
+        buyer_id: "ann".into(),
+        grade: "fan".into(),
+        seats: vec![0],
+        allotment: "partner".into(),
+        box_office,
+        request_id: request_id(),
+        ..Default::default()
+    }
+}
+
+#[tokio::test]
+async fn the_claim_opens_its_own_allotment_and_a_grade_that_a_buyer_names_does_not() {
+    let server = server_with_allotment().await;
+    let mut seating = SeatingClient::new(server.channel());
+    for refused in [token("ann", "buyer"), token_with("ann", "buyer", "allotment", "house")] {
+        let status = seating.hold_seats(with(&refused, hold(false))).await.expect_err("it is not hers");
+        assert_eq!(reason(&status).1, Reason::AllotmentClosed);
+    }
+    let partner = token_with("ann", "buyer", "allotment", "partner");
+    seating.hold_seats(with(&partner, hold(false))).await.expect("her token names it");
+}
+
+#[tokio::test]
+async fn buyers_do_not_see_the_seats_and_grades_of_allotments() {
+    let server = server_with_allotment().await;
+    let mut catalog = CatalogClient::new(server.channel());
+    for (role, expected) in [("buyer", (0, 0)), ("admin", (2, 1))] {
+        let request = with(&token("ann", role), v1::GetPerformanceRequest { name: NAME.into() });
+        let shown = catalog.get_performance(request).await.expect("it exists").into_inner().allotments;
+        assert_eq!((shown[0].seats.len(), shown[0].grades.len()), expected, "{role}");
+    }
+}
+
+#[tokio::test]
+async fn a_cashier_holds_quotes_and_releases_at_the_box_office() {
+    let (server, till) = (server_with_allotment().await, token("till", "cashier"));
+    let mut seating = SeatingClient::new(server.channel());
+    for (token, box_office) in
+        [(token("ann", "buyer"), true), (token("web", "bff"), true), (till.clone(), false)]
+    {
+        let status = seating.hold_seats(with(&token, hold(box_office))).await.expect_err("another role");
+        assert_eq!(reason(&status).1, Reason::PermissionDenied);
+    }
+    seating
+        .get_seat_map(with(&till, v1::GetSeatMapRequest { performance: NAME.into() }))
+        .await
+        .expect("a map");
+    let held = seating.hold_seats(with(&till, hold(true))).await.expect("a free seat").into_inner();
+    let quote =
+        v1::QuotePriceRequest { hold: held.name.clone(), buyer_id: "ann".into(), ..Default::default() };
+    CouponsClient::new(server.channel()).quote_price(with(&till, quote)).await.expect("a quote");
+    let list = v1::ListHoldsRequest { parent: NAME.into(), buyer_id: "ann".into() };
+    assert_eq!(seating.list_holds(with(&till, list)).await.expect("a list").into_inner().holds.len(), 1);
+    let release =
+        v1::ReleaseHoldRequest { name: held.name, buyer_id: "ann".into(), request_id: request_id() };
+    seating.release_hold(with(&till, release)).await.expect("it is released");
+}
