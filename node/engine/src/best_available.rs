@@ -13,6 +13,9 @@
 //! **Places for wheelchairs** are left out, also when nothing else is free. They are given only if the wanted category and zone have
 //! no other seats: then they are what is asked for.
 //!
+//! **Standing places** are given only if the wanted category and zone have no seats besides wheelchair places and companion seats. A buyer
+//! gets the lowest free entry numbers, adjacent or not, of the first area that has enough. If none has, the areas are filled in their order.
+//!
 //! **Fewest groups**: while seats are missing, a group as long as the longest that is left; of those the one in the zone of
 //! the first group and nearest to its row, then the one with the fewest orphans and the best score.
 //!
@@ -24,7 +27,7 @@
 use smallvec::SmallVec;
 
 use crate::state::free_map::{Block, FreeMap, longest_run, runs};
-use crate::{CategoryIndex, Layout, RowIndex, SeatIndex, SeatPlace, Seats, State, ZoneIndex};
+use crate::{CategoryIndex, Layout, RowIndex, SeatIndex, SeatPlace, Seats, StandingArea, State, ZoneIndex};
 
 /// What a buyer asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,10 +44,19 @@ impl Wish {
     /// Whether a seat may be chosen for it while it is free.
     pub(crate) fn admits(&self, state: &State, map: &FreeMap, seat: SeatIndex) -> bool {
         let place = &state.layout.seats[seat.as_usize()];
+        let is_standing = seat.as_usize() >= state.layout.seated_capacity();
         let asks_for_wheelchairs = || map.gives_wheelchair_places(self.category, self.zone);
-        self.category.is_none_or(|category| category == place.category)
-            && self.zone.is_none_or(|zone| zone == state.layout.rows[place.row.0 as usize].zone)
+        self.covers(&state.layout, seat)
             && (!place.is_for_wheelchair || asks_for_wheelchairs())
+            && is_standing == map.gives_standing_places(self.category, self.zone)
+    }
+
+    /// Whether a seat that exists is of the wanted category and zone.
+    #[must_use]
+    pub fn covers(&self, layout: &Layout, seat: SeatIndex) -> bool {
+        let place = &layout.seats[seat.as_usize()];
+        self.category.is_none_or(|category| category == place.category)
+            && self.zone.is_none_or(|zone| zone == layout.rows[place.row.0 as usize].zone)
     }
 }
 
@@ -53,7 +65,7 @@ impl Wish {
 pub struct Choice {
     /// The seats, from left to right within each group.
     pub seats: Seats,
-    /// Whether they are side by side in one block of one row.
+    /// Whether they are side by side in one block of one row, or in one standing area.
     pub together: bool,
 }
 
@@ -71,6 +83,9 @@ pub(crate) fn choose_in(state: &State, map: &FreeMap, wish: &Wish, avoided: &[Se
     let free = map.free_count_for(wish.category, wish.zone).saturating_sub(avoided.len() as u32);
     if wish.count == 0 || free < wish.count {
         return None;
+    }
+    if map.gives_standing_places(wish.category, wish.zone) {
+        return search.lowest_entry_numbers();
     }
     if let Some(place) = search.best_place(wish.count, &[]) {
         let seats = Seats::from_slice(search.seats_of(&place));
@@ -105,6 +120,25 @@ struct SeatGroup {
 }
 
 impl Search<'_> {
+    fn lowest_entry_numbers(&self) -> Option<Choice> {
+        let count = self.wish.count as usize;
+        let is_wanted = |area: &&StandingArea| {
+            self.wish.covers(self.layout, area.first_seat)
+                && (self.gives_wheelchair_places
+                    || !self.layout.seats[area.first_seat.as_usize()].is_for_wheelchair)
+        };
+        let mut split = Seats::new();
+        for area in self.layout.standing_areas.iter().filter(is_wanted) {
+            let free = self.map.free_places(area).filter(|place| !self.avoided.contains(place));
+            let seats: Seats = free.take(count).collect();
+            if seats.len() == count {
+                return Some(Choice { seats, together: true });
+            }
+            split.extend(seats.into_iter().take(count - split.len()));
+        }
+        (split.len() == count).then_some(Choice { seats: split, together: false })
+    }
+
     /// The best seats in as few groups as can be: the longest first, since fewer seats could not do with fewer groups.
     fn split(&self) -> Option<Seats> {
         let mut groups: SmallVec<[SeatGroup; 8]> = SmallVec::new();

@@ -46,7 +46,7 @@ impl<'s> Candidates<'s> {
     /// `free` has the free seats of the public sale or of one allotment.
     pub(crate) fn new(state: &'s State, now: Timestamp, free: &'s FreeMap, wish: &'s Wish) -> Self {
         let (mut map, mut pairs) = (Cow::Borrowed(free), Vec::new());
-        if are_bound(state, now) {
+        if are_bound(state, now) && !free.gives_standing_places(wish.category, wish.zone) {
             let asks_for_places = free.gives_wheelchair_places(wish.category, wish.zone);
             for &(seat, place) in state.layout.companions.iter().filter(|(seat, _)| free.is_free(*seat)) {
                 map.to_mut().take(seat);

@@ -80,7 +80,8 @@ impl Application<'_> {
             }
             Event::Offered { hold, buyer, seat, deadline, draw } => {
                 let slot = self.state.buyers.slot_of(buyer).expect("a waiter has a record");
-                self.state.leave_waitlist(draw.map_or(*seat, |draw| draw.waited_for), slot);
+                let waited_for = draw.map_or(self.state.layout.waitlist_of(*seat), |draw| draw.waited_for);
+                self.state.leave_waitlist(waited_for, slot);
                 self.create_hold(*hold, slot, &[*seat], *deadline, true);
                 Answer::Done
             }

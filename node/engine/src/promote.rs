@@ -13,6 +13,8 @@
 //! A waiter is eligible while they have fewer seats than `seats_per_buyer_max`. Waiters who are not are passed over and
 //! keep their place. Between entries, therefore, nobody who waits for a free seat is eligible (I7).
 //!
+//! A standing area has one waitlist, under its first place. Each waiter is offered one place, the lowest entry number first.
+//!
 //! Seats of an allotment are not offered before their release, and neither are companion seats.
 //!
 //! `commands/sale_end.rs` removes the offers again once the last phase has closed.
@@ -61,7 +63,13 @@ fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot,
     }
     let waits = state.buyers.get(former).waits.iter().map(|wait| wait.seat);
     // The freed seats are not among these: until now they were claimed by the buyer themselves.
-    let mut free: Seats = waits.filter(|&seat| state.seats.is_free(seat)).collect();
+    let find_free = |seat| match state.layout.standing_area_of(seat) {
+        Some(area) => {
+            state.seats.free_map().free_places(area).next().filter(|_| !promotion.has_left(former, seat))
+        }
+        None => state.seats.is_free(seat).then_some(seat),
+    };
+    let mut free: Seats = waits.filter_map(find_free).collect();
     free.sort_unstable();
     // Nobody else who waits for them is eligible (I7), so their waitlists need no walk.
     for seat in free {
@@ -105,7 +113,10 @@ pub(crate) fn release_and_offer(
 pub(crate) fn limit_and_offer(state: &State, now: Timestamp, cause: Event, settings: &Settings) -> Events {
     let mut promotion = Promotion::new(state, now, Chance::default(), cause, settings);
     promotion.tags = state.tags_under(settings);
-    let waited_for = state.waitlists.iter().map(|(seat, _)| seat);
+    let waited_for = state.waitlists.iter().flat_map(|(seat, _)| {
+        let count = state.layout.standing_area_of(seat).map_or(1, |area| area.capacity);
+        (seat.0..seat.0 + count).map(SeatIndex)
+    });
     promotion.offer_in_order(waited_for.filter(|&seat| state.seats.is_free(seat)).collect());
     promotion.events
 }
@@ -179,11 +190,15 @@ impl<'s> Promotion<'s> {
     fn offer_in_order(&mut self, mut seats: Seats) {
         seats.retain(|seat| self.is_public(*seat));
         seats.sort_unstable();
-        for seat in seats {
-            let Some(waitlist) = self.state.waitlists.find(seat) else { continue };
-            // Reads at most `waiters_per_seat_max` records, and usually one.
-            let Some(slot) = waitlist.iter().find(|&slot| self.is_eligible(slot)) else { continue };
-            self.offer(seat, slot, None);
+        let State { layout, waitlists, .. } = self.state;
+        for seats in seats.chunk_by(|&seat, &next| layout.waitlist_of(seat) == layout.waitlist_of(next)) {
+            let Some(waitlist) = waitlists.find(layout.waitlist_of(seats[0])) else { continue };
+            // Reads at most `waiters_per_seat_max` records, and usually one. The places of a standing area share one walk.
+            let mut waiters = waitlist.iter();
+            for &seat in seats {
+                let Some(slot) = waiters.find(|&slot| self.is_eligible(slot)) else { break };
+                self.offer(seat, slot, None);
+            }
         }
     }
 
@@ -233,16 +248,20 @@ impl<'s> Promotion<'s> {
         }
         let layout = &self.state.layout;
         let category = layout.category_of(seat);
-        let left = self.offered.get(&slot);
-        let is_left = |other: &SeatIndex| left.is_some_and(|places| places.contains(other));
         let waits = self.state.buyers.get(slot).waits.iter().map(|wait| wait.seat);
-        let waits = waits.filter(|other| layout.category_of(*other) == category && !is_left(other));
-        waits.min_by_key(|other| (*other != seat, *other))
+        let waits =
+            waits.filter(|other| layout.category_of(*other) == category && !self.has_left(slot, *other));
+        waits.min_by_key(|other| (*other != layout.waitlist_of(seat), *other))
+    }
+
+    /// Whether an offer of this entry has taken the buyer out of a waitlist.
+    fn has_left(&self, slot: BuyerSlot, waitlist: SeatIndex) -> bool {
+        self.offered.get(&slot).is_some_and(|left| left.contains(&waitlist))
     }
 
     /// Whether a buyer may have this seat for their place. Nobody can queue for a seat that they may not hold yet, but for others.
     fn may_have(&self, slot: BuyerSlot, seat: SeatIndex, place: SeatIndex) -> bool {
-        place == seat || !self.gave_back(slot, seat)
+        place == self.state.layout.waitlist_of(seat) || !self.gave_back(slot, seat)
     }
 
     /// Whether the buyer gives the seat back now, or did so a moment ago, and so leaves it to others.
@@ -269,7 +288,8 @@ impl<'s> Promotion<'s> {
     fn offer(&mut self, seat: SeatIndex, slot: BuyerSlot, draw: Option<Draw>) {
         let (hold, buyer) = (self.next_hold(), self.state.buyers.get(slot).name.clone());
         self.events.push(Event::Offered { hold, buyer, seat, deadline: self.deadline, draw });
-        self.offered.entry(slot).or_default().insert(draw.map_or(seat, |draw| draw.waited_for));
+        let left = draw.map_or(self.state.layout.waitlist_of(seat), |draw| draw.waited_for);
+        self.offered.entry(slot).or_default().insert(left);
     }
 
     fn next_hold(&self) -> HoldId {

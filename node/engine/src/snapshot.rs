@@ -399,6 +399,7 @@ impl Restoration {
         ensure(waitlists.is_sorted_by(|a, b| a.0 < b.0), "waitlists are not in order")?;
         for (seat, waiters) in waitlists {
             ensure(self.state.layout.contains(*seat), "a waitlist is of a seat that does not exist")?;
+            ensure(self.state.layout.waitlist_of(*seat) == *seat, "a standing place has its own waitlist")?;
             ensure(!waiters.is_empty(), "a waitlist is empty")?;
             for &number in waiters {
                 let buyer = self.buyer(number)?;

@@ -12,6 +12,7 @@ pub(crate) mod seats;
 mod shareable;
 mod slab;
 pub(crate) mod slots;
+mod standing_bits;
 pub(crate) mod tags;
 pub(crate) mod track_records;
 pub(crate) mod waiting;

@@ -376,6 +376,7 @@ impl State {
     /// The buyer's place in the waitlist of a seat, counted from 1. One machine word is read for every 64 waiters.
     #[must_use]
     pub fn waitlist_position(&self, buyer: &BuyerId, seat: SeatIndex) -> Option<u32> {
+        let seat = self.layout.waitlist_of(seat);
         let wait = self.buyers.find(buyer)?.wait_of(seat)?;
         Some(self.waitlists.find(seat)?.position(wait.ticket))
     }
@@ -385,10 +386,10 @@ impl State {
         self.buyers.find(buyer).into_iter().flat_map(|buyer| buyer.waits.iter().map(|wait| wait.seat))
     }
 
-    /// How many wait for a seat.
+    /// How many wait for a seat, or for its standing area.
     #[must_use]
     pub fn waiter_count(&self, seat: SeatIndex) -> u32 {
-        self.waitlists.find(seat).map_or(0, |waitlist| waitlist.len())
+        self.waitlists.find(self.layout.waitlist_of(seat)).map_or(0, |waitlist| waitlist.len())
     }
 
     /// What seats cost together as ordinary tickets, for a hold or for the order that it became, without booking fees and in minor units.

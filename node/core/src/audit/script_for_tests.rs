@@ -69,6 +69,7 @@ pub fn settings() -> Arc<Settings> {
 pub struct Script {
     pub records: Vec<JournalRecord>,
     pub now: u64,
+    layout: Arc<Layout>,
     epoch: u64,
     holds: u64,
     store_away_since: Option<Timestamp>,
@@ -77,7 +78,28 @@ pub struct Script {
 impl Script {
     #[expect(clippy::new_without_default, reason = "only tests use it")]
     pub fn new() -> Self {
-        Self { records: Vec::new(), now: BEGINNING, epoch: 1, holds: 0, store_away_since: None }
+        Self {
+            records: Vec::new(),
+            now: BEGINNING,
+            layout: layout(10),
+            epoch: 1,
+            holds: 0,
+            store_away_since: None,
+        }
+    }
+
+    /// A journal in which the ten seats are the places of one standing area.
+    pub fn standing() -> Self {
+        let area = earlybird_engine::StandingArea {
+            zone: ZoneIndex(0),
+            category: CategoryIndex(0),
+            first_seat: SeatIndex(0),
+            capacity: 10,
+        };
+        Self {
+            layout: Arc::new(Layout { standing_areas: vec![area], ..Layout::clone(&layout(10)) }),
+            ..Self::new()
+        }
     }
 
     pub fn pass(&mut self, span_ms: u64) -> &mut Self {
@@ -163,7 +185,7 @@ impl Script {
     }
 
     pub(super) fn replay(&self) -> Replay {
-        let mut replay = Replay::new(&layout(10), &settings(), Millis(200), 1, u64::MAX);
+        let mut replay = Replay::new(&self.layout, &settings(), Millis(200), 1, u64::MAX);
         for record in &self.records {
             if replay.replay_record(record).is_break() {
                 break;

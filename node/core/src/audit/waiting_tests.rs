@@ -52,6 +52,30 @@ fn offers_end_with_the_last_phase_and_are_due_when_it_reopens() {
 }
 
 #[test]
+fn standing_area_has_one_waitlist_for_all_its_places() {
+    let sold_out = || {
+        let mut script = Script::standing();
+        script.hold("ann", &[5]).hold("ben", &[0]);
+        script
+            .entry([Event::Blocked { seats: [1, 2, 3, 4, 6, 7, 8, 9].map(SeatIndex).into_iter().collect() }]);
+        script.join("ben", 0).join("cat", 0).assert_clean();
+        script
+    };
+    let mut script = sold_out();
+    let offer = script.offered("ben", 5);
+    script.entry([released(1), offer]).assert_clean();
+    let mut script = sold_out();
+    let offer = script.offered("cat", 5);
+    script.entry([released(1), offer]).assert_violates(Rule::JoinOrder, 1, "cat overtakes ben");
+    sold_out().entry([released(1)]).assert_violates(
+        Rule::NobodyPassedOver,
+        1,
+        "seat 5 is free and not offered to ben",
+    );
+    sold_out().join("dan", 5).assert_violates(Rule::JoinOrder, 1, "dan joins for seat 5");
+}
+
+#[test]
 fn an_offer_is_to_a_waiter() {
     let mut script = Script::new();
     script.hold("ann", &[1]).assert_clean();

@@ -31,6 +31,21 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
         }
     }
     check_counts(state, claimed, findings);
+    let allotments = (0..state.settings().allotments().len()).map(Some);
+    for map in allotments.chain([None]).map(|allotment| state.seats.free_map_of(allotment)) {
+        for area in &state.layout.standing_areas {
+            findings.require(
+                map.free_places(area).eq(area.places().filter(|&place| map.is_free(place))),
+                "I11",
+                || {
+                    format!(
+                        "the search misses free places of the standing area from seat {}",
+                        area.first_seat
+                    )
+                },
+            );
+        }
+    }
 }
 
 /// A hold has all of its seats (I10), and is being paid if and only if its order says so.

@@ -9,6 +9,9 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
     for (seat, waitlist) in state.waitlists.iter() {
         let queue: Vec<_> = waitlist.iter().collect();
         waiters += waitlist.len();
+        findings.require(state.layout.waitlist_of(seat) == seat, "I6", || {
+            format!("standing place {seat} has its own waitlist")
+        });
         findings.require(queue.len() == waitlist.len() as usize && !queue.is_empty(), "I6", || {
             format!("seat {seat} has {} waiters, and counts {}", queue.len(), waitlist.len())
         });
@@ -62,6 +65,14 @@ fn check_waiter(
     slot: crate::state::slots::BuyerSlot,
     findings: &mut Findings,
 ) {
+    // A waiter of a standing area may have some of its places. The lowest free place stands for all.
+    let seat =
+        match state.layout.standing_area_of(seat).map(|area| state.seats.free_map().free_places(area).next())
+        {
+            Some(Some(place)) => place,
+            Some(None) => return,
+            None => seat,
+        };
     let claim = state.seats.claim(seat);
     let owner = match claim {
         Claim::Held(hold) | Claim::Paying(hold) => Some(state.holds.get(hold).buyer),

@@ -47,7 +47,8 @@ pub(super) fn decide(
     if (has_coupon || order.coupon.is_none()) && may_have_seats(state, now, id, order, could_hold) {
         // Nobody waits for what they have (I6). While the seats rested, the buyer may have joined their waitlists.
         let buyer = state.buyers.get(order.buyer);
-        let waited_for = order.seats.iter().filter(|&&seat| buyer.wait_of(seat).is_some());
+        let seated = order.seats.iter().filter(|&&seat| state.layout.standing_area_of(seat).is_none());
+        let waited_for = seated.filter(|&&seat| buyer.wait_of(seat).is_some());
         let left = waited_for.map(|&seat| Event::WaitlistLeft { seat, buyer: buyer.name.clone() });
         let rest_ended = rest_of(state, order).map(|rest| Event::RestEnded { hold: rest.id });
         let sold = Event::LateSold { order: id, receipt: receipt.clone() };

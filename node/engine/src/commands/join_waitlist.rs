@@ -1,11 +1,13 @@
-//! Queue for a seat.
+//! Queue for a seat, or for any place of a standing area.
 
 use smallvec::smallvec;
 
 use super::over_time::Past;
 use crate::event::Events;
 use crate::state::seats::Claim;
-use crate::{BuyerId, Event, LimitKind, Limits, Rejection, SalePhase, SeatIndex, State, Timestamp};
+use crate::{
+    BuyerId, Event, LimitKind, Limits, Rejection, SalePhase, SeatIndex, StandingArea, State, Timestamp,
+};
 
 pub(super) fn decide(
     state: &State,
@@ -16,6 +18,9 @@ pub(super) fn decide(
 ) -> Result<Events, Rejection> {
     if !phase.waitlist_open {
         return Err(Rejection::WaitlistNotOpen);
+    }
+    if let Some(area) = state.layout.standing_area_of(seat) {
+        return join_area(state, now, name, area);
     }
     if state.allotment_of(seat).is_some() {
         return Err(Rejection::SeatBlocked(smallvec![seat]));
@@ -46,6 +51,26 @@ pub(super) fn decide(
     let past = Past::of(state, now, buyer);
     past.require_within_limits()?;
     past.require_none_barred(&[seat])?;
+    Ok(smallvec![Event::WaitlistJoined { seat, buyer: name.clone() }])
+}
+
+/// A buyer who has places of the area, or has just given one back, may wait for another. Blocked and allotted places are not free.
+fn join_area(
+    state: &State,
+    now: Timestamp,
+    name: &BuyerId,
+    area: &StandingArea,
+) -> Result<Events, Rejection> {
+    let (limits, buyer, seat) = (&state.settings().limits, state.buyers.find(name), area.first_seat);
+    let is_eligible = buyer.map_or(0, |buyer| buyer.claims) < limits.seats_per_buyer_max;
+    if is_eligible && state.seats.free_map().free_places(area).next().is_some() {
+        return Err(Rejection::SeatFree);
+    }
+    if buyer.is_some_and(|buyer| buyer.wait_of(seat).is_some()) {
+        return Err(Rejection::AlreadyWaiting);
+    }
+    check_limits(limits, buyer.map_or(0, |buyer| buyer.waits.len()), state.waiter_count(seat))?;
+    Past::of(state, now, buyer).require_within_limits()?;
     Ok(smallvec![Event::WaitlistJoined { seat, buyer: name.clone() }])
 }
 

@@ -42,6 +42,7 @@ pub use hold_with_access::{AccessHold, BOX_OFFICE_SEATS_MAX, SeatChoice};
 
 use std::mem::take;
 
+use crate::best_available::Wish;
 use crate::event::Events;
 use crate::stamp::SentStamp;
 use crate::{
@@ -106,6 +107,21 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
     Ok(Decision::Commit(entry(extension)))
 }
 
+/// The wish of a command for best available, if too few seats are free for it. Then [`decide`] nearly always ends before the search.
+#[must_use]
+pub fn find_unmet_wish(state: &State, action: &Action) -> Option<Wish> {
+    let (wish, allotment) = match action {
+        &Action::HoldBestAvailable { count, category, zone, .. } => (Wish { count, category, zone }, ""),
+        Action::HoldWithAccess { request, .. } => match request.seats {
+            SeatChoice::Best(wish) => (wish, &*request.origin.allotment),
+            SeatChoice::Named(_) => return None,
+        },
+        _ => return None,
+    };
+    let position = state.settings().allotments().iter().position(|known| known.id == allotment);
+    (state.seats.free_map_of(position).free_count_for(wish.category, wish.zone) < wish.count).then_some(wish)
+}
+
 /// The fields that format 9 adds to an entry. None if all have their defaults.
 fn write_extension(
     state: &State,
@@ -158,7 +174,7 @@ fn decide_events(
             hold::decide(state, now, buyer, seats, None)
         }
         Action::HoldBestAvailable { buyer, grade, count, category, zone } => {
-            let wish = crate::best_available::Wish { count: *count, category: *category, zone: *zone };
+            let wish = Wish { count: *count, category: *category, zone: *zone };
             state.require_open_phase(true_time, grade.as_ref())?;
             hold_best_available::decide(state, now, buyer, &wish, None)
         }
@@ -218,7 +234,9 @@ fn decide_events(
             let phase = state.require_open_phase(true_time, grade.as_ref())?;
             join_waitlist::decide(state, now, buyer, phase, *seat)
         }
-        Action::LeaveWaitlist { buyer, seat } => leave_waitlist::decide(state, buyer, *seat),
+        Action::LeaveWaitlist { buyer, seat } => {
+            leave_waitlist::decide(state, buyer, state.layout.waitlist_of(*seat))
+        }
         Action::Block { seats } => block::decide(state, seats),
         Action::Unblock { seats } => unblock::decide(state, now, chance, seats),
         Action::CancelPerformance => cancel_performance::decide(state),
@@ -567,3 +585,5 @@ pub enum Decision {
 mod allotment_tests;
 #[cfg(test)]
 mod decide_tests;
+#[cfg(test)]
+mod standing_tests;

@@ -1,8 +1,10 @@
-//! Which seats are free, laid out for best available: one bit a seat, block by block, best block first.
+//! Which seats are free, laid out for best available: one bit a seat, block by block, best block first. Standing areas follow
+//! the blocks.
 
 use std::sync::Arc;
 
-use crate::{CategoryIndex, Layout, RowIndex, SeatIndex, ZoneIndex};
+use super::standing_bits::WordIndex;
+use crate::{CategoryIndex, Layout, RowIndex, SeatIndex, StandingArea, ZoneIndex};
 
 /// Free seats as bits. Blocks are ordered by how good their best seat could be, so that a search can stop early.
 #[derive(Clone, Debug)]
@@ -13,6 +15,8 @@ pub(crate) struct FreeMap {
     words: Box<[u64]>,
     blocks: Arc<[Block]>,
     groups: Box<[Group]>,
+    /// Which words of standing areas have a free place.
+    standing_words: WordIndex,
 }
 
 /// A seat's bit and group.
@@ -28,6 +32,10 @@ struct Group {
     zone: ZoneIndex,
     category: CategoryIndex,
     is_for_wheelchair: bool,
+    /// Whether it is a standing area.
+    is_standing: bool,
+    /// Whether all its seats are companion seats.
+    has_only_companions: bool,
     free: u32,
     /// False in the map of an allotment that has no seat of this group.
     has_members: bool,
@@ -36,6 +44,11 @@ struct Group {
 impl Group {
     fn key(&self) -> (ZoneIndex, CategoryIndex, bool) {
         (self.zone, self.category, self.is_for_wheelchair)
+    }
+
+    /// Whether it is meant for buyers without a wheelchair.
+    fn is_ordinary(&self) -> bool {
+        !self.is_for_wheelchair && !self.has_only_companions
     }
 }
 
@@ -73,19 +86,28 @@ impl FreeMap {
             block.first_word = word_count;
             word_count += block.words;
         }
-        let groups = empty_groups(layout);
+        let mut groups = empty_groups(layout);
         let mut spots = vec![Spot { bit: 0, group: 0 }; layout.seats.len()];
-        for block in &blocks {
-            for (offset, seat) in (0..).zip(block.seats(layout)) {
+        let mut add_spots = |zone: ZoneIndex, first_word: u32, seats: &[SeatIndex]| {
+            for (offset, &seat) in (0..).zip(seats) {
                 let place = &layout.seats[seat.as_usize()];
-                let key = (block.zone, place.category, place.is_for_wheelchair);
-                let group = groups.binary_search_by_key(&key, Group::key);
-                let group = group.expect("groups were made of these seats") as u32;
-                spots[seat.as_usize()] = Spot { bit: block.first_word * 64 + offset, group };
+                let group =
+                    groups.binary_search_by_key(&(zone, place.category, place.is_for_wheelchair), Group::key);
+                let group = group.expect("groups were made of these seats");
+                groups[group].is_standing = seat.as_usize() >= layout.seated_capacity();
+                groups[group].has_only_companions &= layout.companion_of(seat).is_some();
+                spots[seat.as_usize()] = Spot { bit: first_word * 64 + offset, group: group as u32 };
             }
+        };
+        blocks.iter().for_each(|block| add_spots(block.zone, block.first_word, block.seats(layout)));
+        let first_standing_word = word_count as usize;
+        for row in &layout.rows[layout.seated_rows().len()..] {
+            add_spots(row.zone, word_count, &row.blocks[0]);
+            word_count += row.blocks[0].len().div_ceil(64) as u32;
         }
+        let standing_words = WordIndex::new(first_standing_word..word_count as usize);
         let words = vec![0; word_count as usize].into_boxed_slice();
-        let mut map = Self { spots: spots.into(), words, groups, blocks: blocks.into() };
+        let mut map = Self { spots: spots.into(), words, groups, blocks: blocks.into(), standing_words };
         for seat in 0..layout.seats.len() as u32 {
             map.give_back(SeatIndex(seat));
         }
@@ -95,6 +117,7 @@ impl FreeMap {
     /// No seat is free.
     pub(crate) fn take_all(&mut self) {
         self.words.fill(0);
+        self.standing_words.clear();
         self.groups.iter_mut().for_each(|group| group.free = 0);
     }
 
@@ -113,14 +136,18 @@ impl FreeMap {
     /// The seat is free no more.
     pub(crate) fn take(&mut self, seat: SeatIndex) {
         let Spot { bit, group } = self.spots[seat.as_usize()];
-        self.words[bit as usize / 64] &= !(1 << (bit % 64));
+        let word = bit as usize / 64;
+        self.words[word] &= !(1 << (bit % 64));
+        self.standing_words.update(word, self.words[word]);
         self.groups[group as usize].free -= 1;
     }
 
     /// The seat is free.
     pub(crate) fn give_back(&mut self, seat: SeatIndex) {
         let Spot { bit, group } = self.spots[seat.as_usize()];
-        self.words[bit as usize / 64] |= 1 << (bit % 64);
+        let word = bit as usize / 64;
+        self.words[word] |= 1 << (bit % 64);
+        self.standing_words.update(word, self.words[word]);
         self.groups[group as usize].free += 1;
     }
 
@@ -132,18 +159,45 @@ impl FreeMap {
     /// The free seats from which best available chooses for a category and zone, or for all.
     pub(crate) fn free_count_for(&self, category: Option<CategoryIndex>, zone: Option<ZoneIndex>) -> u32 {
         let gives_wheelchair_places = self.gives_wheelchair_places(category, zone);
-        let groups = self.groups_of(category, zone);
+        let is_standing = self.gives_standing_places(category, zone);
+        let groups = self.groups_of(category, zone).filter(|group| group.is_standing == is_standing);
         let given = groups.filter(|group| gives_wheelchair_places || !group.is_for_wheelchair);
         given.map(|group| group.free).sum()
     }
 
-    /// Whether best available gives places for wheelchairs for a category and zone: only if these have no other seats, taken or free.
+    /// Whether best available gives places for wheelchairs for a category and zone: only if these have no other seats, taken or free,
+    /// besides companion seats.
     pub(crate) fn gives_wheelchair_places(
         &self,
         category: Option<CategoryIndex>,
         zone: Option<ZoneIndex>,
     ) -> bool {
-        self.groups_of(category, zone).all(|group| group.is_for_wheelchair)
+        self.groups_of(category, zone).all(|group| !group.is_ordinary())
+    }
+
+    /// Whether best available gives standing places instead of seats: only if the category and zone have no seats that it would give
+    /// otherwise, taken or free.
+    pub(crate) fn gives_standing_places(
+        &self,
+        category: Option<CategoryIndex>,
+        zone: Option<ZoneIndex>,
+    ) -> bool {
+        let (mut has_seats, mut has_ordinary_area) = (false, false);
+        for group in self.groups_of(category, zone) {
+            if group.is_ordinary() && !group.is_standing {
+                return false;
+            }
+            has_seats |= !group.is_standing;
+            has_ordinary_area |= group.is_ordinary();
+        }
+        has_ordinary_area || !has_seats
+    }
+
+    /// The free places of a standing area, the lowest entry number first.
+    pub(crate) fn free_places(&self, area: &StandingArea) -> impl Iterator<Item = SeatIndex> + use<'_> {
+        let (first_seat, start) = (area.first_seat, self.spots[area.first_seat.as_usize()].bit as usize / 64);
+        let words = start..start + area.capacity.div_ceil(64) as usize;
+        self.standing_words.set_bits(&self.words, words).map(move |offset| SeatIndex(first_seat.0 + offset))
     }
 
     fn groups_of(
@@ -234,7 +288,7 @@ fn next_bit(words: &[u64], from: u32, set: bool) -> Option<u32> {
 
 fn blocks_of(layout: &Layout) -> Vec<Block> {
     let mut blocks = Vec::new();
-    for (row_index, row) in (0..).map(RowIndex).zip(&layout.rows) {
+    for (row_index, row) in (0..).map(RowIndex).zip(layout.seated_rows()) {
         for (block_of_row, seats) in (0..).zip(&row.blocks) {
             let places = || seats.iter().map(|seat| &layout.seats[seat.as_usize()]);
             let Some(centre_min) = places().map(|place| place.centre_distance).min() else { continue };
@@ -265,6 +319,8 @@ fn empty_groups(layout: &Layout) -> Box<[Group]> {
         zone,
         category,
         is_for_wheelchair,
+        is_standing: false,
+        has_only_companions: true,
         free: 0,
         has_members: true,
     };

@@ -1,8 +1,11 @@
 //! The invariants, judged from the journal alone: neither the engine's state nor the model is asked.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use earlybird_engine::*;
+
+use crate::model_standing::seats_of_waitlist;
 
 struct Hold {
     buyer: BuyerId,
@@ -52,6 +55,7 @@ pub(crate) struct Audit {
     /// Holds whose payment is awaited.
     paying: BTreeSet<HoldId>,
     /// Acknowledged joins, in order.
+    layout: Arc<Layout>,
     queue: Vec<(SeatIndex, BuyerId)>,
     answered: BTreeMap<RequestId, u64>,
     passed_over: u64,
@@ -62,6 +66,10 @@ pub(crate) struct Audit {
 }
 
 impl Audit {
+    pub(crate) fn new(layout: Arc<Layout>) -> Self {
+        Self { layout, ..Self::default() }
+    }
+
     pub(crate) fn note(&mut self, entry: &Entry, settings: &Settings) {
         self.sequence += 1;
         assert_eq!(entry.sequence.0, self.sequence, "I12: no gaps");
@@ -78,7 +86,10 @@ impl Audit {
             assert!(!entry.events.iter().any(is_offer), "I7: no offer after the last phase");
             return;
         }
-        for (seat, buyer) in &self.queue {
+        let waits = self.queue.iter().flat_map(|(seat, buyer)| {
+            seats_of_waitlist(&self.layout, *seat).into_iter().map(move |seat| (seat, buyer))
+        });
+        for (ref seat, buyer) in waits {
             let eligible = !self.claims.contains_key(seat) && self.is_eligible(buyer, settings);
             assert!(
                 !eligible,
@@ -105,10 +116,10 @@ impl Audit {
                 self.hold(*hold, buyer, seats, *deadline, hold_time);
             }
             Event::Offered { hold, buyer, seat, deadline, draw } => {
-                let left = draw.map_or(*seat, |draw| draw.waited_for);
+                let left = draw.map_or(self.layout.waitlist_of(*seat), |draw| draw.waited_for);
                 let place = self.queue.iter().position(|(other, waiter)| *other == left && waiter == buyer);
                 let place = place.expect("I6: an offer goes to a waiter");
-                let before = self.queue[..place].iter().filter(|(other, _)| other == seat && draw.is_none());
+                let before = self.queue[..place].iter().filter(|(other, _)| *other == left && draw.is_none());
                 for (_, overtaken) in before {
                     assert!(!self.is_eligible(overtaken, settings), "I6, I7: {overtaken:?} is overtaken");
                     self.passed_over += 1;

@@ -137,7 +137,8 @@ struct World {
 
 impl World {
     fn new(mut random: StdRng, world: u64) -> Self {
-        let layout = Arc::new(generate::layout(&mut random));
+        let seated = generate::layout(&mut random);
+        let layout = Arc::new(crate::model_standing::add_areas(&mut random, seated));
         // Until the first restart, which is where the newest form begins.
         let form = [Form::V2, Form::V5, Form::V3, Form::V4][world as usize % 4];
         let settings = Arc::new(generate::settings_in_form(&mut random, &layout, form));
@@ -146,9 +147,10 @@ impl World {
         let copy = state.fork();
         let snapshot = encode_snapshot(&state.snapshot());
         let buyers = generate::buyers(&mut random);
+        let audit = Audit::new(layout.clone());
         let model = Model::new(layout, settings.clone());
         let now = Timestamp(generate::OPENS);
-        let (sent, journal, audit) = Default::default();
+        let (sent, journal) = Default::default();
         Self { random, settings, state, model, audit, buyers, now, sent, journal, snapshot, copy }
     }
 

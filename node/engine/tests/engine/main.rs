@@ -15,4 +15,5 @@ mod model_over_time;
 mod model_pricing;
 mod model_refunds;
 mod model_returns;
+mod model_standing;
 mod observe;

@@ -6,6 +6,7 @@ use earlybird_engine::*;
 
 use crate::model_over_time::TrackRecord;
 use crate::model_returns::Luck;
+use crate::model_standing::seats_of_waitlist;
 
 /// How many outdated requests an entry forgets at most.
 const FORGOTTEN_PER_ENTRY_MAX: usize = 8;
@@ -441,7 +442,10 @@ impl Model {
     /// Frees seats that their former owner gives back, or that nobody had. They rest or are offered, and then what the owner waits for.
     pub(crate) fn free(&mut self, now: Timestamp, seats: &[SeatIndex], former: Option<&BuyerId>) {
         let waited_for = self.queue.iter().filter(|(_, buyer)| Some(buyer) == former).map(|(seat, _)| *seat);
-        let mut again: Vec<_> = waited_for.filter(|seat| self.seats[seat.as_usize()] == Seat::Free).collect();
+        let mut again: Vec<_> = waited_for
+            .flat_map(|seat| seats_of_waitlist(&self.layout, seat))
+            .filter(|seat| self.seats[seat.as_usize()] == Seat::Free)
+            .collect();
         self.set(seats, Seat::Free);
         let mut candidates = seats.to_vec();
         candidates.sort();
@@ -464,10 +468,11 @@ impl Model {
         }
         let max = self.settings.limits.seats_per_buyer_max as usize;
         for seat in candidates {
-            let first =
-                self.queue.iter().position(|(other, buyer)| *other == seat && self.claims(buyer) < max);
+            let first = self.queue.iter().position(|(other, buyer)| {
+                *other == self.layout.waitlist_of(seat) && self.claims(buyer) < max
+            });
             if let Some(place) = first {
-                let (seat, buyer) = self.queue.remove(place);
+                let (_, buyer) = self.queue.remove(place);
                 self.add_offer(now, &buyer, seat);
             }
         }

@@ -6,6 +6,7 @@ use earlybird_engine::*;
 
 use crate::model::{Hold, Model, Seat};
 use crate::model_best;
+use crate::model_standing::seats_of_waitlist;
 
 /// The answer to an extension, when the time of holds has stood still for `waited`.
 fn extended(hold: &Hold, form: Form, waited: Millis) -> Answer {
@@ -114,7 +115,8 @@ impl Model {
                 self.revision += 1;
                 self.begins_at = terms.start_time;
                 self.settings = Arc::new(terms.settings.clone());
-                let mut waited_for: Vec<_> = self.queue.iter().map(|(seat, _)| *seat).collect();
+                let mut waited_for: Vec<_> =
+                    self.queue.iter().flat_map(|(seat, _)| seats_of_waitlist(&self.layout, *seat)).collect();
                 waited_for.retain(|seat| self.seats[seat.as_usize()] == Seat::Free);
                 waited_for.sort();
                 waited_for.dedup();
@@ -132,6 +134,7 @@ impl Model {
             Action::ResumeSale => self.resume(now),
             Action::JoinWaitlist { buyer, grade, seat } => self.join(now, buyer, grade.as_ref(), *seat),
             Action::LeaveWaitlist { buyer, seat } => {
+                let seat = &self.layout.waitlist_of(*seat);
                 let place = self.queue.iter().position(|(other, waiter)| other == seat && waiter == buyer);
                 self.queue.remove(place.ok_or(Rejection::NotWaiting)?);
                 Ok(Answer::WaitlistLeft { seat: *seat })
@@ -284,14 +287,18 @@ impl Model {
         if !self.phase(now, grade)?.waitlist_open {
             return Err(Rejection::WaitlistNotOpen);
         }
+        let (seat, is_standing) = (self.layout.waitlist_of(seat), self.layout.entry_number(seat).is_some());
         let claim = self.seats[seat.as_usize()];
-        if claim == Seat::Free && self.claims(buyer) < limits.seats_per_buyer_max as usize {
+        let is_free = |seat: &SeatIndex| self.seats[seat.as_usize()] == Seat::Free;
+        if seats_of_waitlist(&self.layout, seat).iter().any(is_free)
+            && self.claims(buyer) < limits.seats_per_buyer_max as usize
+        {
             return Err(Rejection::SeatFree);
         }
-        if claim == Seat::Blocked {
+        if claim == Seat::Blocked && !is_standing {
             return Err(Rejection::SeatBlocked(SeatList::from_slice(&[seat])));
         }
-        if self.owner(claim) == Some(buyer) {
+        if self.owner(claim) == Some(buyer) && !is_standing {
             return Err(Rejection::AlreadyHolder);
         }
         if self.queue.contains(&(seat, buyer.clone())) {
@@ -308,7 +315,7 @@ impl Model {
             return Err(Rejection::LimitReached { limit: LimitKind::WaitersPerSeat, max });
         }
         self.require_moderation(now, buyer)?;
-        self.require_none_barred(now, buyer, |other| other == seat, |_| true)?;
+        self.require_none_barred(now, buyer, |other| other == seat && !is_standing, |_| true)?;
         self.queue.push((seat, buyer.clone()));
         Ok(Answer::WaitlistJoined { seat, position: waiters + 1 })
     }

@@ -26,7 +26,10 @@ pub(crate) fn is_wished(
     };
     let place = &layout.seats[seat.as_usize()];
     let has_others = || layout.seats.iter().any(|other| fits(other) && !other.is_for_wheelchair);
-    fits(place) && !(place.is_for_wheelchair && has_others())
+    let is_given = |place: &SeatPlace| fits(place) && !(place.is_for_wheelchair && has_others());
+    let (seats, places) = layout.seats.split_at(layout.seated_capacity());
+    let gives_places = places.iter().any(is_given) && !seats.iter().any(is_given);
+    is_given(place) && layout.entry_number(seat).is_some() == gives_places
 }
 
 /// `count` of the seats that fit, and whether they are side by side. There must be enough.
@@ -36,6 +39,9 @@ pub(crate) fn choose(
     is_free: impl Fn(SeatIndex) -> bool,
     fits: impl Fn(SeatIndex) -> bool,
 ) -> (Seats, bool) {
+    if let Some(choice) = crate::model_standing::choose(layout, count, &fits) {
+        return choice;
+    }
     let all = |count: usize, chosen: &[SeatIndex]| {
         places(layout, count, &is_free, |seat| fits(seat) && !chosen.contains(&seat))
     };

@@ -240,7 +240,9 @@ impl Model {
             return self.refund(now, id, Seats::new(), (amount_minor, 0), RefundReason::LateCapture, "");
         }
         self.holds.retain(|other| other.id != hold && Some(other.id) != rest);
-        self.queue.retain(|(seat, waiter)| *waiter != buyer || !seats.contains(seat));
+        self.queue.retain(|(seat, waiter)| {
+            *waiter != buyer || !seats.contains(seat) || self.layout.entry_number(*seat).is_some()
+        });
         self.sell(now, id);
         Ok(Answer::Done)
     }

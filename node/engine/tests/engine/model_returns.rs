@@ -46,15 +46,16 @@ impl Model {
         let category = |seat: SeatIndex| layout.seats[seat.as_usize()].category;
         let before = self.queue.clone();
         for seat in seats {
+            let own = layout.waitlist_of(seat);
             let is_near = |other: &SeatIndex| category(*other) == category(seat);
             let may_have = |other: SeatIndex, buyer: &BuyerId| {
                 let gave_back = || self.barred(now, buyer).iter().any(|(barred, _)| *barred == seat);
                 self.claims(buyer) < self.settings.limits.seats_per_buyer_max as usize
-                    && (other == seat || (former != Some(buyer) && !gave_back()))
+                    && (other == own || (former != Some(buyer) && !gave_back()))
             };
             let mut places: Vec<_> = self.queue.iter().filter(|(other, _)| is_near(other)).collect();
             // Who waits for the seat itself gives up that place.
-            places.sort_by_key(|(other, _)| (*other != seat, *other));
+            places.sort_by_key(|(other, _)| (*other != own, *other));
             let drawn = self.luck.drawn.first().filter(|(drawn_for, ..)| *drawn_for == seat).cloned();
             let Some((_, winner, draw)) = drawn else {
                 let passed_over = places.iter().find(|(other, buyer)| may_have(*other, buyer));

@@ -29,7 +29,8 @@ pub(crate) fn assert_same(state: &State, model: &Model, buyers: &[BuyerId]) {
             (Some(status), claim),
             "seat {index}"
         );
-        let waiters = model.queue.iter().filter(|(other, _)| *other == index).enumerate();
+        let waiters =
+            model.queue.iter().filter(|(other, _)| *other == model.layout.waitlist_of(index)).enumerate();
         let mut waiter_count = 0;
         for (place, (_, buyer)) in waiters {
             assert_eq!(state.waitlist_position(buyer, index), Some(place as u32 + 1), "{buyer:?} at {index}");

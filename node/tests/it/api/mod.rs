@@ -43,6 +43,7 @@ mod shows;
 mod spreadsheets;
 mod stalled_feed;
 mod stalled_sessions;
+mod standing;
 mod switchover;
 mod taken_holds;
 mod telling;

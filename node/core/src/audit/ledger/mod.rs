@@ -99,7 +99,7 @@ pub(super) struct Ledger {
 impl Ledger {
     pub(super) fn new(layout: Arc<Layout>, settings: Arc<Settings>, expiry_bound: Millis) -> Self {
         Self {
-            seats: SeatBook::new(layout.capacity()),
+            seats: SeatBook::new(&layout),
             allotments: AllotmentBook::new(&settings),
             layout,
             settings,

@@ -101,7 +101,8 @@ impl Ledger {
         self.require_eligible(seat, buyer, findings);
         let record = self.buyers.get(buyer);
         let joining = record.joining_of(draw.waited_for);
-        let is_first = draw.waited_for == seat || record.joining_of(seat).is_none();
+        let waitlist = self.layout.waitlist_of(seat);
+        let is_first = draw.waited_for == waitlist || record.joining_of(waitlist).is_none();
         let is_theirs = joining.is_some() && self.category_index_of(draw.waited_for) == Some(category);
         findings.require(Rule::JoinOrder, is_theirs && is_first, || {
             format!("{} is drawn for seat {seat} by a place for seat {}", record.name.0, draw.waited_for)

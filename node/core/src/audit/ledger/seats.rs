@@ -1,8 +1,9 @@
 //! The owner of each seat.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
-use earlybird_engine::{Counts, HoldId, OrderId, SeatIndex};
+use earlybird_engine::{Counts, HoldId, Layout, OrderId, SeatIndex, StandingArea};
 
 use crate::audit::findings::Findings;
 use crate::audit::rule::Rule;
@@ -34,12 +35,21 @@ pub(super) struct SeatBook {
     owners: Vec<SeatOwner>,
     /// The number of seats by kind of owner. `QueueBook` counts the waiters.
     counts: Counts,
+    /// The seats from this index on are standing places.
+    seated_capacity: usize,
+    free_standing: BTreeSet<SeatIndex>,
 }
 
 impl SeatBook {
-    pub(super) fn new(capacity: usize) -> Self {
+    pub(super) fn new(layout: &Layout) -> Self {
+        let (capacity, seated_capacity) = (layout.capacity(), layout.seated_capacity());
+        let free_standing = layout.standing_areas.iter().flat_map(StandingArea::places).collect();
         let counts = Counts { free: capacity as u32, ..Counts::default() };
-        Self { owners: vec![SeatOwner::Nobody; capacity], counts }
+        Self { owners: vec![SeatOwner::Nobody; capacity], counts, seated_capacity, free_standing }
+    }
+
+    pub(super) fn free_places(&self, area: &StandingArea) -> impl Iterator<Item = SeatIndex> {
+        self.free_standing.range(area.first_seat..).copied().take_while(|&place| area.contains(place))
     }
 
     pub(super) fn owner(&self, seat: SeatIndex) -> Option<SeatOwner> {
@@ -94,6 +104,11 @@ impl SeatBook {
             *self.count_mut(owner) -= 1;
             *self.count_mut(to) += 1;
             self.owners[seat.as_usize()] = to;
+            if to == SeatOwner::Nobody && seat.as_usize() >= self.seated_capacity {
+                self.free_standing.insert(seat);
+            } else {
+                self.free_standing.remove(&seat);
+            }
         }
         expected
     }

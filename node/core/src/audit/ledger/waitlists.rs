@@ -1,6 +1,7 @@
-//! The waitlist of each seat, and whether offers follow its order (I6, I7).
+//! The waitlist of each seat and standing area, and whether offers follow its order (I6, I7).
 
 use std::collections::BTreeMap;
+use std::mem::take;
 
 use earlybird_engine::{BuyerId, Form, HoldId, SeatIndex};
 use hashbrown::HashMap;
@@ -61,8 +62,8 @@ impl Ledger {
         let buyer = self.buyers.number_of(buyer);
         let name = &self.buyers.get(buyer).name.0;
         let fresh = self.buyers.get(buyer).joining_of(seat).is_none();
-        let owns = self.buyer_of_seat(seat) == Some(buyer);
-        let exists = self.seats.owner(seat).is_some();
+        let owns = self.buyer_of_seat(seat) == Some(buyer) && self.layout.standing_area_of(seat).is_none();
+        let exists = self.seats.owner(seat).is_some() && self.layout.waitlist_of(seat) == seat;
         let joins = findings.require(Rule::JoinOrder, fresh && !owns && exists, || {
             format!(
                 "{name} joins for seat {seat}: waits already: {}, has it: {owns}, exists: {exists}",
@@ -111,13 +112,13 @@ impl Ledger {
     /// Offers a seat to a buyer, who thereby leaves the waitlist. Checks that no eligible waiter joined earlier.
     pub(super) fn offer_seat(&mut self, seat: SeatIndex, buyer: BuyerNumber, findings: &mut Findings) {
         let record = self.buyers.get(buyer);
-        let name = &record.name.0;
-        let joining = record.joining_of(seat);
+        let (name, waitlist) = (&record.name.0, self.layout.waitlist_of(seat));
+        let joining = record.joining_of(waitlist);
         findings.require(Rule::JoinOrder, joining.is_some(), || {
             format!("seat {seat} is offered to {name}, who does not wait for it")
         });
         self.require_eligible(seat, buyer, findings);
-        let before = self.queues.waiters_before(seat, joining.unwrap_or(u64::MAX));
+        let before = self.queues.waiters_before(waitlist, joining.unwrap_or(u64::MAX));
         let mut overtaken = 0;
         for waiter in before.filter(|&waiter| self.is_eligible(waiter)) {
             overtaken += 1;
@@ -129,7 +130,7 @@ impl Ledger {
         findings.require(Rule::NobodyPassedOver, overtaken == 0, || {
             format!("seat {seat} is offered to {name}, past {overtaken} who may have it")
         });
-        self.remove_waiter(seat, buyer, joining);
+        self.remove_waiter(waitlist, buyer, joining);
     }
 
     /// Checks that a buyer who is offered a seat may have it.
@@ -154,18 +155,26 @@ impl Ledger {
 
     /// Checks, after an entry, that no eligible buyer waits for a free seat, unless the sale is over.
     pub(super) fn require_nobody_eligible_waits(&mut self, findings: &mut Findings) {
+        self.represent_standing_areas();
+        let waitlist_of = |seat: SeatIndex| self.layout.waitlist_of(seat);
         let is_wanted = |seat: SeatIndex| {
             !self.is_sale_over()
                 && self.seats.owner(seat) == Some(SeatOwner::Nobody)
-                && self.queues.len(seat) > 0
+                && self.queues.len(waitlist_of(seat)) > 0
                 && self.may_be_offered(seat)
         };
         let of_seats = self.seats_to_offer.iter().filter(|seat| is_wanted(**seat)).map(|&seat| {
-            (seat, self.queues.waiters_before(seat, u64::MAX).find(|&waiter| self.is_eligible(waiter)))
+            (
+                seat,
+                self.queues
+                    .waiters_before(waitlist_of(seat), u64::MAX)
+                    .find(|&waiter| self.is_eligible(waiter)),
+            )
         });
         let of_places =
             self.places_to_offer.iter().filter(|(seat, _)| is_wanted(*seat)).map(|&(seat, buyer)| {
-                let is_passed = self.is_eligible(buyer) && self.buyers.get(buyer).joining_of(seat).is_some();
+                let is_passed =
+                    self.is_eligible(buyer) && self.buyers.get(buyer).joining_of(waitlist_of(seat)).is_some();
                 (seat, is_passed.then_some(buyer))
             });
         for (seat, passed) in of_seats.chain(of_places) {
@@ -176,6 +185,23 @@ impl Ledger {
         }
         self.seats_to_offer.clear();
         self.places_to_offer.clear();
+    }
+
+    /// Lets the lowest free public place of a standing area stand for all its places among the seats that may have to be offered.
+    fn represent_standing_areas(&mut self) {
+        if self.layout.standing_areas.is_empty() {
+            return;
+        }
+        let (mut seats, mut places) = (take(&mut self.seats_to_offer), take(&mut self.places_to_offer));
+        let represent = |seat: &mut SeatIndex| {
+            let Some(area) = self.layout.standing_area_of(*seat) else { return true };
+            let mut free = self.seats.free_places(area).filter(|&place| self.may_be_offered(place));
+            self.queues.len(area.first_seat) > 0 && free.next().map(|place| *seat = place).is_some()
+        };
+        seats.dedup_by_key(|seat| self.layout.waitlist_of(*seat));
+        seats.retain_mut(represent);
+        places.retain_mut(|(seat, _)| represent(seat));
+        (self.seats_to_offer, self.places_to_offer) = (seats, places);
     }
 
     /// Each seat that has waiters, with the waiters in order.

@@ -2,7 +2,7 @@
 
 use earlybird_engine::{
     Action, Command, Millis, Rejection, RequestId, SeatIndex, SeatList, State, Timestamp, decide,
-    find_taken_seats,
+    find_taken_seats, find_unmet_wish,
 };
 use parking_lot::RwLockReadGuard;
 
@@ -69,13 +69,14 @@ impl HoldPreview<'_> {
         self.waiting.contains(&request) || self.state.has_answered(request)
     }
 
-    /// Why a hold of named seats is rejected now. None if the actor has to answer it, and for all other commands.
+    /// Why a hold of named seats, or of more best available seats than are free, is rejected now. None if the actor has to answer it,
+    /// and for all other commands.
     ///
     /// Commands that the same caller sent before may still be undecided. Only those that give seats back could turn a rejection
     /// into a success, so a caller with one of them in flight asks [`Self::allow_for_returns`] first.
     #[must_use]
     pub fn find_rejection(&self, command: &Command) -> Option<Rejection> {
-        if !holds_named_seats(&command.action) {
+        if !holds_named_seats(&command.action) && !self.is_sold_out(&command.action) {
             return None;
         }
         if command.request.is_some_and(|stamp| self.waiting.contains(&stamp.id)) {
@@ -99,10 +100,21 @@ impl HoldPreview<'_> {
         }
         // A release also changes what its buyer may hold, so only other seats are certain to stay taken.
         if let Some(returning) = &self.returning
+            && !matches!(rejection, Rejection::NotEnoughSeats { .. })
             && !matches!(&rejection, Rejection::SeatTaken(seats) if !seats.iter().any(|seat| returning.contains(seat)))
         {
             return None;
         }
         self.shard.may_be_told(&self.state, &rejection).then_some(rejection)
+    }
+
+    /// Whether best available has too few free seats for a command, and neither an undecided release nor an allotment that is due
+    /// adds one. The search is left to the actor.
+    #[inline(never)]
+    fn is_sold_out(&self, action: &Action) -> bool {
+        find_unmet_wish(&self.state, action).is_some_and(|wish| {
+            !self.returning.iter().flatten().any(|&seat| wish.covers(self.state.layout(), seat))
+                && self.state.next_release().is_none_or(|(due, _)| self.now < due)
+        })
     }
 }

@@ -245,6 +245,32 @@ async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
     node.drain().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn sold_out_standing_area_is_rejected_without_the_actor() {
+    let mut house = House::new();
+    house.plan = b"zone,row,seat,category,capacity\nDeck,A,1,R,\nFloor,,,R,1\n";
+    let (node, shard) = house.start(&Config::default()).await;
+    let best = |number, buyer: &str| {
+        let zone = Some(earlybird_engine::ZoneIndex(1));
+        command(
+            number,
+            Action::HoldBestAvailable { buyer: buyer.into(), grade: None, count: 1, category: None, zone },
+        )
+    };
+    assert_eq!(preview(&shard, &best(1, "ann")), None);
+    let place = held(shard.submit_and_wait(best(1, "ann"), None).await);
+    let seat = held(shard.submit_and_wait(hold(2, "ben", 0), None).await);
+    assert_eq!(preview(&shard, &best(3, "cat")), Some(Rejection::NotEnoughSeats { free: 0 }));
+    assert_eq!(preview(&shard, &best(1, "ann")), None, "I8: a retry gets its answer");
+    let is_rejected_behind = |buyer: &str, hold| {
+        let release = Action::ReleaseHold { buyer: buyer.into(), hold };
+        let preview = shard.preview_holds(std::iter::empty()).allow_for_returns([&release].into_iter());
+        preview.expect("no refund is undecided").find_rejection(&best(3, "cat")).is_some()
+    };
+    assert_eq!([is_rejected_behind("ann", place), is_rejected_behind("ben", seat)], [false, true]);
+    node.drain().await;
+}
+
 /// A state with so many orders more, each of a buyer of its own.
 fn sell(mut state: State, orders: u32, now: Timestamp) -> State {
     let mut act = |action: Action| match decide(&state, now, &action.into()) {
