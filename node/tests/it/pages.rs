@@ -45,6 +45,7 @@ const API_PAGES: [&str; 13] = [
     "docs/api/refunds.md",
     "docs/api/catalog.md",
     "docs/api/change-feed.md",
+    "docs/api/standing.md",
 ];
 
 #[tokio::test]

@@ -48,6 +48,7 @@ impl Model {
             Action::BeginOutsidePayment {
                 buyer, hold, tickets, amount_minor, coupon, settle_within, ..
             } => {
+                self.usable(now, buyer, *hold)?;
                 let held = self.holds.iter().find(|other| other.id == *hold);
                 let waited = now.since(self.hold_time(now));
                 let lapses_at = held.map_or(now, |hold| hold.deadline.plus(waited));
