@@ -180,7 +180,7 @@ impl<'s> Promotion<'s> {
         seats.retain(|seat| self.is_public(*seat));
         seats.sort_unstable();
         for seat in seats {
-            if let Some((slot, draw)) = self.draw_waiter(seat) {
+            if let Some((slot, draw)) = self.draw_waiter(seat).or_else(|| self.draw_former(seat)) {
                 self.offer(seat, slot, Some(draw));
             }
         }
@@ -238,6 +238,15 @@ impl<'s> Promotion<'s> {
         remaining.append(&mut barred);
         self.remaining.insert(category, remaining);
         drawn
+    }
+
+    /// The former owner of a standing place, if they wait for its area. A buyer who was at the seat limit until this entry has no lot in
+    /// the draw, but must not be left waiting for a free place (I7).
+    fn draw_former(&self, seat: SeatIndex) -> Option<(BuyerSlot, Draw)> {
+        let ((former, _), area) = (self.former?, self.state.layout.standing_area_of(seat)?);
+        let waited_for = self.place_given_up(former, seat).filter(|place| *place == area.first_seat)?;
+        let waiters = self.state.waitlists.lots(area.category).all.len() as u32;
+        Some((former, Draw { waited_for, waiters }))
     }
 
     /// The seat whose waitlist a buyer leaves if they are drawn for another of its category: see [`Draw::waited_for`]. None if they may have

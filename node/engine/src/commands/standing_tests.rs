@@ -137,6 +137,14 @@ fn places_are_drawn_after_their_resale_delay() {
 }
 
 #[test]
+fn waiter_at_the_limit_is_drawn_for_a_place_that_they_give_back() {
+    let mut stage = stage(&[4], |settings| settings.returns.is_drawn = true);
+    let ann = stage.hold("ann", &[4, 5, 6, 7]);
+    stage.wait("ann", 4);
+    assert_eq!(offers(&release(&mut stage, "ann", ann)), [("ann", 4)]);
+}
+
+#[test]
 fn late_sale_of_a_place_leaves_its_buyer_in_the_waitlist() {
     let mut stage = stage(&[1], |_| ());
     let order = stage.begin_payment("ann", &[4]);
