@@ -39,13 +39,16 @@ export function chooseTickets(visit, found, lacksSeats) {
 export function pickSeats(visit, found, oldSeats, session) {
   const { words, form } = visit;
   const { order, performance } = found;
-  const categories = [...new Set(findCharges(found, oldSeats).map(({ category }) => category))].join(", ");
+  const charges = findCharges(found, oldSeats);
+  const categories = [...new Set(charges.map(({ category }) => category))].join(", ");
+  // A seat of an allotment may be exchanged within that allotment.
+  const allotment = charges.find(charge => charge.allotment)?.allotment;
   return layout(visit, {
     title: words.pickSeats,
     isWide: true,
     script: html`${MAP_SCRIPTS}<script type="module" src="/exchange.js"></script>`,
     body: html`<main class="seats picking"><h1 class="spoken">${words.pickSeats}</h1>
-      ${seatMap(words, { ...session, performance }, html`mode="pick" pick-max="${oldSeats.length}"`, notice(words, form.get("failure")))}
+      ${seatMap(words, { ...session, performance }, html`mode="pick" pick-max="${oldSeats.length}" ${allotment && html`allotment="${allotment}"`}`, notice(words, form.get("failure")))}
       <form id="exchange" action="/exchange/${order.name}">
         ${hidden("old", oldSeats.join(" "))}${hidden("new", "")}
         <p>${words.pickCount(oldSeats.length, categories)} <a href="/${order.name}">${words.keepSeats}</a></p>

@@ -63,7 +63,7 @@ async function checkOut() {
 async function holdStanding() {
   await findMap();
   await press(/^Standing/);
-  await press(/^Find the best 2/);
+  await press("Reserve 2 standing places");
   await checkOut();
 }
 
@@ -263,7 +263,7 @@ test("a failed exchange says why, and keeps the seat", async () => {
   const address = order.replace("/performances/", "/exchange/performances/");
   await page.goto(`${address}?new=${await findSeat("Stalls/P/2")}`);
   await click("Confirm exchange");
-  await warns("A companion seat can only be booked with its wheelchair place.");
+  await warns("A companion seat can only be booked with its wheelchair space.");
   await page.goto(`${address}?new=99999999999`);
   await warns("Choose one new seat for each ticket.");
   await page.getByRole("link", { name: "Keep my seats" }).click();
