@@ -89,7 +89,7 @@ pub use journal::hashes::{Hash, StateHash};
 pub use journal::names::new_alias;
 pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};
 pub use open::{check_postgres_address, open, open_with};
-pub use orders::details::{ChargeDetails, OrderDetails, RefundDetails};
+pub use orders::details::{ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails};
 pub use orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
 pub use payments::{DepositAccountRow, PaymentStore, RefundAccount, WebhookRow};
 pub use postgres::PostgresStore;

@@ -2,6 +2,7 @@
 
 mod allotments;
 mod claims;
+mod exchanges;
 mod indexes;
 mod money;
 mod waiting;
@@ -28,6 +29,7 @@ pub fn check_invariants(state: &State) -> Result<(), Vec<Violation>> {
     waiting::check(state, &mut findings);
     indexes::check(state, &mut findings);
     money::check(state, &mut findings);
+    exchanges::check(state, &mut findings);
     if findings.0.is_empty() { Ok(()) } else { Err(findings.0) }
 }
 

@@ -243,6 +243,15 @@ pub enum Event {
     },
     /// The seats of an allotment are public from here on. From format 9 on.
     AllotmentReleased { id: Box<str> },
+    /// SOLD → FREE for the old seats, and FREE → SOLD for the new ones. Each new seat takes the position and the charge of its old
+    /// seat. From format 9 on.
+    SeatsExchanged {
+        order: OrderId,
+        old_seats: Box<[SeatIndex]>,
+        new_seats: Box<[SeatIndex]>,
+        /// False if the buyer asked for it.
+        is_box_office: bool,
+    },
 }
 
 /// How it came that a waiter was drawn.
@@ -263,7 +272,7 @@ pub struct CouponUse {
 }
 
 /// What a seat is sold for, in minor units. Refunds give back what was paid for it, whatever prices are by then.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatCharge {
     /// The ticket type that was chosen for it; empty for an ordinary ticket.
     pub ticket_type: Box<str>,
@@ -375,6 +384,7 @@ impl Event {
             Self::OrdersForgotten { .. } => "orders_forgotten",
             Self::DepositCancelled { .. } => "deposit_cancelled",
             Self::AllotmentReleased { .. } => "allotment_released",
+            Self::SeatsExchanged { .. } => "seats_exchanged",
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Facts into state. Nothing is judged here: what was decided has happened.
 
+mod box_office;
 mod money;
 mod track;
 
@@ -12,8 +13,8 @@ use crate::state::requests::Answered;
 use crate::state::seats::Claim;
 use crate::state::slots::{BuyerSlot, HoldSlot};
 use crate::{
-    Answer, BuyerId, Entry, Event, Form, HoldId, Millis, RefundState, SalePause, SeatIndex, Seats, State,
-    Terms, Timestamp,
+    Answer, BuyerId, Entry, Event, Form, HoldId, Millis, RefundState, RequestStamp, SalePause, SeatIndex,
+    Seats, State, Terms, Timestamp,
 };
 
 /// Applies one entry of the journal, and returns the answer of the request that caused it.
@@ -28,9 +29,9 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     state.sequence = entry.sequence;
     state.form = entry.form;
     let found = if entry.form >= Form::V4 { track_buyers(state, entry) } else { Found::default() };
-    let mut application = Application { state, at: entry.at, changed };
+    let mut application = Application { state, at: entry.at, request: &entry.request, changed };
     let (asked_for, others) = entry.events.split_first().expect("an entry has the event that was asked for");
-    let answer = application.apply_event(asked_for, found);
+    let mut answer = application.apply_event(asked_for, found);
     // Before the other events, which may sell the hold.
     if let (Some(extension), Event::Held { hold, .. }) = (&entry.extension, asked_for) {
         let slot = application.hold_slot(*hold);
@@ -43,6 +44,9 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
         state.has_withheld_offers |= extension.withholds_offers;
         if let Event::PaymentBegun { order, .. } = asked_for {
             state.orders.get_mut(*order).reference = extension.reference.as_deref().map(Into::into);
+        }
+        if let Some(origin) = &extension.origin {
+            answer = box_office::record_origin(state, entry, origin);
         }
     }
     let limits = &state.terms_in_force.settings.limits;
@@ -62,6 +66,7 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
 struct Application<'s> {
     state: &'s mut State,
     at: Timestamp,
+    request: &'s Option<RequestStamp>,
     changed: &'s mut Vec<SeatIndex>,
 }
 
@@ -128,6 +133,9 @@ impl Application<'_> {
             Event::Refunded { refund, order } => self.complete_refund(*refund, *order),
             Event::RefundFailed { refund, order, reason } => self.refund_failed(*refund, *order, reason),
             Event::RefundAccountGiven { refund, order } => self.refund_account_given(*refund, *order),
+            Event::SeatsExchanged { order, old_seats, new_seats, is_box_office } => {
+                self.exchange_seats(*order, old_seats, new_seats, *is_box_office)
+            }
             Event::WaitlistJoined { seat, buyer } => {
                 Answer::WaitlistJoined { seat: *seat, position: self.state.join_waitlist(*seat, buyer) }
             }

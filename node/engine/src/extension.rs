@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 
-use crate::{Allotment, HoldOrigin, TicketRules};
+use crate::{Allotment, HoldOrigin, OrderExtras, OrderOrigin, TicketRules};
 
 /// Fields of a journal entry and of its events.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -34,6 +34,9 @@ pub struct EntryExtension {
     /// How the hold was made that the entry's first event, `Held`, creates.
     #[prost(message, optional, tag = "5")]
     pub hold_origin: Option<HoldOrigin>,
+    /// The origin of the order that the entry's `PaymentBegun` creates. None for an online order from the public sale.
+    #[prost(message, optional, boxed, tag = "10")]
+    pub origin: Option<Box<OrderOrigin>>,
 }
 
 /// Fields of a snapshot.
@@ -54,6 +57,9 @@ pub struct SnapshotExtension {
     /// When allotments were released, by id.
     #[prost(btree_map = "string, uint64", tag = "6")]
     pub released_allotments: BTreeMap<String, u64>,
+    /// Origins and exchanges, by order.
+    #[prost(btree_map = "uint64, message", tag = "10")]
+    pub order_extras: BTreeMap<u64, OrderExtras>,
 }
 
 /// Fields of [`crate::Settings`], in every record that stores them.

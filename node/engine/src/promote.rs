@@ -43,13 +43,37 @@ pub(crate) fn give_back(
     seats: &[SeatIndex],
     former: BuyerSlot,
 ) -> Events {
-    let has_rests = state.settings().returns.rest_ms_max > Millis(0) && state.next_form() >= Form::V4;
-    // Of a cancelled performance, nothing is to be had any more.
-    let lets_rest = has_rests && state.cancelled_at.is_none() && !seats.is_empty();
+    let lets_rest = lets_rest(state, seats);
     if !lets_rest && state.waitlists.waiters() == 0 {
         return Events::from_buf([cause]);
     }
     pass_on(Promotion::new(state, now, chance, cause, state.settings()), seats, former, lets_rest)
+}
+
+/// As [`give_back`], where `former` gets as many other seats. They have no fewer seats then, so they become eligible for nothing.
+pub(crate) fn give_back_in_exchange(
+    state: &State,
+    now: Timestamp,
+    chance: Chance,
+    cause: Event,
+    seats: &[SeatIndex],
+    former: BuyerSlot,
+) -> Events {
+    let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
+    promotion.former = Some((former, 0));
+    if lets_rest(state, seats) {
+        promotion.let_rest(seats);
+    } else {
+        promotion.offer_freed(seats);
+    }
+    promotion.events
+}
+
+#[inline]
+fn lets_rest(state: &State, seats: &[SeatIndex]) -> bool {
+    let has_rests = state.settings().returns.rest_ms_max > Millis(0) && state.next_form() >= Form::V4;
+    // Of a cancelled performance, nothing is to be had any more.
+    has_rests && state.cancelled_at.is_none() && !seats.is_empty()
 }
 
 /// Lets the seats that `former` gives back rest, or offers them. Then offers `former` the free seats that they wait for.

@@ -202,6 +202,9 @@ pub enum Rejection {
     /// These of the named seats are not sold to the order, or not part of the hold.
     #[error("seats are not part of the order or the hold")]
     SeatNotInOrder(SeatList),
+    /// The rules of exchanges forbid this one.
+    #[error("{0}")]
+    ExchangeNotAllowed(ExchangeRefusal),
     /// The buyer waits for the seat already.
     #[error("already waiting for the seat")]
     AlreadyWaiting,
@@ -245,6 +248,7 @@ impl Rejection {
             | Self::PerformanceInUse
             | Self::OrderState(_)
             | Self::SeatNotInOrder(_)
+            | Self::ExchangeNotAllowed(_)
             | Self::AlreadyWaiting
             | Self::NotWaiting
             | Self::AlreadyHolder
@@ -300,6 +304,23 @@ pub enum AllotmentRefusal {
     Released,
     /// The buyer has neither one of its grades nor a token that names it.
     NotForBuyer,
+}
+
+/// Why an exchange is not allowed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ExchangeRefusal {
+    #[error("the performance does not allow exchanges by buyers")]
+    Disabled,
+    #[error("the order was exchanged {max} times, which is the limit for buyers")]
+    LimitReached { max: u32 },
+    #[error("seat {0} has another price than the seat that it would replace")]
+    OtherPrice(SeatIndex),
+    /// An order has each seat once, because its refunds name their charges by seat.
+    #[error("seat {0} was refunded from this order, and cannot return to it")]
+    SeatRefunded(SeatIndex),
+    /// The order is from an entry of format 2.
+    #[error("the order is too old to have a price for each seat")]
+    NoCharges,
 }
 
 /// Which limit was reached.

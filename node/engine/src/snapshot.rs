@@ -193,12 +193,15 @@ impl State {
             self.orders.iter().filter_map(|(id, order)| Some((id.0, order.reference.as_deref()?.into())));
         let origins =
             self.holds.iter().filter_map(|(_, hold)| Some((hold.id.0, hold.origin.as_deref()?.clone())));
+        let extras =
+            self.orders.iter().filter_map(|(id, order)| Some((id.0, order.extras.as_deref()?.clone())));
         let extension = SnapshotExtension {
             hold_origins: origins.collect(),
             released_allotments: self.released_allotments.clone(),
             has_withheld_offers: self.has_withheld_offers,
             cancelled_deposits: cancelled.map(|(id, _)| id.0).collect(),
             references: references.collect(),
+            order_extras: extras.collect(),
         };
         (extension != SnapshotExtension::default()).then(|| Box::new(extension))
     }
@@ -322,6 +325,7 @@ impl Restoration {
                 deposit_deadline: order.deposit_deadline,
                 is_deposit_cancelled: false,
                 reference: None,
+                extras: None,
                 settle_by: order.settle_by,
                 captured_late: order.captured_late,
                 refunds: Vec::new(),
@@ -346,6 +350,10 @@ impl Restoration {
                 self.state.orders.find(id).is_some_and(|order| order.deposit_deadline.is_some());
             ensure(has_deposit, "a cancelled deposit has no order")?;
             self.state.orders.get_mut(id).is_deposit_cancelled = true;
+        }
+        for (&id, extras) in &extension.order_extras {
+            ensure(self.state.orders.find(OrderId(id)).is_some(), "an origin or exchange has no order")?;
+            self.state.orders.get_mut(OrderId(id)).extras = Some(Box::new(extras.clone()));
         }
         for (&id, reference) in &extension.references {
             ensure(self.state.orders.find(OrderId(id)).is_some(), "a reference has no order")?;

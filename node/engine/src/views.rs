@@ -5,7 +5,8 @@ use crate::state::orders::{Order, Refund};
 use crate::state::seats::Claim;
 use crate::state::slots::HoldSlot;
 use crate::{
-    BuyerId, CouponUse, HoldId, Layout, OrderId, OrderStateName, Receipt, RefundId, RefundReason, RefundState,
+    BuyerId, CouponUse, Exchange, HoldId, Layout, OrderId, OrderOrigin, OrderStateName, Receipt, RefundId,
+    RefundReason, RefundState,
 };
 use crate::{
     Counts, Rejection, RequestId, SalePause, SeatCharge, SeatIndex, SeatStatus, Sequence, Settings, State,
@@ -36,7 +37,7 @@ pub struct OrderView<'s> {
     pub order: OrderId,
     /// Who pays.
     pub buyer: &'s BuyerId,
-    /// All seats that it was made for.
+    /// All seats that it was made for, or those that exchanges have put in their positions.
     pub seats: &'s [SeatIndex],
     /// The seats that are sold to it now: none until it is paid, and none that were refunded.
     pub seats_left: &'s [SeatIndex],
@@ -54,6 +55,10 @@ pub struct OrderView<'s> {
     pub payment_key: &'s str,
     /// The shop's own reference, if it gave one.
     pub reference: Option<&'s str>,
+    /// None for an online order from the public sale.
+    pub origin: Option<&'s OrderOrigin>,
+    /// The oldest first.
+    pub exchanges: &'s [Exchange],
     /// The coupon that was used for it, if one was.
     pub coupon: Option<&'s CouponUse>,
     /// Why the provider declined, if it did.
@@ -432,6 +437,8 @@ impl State {
             charges: &order.charges,
             payment_key: &order.payment_key,
             reference: order.reference.as_deref(),
+            origin: order.origin(),
+            exchanges: order.exchanges(),
             coupon: order.coupon.as_ref(),
             decline_reason: order.decline_reason.as_deref(),
             deposit_deadline: order.deposit_deadline,

@@ -47,9 +47,10 @@ impl GradeQuery {
 /// [`CheckedRequest::buyer_without_grade`] lists.
 fn grade_matters(action: &Action, shard: &Shard) -> bool {
     match action {
-        Action::Hold { .. } | Action::HoldBestAvailable { .. } | Action::JoinWaitlist { .. } => {
-            shard.asks_for_grade()
-        }
+        Action::Hold { .. }
+        | Action::HoldBestAvailable { .. }
+        | Action::JoinWaitlist { .. }
+        | Action::ExchangeSeats(_) => shard.asks_for_grade(),
         Action::BeginPayment { hold, tickets, .. } | Action::BeginOutsidePayment { hold, tickets, .. } => {
             !tickets.tickets.is_empty() && {
                 let terms = shard.terms();

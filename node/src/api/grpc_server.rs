@@ -16,6 +16,7 @@ use earlybird_proto::cluster::peer_server::PeerServer;
 use earlybird_proto::v1::access_codes_server::AccessCodesServer;
 use earlybird_proto::v1::admin_server::AdminServer;
 use earlybird_proto::v1::allotments_server::AllotmentsServer;
+use earlybird_proto::v1::box_office_server::BoxOfficeServer;
 use earlybird_proto::v1::browsers_server::BrowsersServer;
 use earlybird_proto::v1::catalog_server::CatalogServer;
 use earlybird_proto::v1::changes_server::ChangesServer;
@@ -114,6 +115,7 @@ impl GrpcServer {
         api.add(AllotmentsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(WaitlistServer::new(services.clone()).max_decoding_message_size(max));
         api.add(OrdersServer::new(services.clone()).max_decoding_message_size(max));
+        api.add(BoxOfficeServer::new(services.clone()).max_decoding_message_size(max));
         api.add(MembersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(AccessCodesServer::new(services.clone()).max_decoding_message_size(max));
         api.add(CouponsServer::new(services.clone()).max_decoding_message_size(max));

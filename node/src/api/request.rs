@@ -79,7 +79,7 @@ impl CheckedRequest {
     }
 
     /// Checks that the caller may make this request: buyers act for themselves, frontends for any buyer, and requests
-    /// without a buyer need an administrator; all of them in performances that they may see. A member grade that the caller may not name is
+    /// without a buyer need an administrator, or a cashier for an exchange; all of them in performances that they may see. A member grade that the caller may not name is
     /// removed, so that it is looked up.
     ///
     /// # Errors
@@ -97,13 +97,19 @@ impl CheckedRequest {
             }
         }
         match self.buyer() {
-            Some(buyer) if matches!(self.action, Action::ExtendHold { .. } | Action::ReleaseHold { .. }) => {
+            Some(buyer)
+                if matches!(
+                    self.action,
+                    Action::ExtendHold { .. } | Action::ReleaseHold { .. } | Action::SellHold(_)
+                ) =>
+            {
                 caller.may_serve_in(self.performance(), &buyer.0)
             }
             Some(buyer) => caller.may_act_in(self.performance(), &buyer.0),
             None => {
                 caller.may_see(self.performance())?;
-                caller.require_admin()
+                let is_exchange = matches!(self.action, Action::ExchangeSeats(_));
+                caller.require_role(if is_exchange { Role::Cashier } else { Role::Admin })
             }
         }
     }
@@ -150,6 +156,7 @@ impl CheckedRequest {
             Action::Hold { buyer, grade: None, .. }
             | Action::HoldBestAvailable { buyer, grade: None, .. }
             | Action::JoinWaitlist { buyer, grade: None, .. } => Some(buyer),
+            Action::ExchangeSeats(swap) if swap.grade.is_none() => swap.buyer.as_ref(),
             Action::HoldWithAccess { buyer, grade: None, request }
                 if !request.has_claim && !request.origin.is_box_office =>
             {
@@ -178,6 +185,8 @@ impl CheckedRequest {
             &mut self.action
         {
             tickets.grade = known;
+        } else if let Action::ExchangeSeats(swap) = &mut self.action {
+            swap.grade = known;
         }
     }
 
@@ -224,6 +233,7 @@ fn filter_of(action: &mut Action) -> Option<(&mut Option<CategoryIndex>, &mut Op
     let choice = match action {
         Action::HoldBestAvailable { category, zone, .. } => return Some((category, zone)),
         Action::HoldWithAccess { request, .. } => &mut request.seats,
+        Action::IssueComplimentary(gift) => &mut gift.seats,
         _ => return None,
     };
     match choice {

@@ -155,6 +155,12 @@ class Sale:
                 return {} if method == "ListWaitlistEntries" else {"seat": TAKEN}
             case "PayHold" | "BeginPayment":
                 return {"amountMinor": PRICE}
+            case "SellHold":
+                return {"amountMinor": PRICE, "channel": "BOX_OFFICE_CASH"}
+            case "IssueComplimentary":
+                return {"seats": [FREE], "note": "press"}
+            case "ExchangeSeats":
+                return {"buyerId": "", "oldSeats": [SOLD], "newSeats": [FREE]}
             case "SettlePayment":
                 return {"name": self.pay("Orders/BeginPayment", PAYING), "outcome": "MOVED"}
             case "SettleRefund":

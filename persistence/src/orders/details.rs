@@ -42,10 +42,22 @@ pub struct OrderDetails {
     /// Its refunds, in the order in which they began.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub refunds: Vec<RefundDetails>,
+    /// How it was sold, in the API's words; none for `ONLINE`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub channel: Option<Cow<'static, str>>,
+    /// The id of the allotment that it was sold from; empty for the public sale.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub allotment: Box<str>,
+    /// The note of a complimentary order.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub note: Box<str>,
+    /// Its exchanges, the oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub exchanges: Vec<ExchangeDetails>,
 }
 
 /// What a seat is sold for, in minor units of the currency.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ChargeDetails {
     /// Name of the seat's category.
     pub category: Box<str>,
@@ -62,6 +74,33 @@ pub struct ChargeDetails {
     /// The seat's part of the coupon's discount.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub discount_minor: i64,
+    /// Set if the seat came into the order by an exchange.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exchanged: Option<ExchangedSeat>,
+}
+
+/// The origin of a seat that came into its order by an exchange.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ExchangedSeat {
+    /// The seat that the charge was paid for, before the first exchange.
+    pub sold_seat: u32,
+    /// Name of that seat's category.
+    pub sold_category: Box<str>,
+    /// The time of the last exchange, in milliseconds since the Unix epoch.
+    pub at_ms: u64,
+}
+
+/// An exchange of seats within an order.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ExchangeDetails {
+    /// The seats that were given back.
+    pub old_seats: Vec<u32>,
+    /// The seats that replaced them, in the same order.
+    pub new_seats: Vec<u32>,
+    /// In milliseconds since the Unix epoch.
+    pub at_ms: u64,
+    /// Whether the box office made it.
+    pub box_office: bool,
 }
 
 /// A refund of an order.

@@ -5,7 +5,7 @@
 //!  older ─────────── after ►═══════ page ═══════► until ─────────────► newer       oldest first
 //! ```
 //!
-//! Orders are found by performance, buyer, reference and time with an index. For a state, a text or the beginning of a performance's id they have to be
+//! Orders are found by performance, buyer, reference and time with an index. For a state, a channel, a text or the beginning of a performance's id they have to be
 //! looked at, so a page of such a search ends after a number of orders, however few of them it has found.
 
 use std::borrow::Cow;
@@ -81,6 +81,12 @@ impl<'f> OrderList<'f> {
             let numbers = filter.states.iter().map(|state| format!("${}", searched.add_text(before, *state)));
             let numbers: Vec<String> = numbers.collect();
             searched.sql += &format!(" AND state IN ({})", numbers.join(", "));
+        }
+        if !filter.channels.is_empty() {
+            let numbers = filter.channels.iter().map(|name| format!("${}", searched.add_text(before, *name)));
+            let numbers: Vec<String> = numbers.collect();
+            searched.sql +=
+                &format!(" AND COALESCE(details ->> 'channel', 'ONLINE') IN ({})", numbers.join(", "));
         }
         let text_key = filter.text.as_deref().map(|text| comparison_key(text, Matching::Search));
         if let Some(text) = &text_key {

@@ -61,7 +61,7 @@ pub struct OrderSummary {
     pub amount_minor: i64,
     /// ISO 4217 code.
     pub currency: Box<str>,
-    /// All of its seats, including refunded ones.
+    /// All of its seats as they were sold, before any exchange or refund.
     pub seats: Vec<Seat>,
     pub refunds: Vec<RefundDetails>,
 }
@@ -83,6 +83,8 @@ pub struct OrderFilter {
     pub before: Option<UnixMillis>,
     /// Orders in one of these states, in the API's words; none of them for all.
     pub states: Vec<&'static str>,
+    /// Orders of one of these sales channels, in the API's words; none of them for all.
+    pub channels: Vec<&'static str>,
     /// Orders that have this text, ignoring case, accents and width, in their buyer, performance, payment key or reference.
     pub text: Option<Box<str>>,
     /// Whether the oldest come first, and not the newest.

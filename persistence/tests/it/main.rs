@@ -213,6 +213,8 @@ conformance! {
         a_closed_store_refuses,
     },
     orders::{
+        orders_are_listed_by_channel,
+        summary_has_the_seats_before_an_exchange,
         an_order_comes_back_as_sent,
         the_last_state_in_a_batch_counts,
         a_later_batch_updates_an_order,

@@ -1,8 +1,8 @@
 //! Order rows: what other systems query.
 
 use earlybird_persistence::{
-    AppendBatch, ChargeDetails, HoldId, OrderCursor, OrderDetails, OrderFilter, OrderId, OrderRow,
-    OrderSummary, RefundDetails, Seat, Sequence, UnixMillis,
+    AppendBatch, ChargeDetails, ExchangeDetails, ExchangedSeat, HoldId, OrderCursor, OrderDetails,
+    OrderFilter, OrderId, OrderRow, OrderSummary, RefundDetails, Seat, Sequence, UnixMillis,
 };
 
 use crate::support::{Fixture, assert_invalid, order};
@@ -28,6 +28,7 @@ fn full_details() -> OrderDetails {
         price_minor: i64::MAX,
         fee_minor: 0,
         discount_minor: 3,
+        exchanged: None,
     };
     OrderDetails {
         coupon: Some("c-1".into()),
@@ -41,6 +42,15 @@ fn full_details() -> OrderDetails {
         receipt_url: "https://receipts.example/1".into(),
         charges: vec![charge.clone(), ChargeDetails { ticket_type: "child".into(), fee_minor: 7, ..charge }],
         refunds: vec![refund.clone(), RefundDetails { settled_at_ms: None, ..refund }],
+        channel: Some("COMPLIMENTARY".into()),
+        allotment: "house".into(),
+        note: "기자 \"press\"".into(),
+        exchanges: vec![ExchangeDetails {
+            old_seats: vec![4],
+            new_seats: vec![7],
+            at_ms: 8,
+            box_office: true,
+        }],
     }
 }
 
@@ -326,6 +336,40 @@ pub(crate) async fn summaries_are_read_by_performance_and_order(fixture: &Fixtur
         expected.push(((performance.into(), OrderId(id)), summary));
     }
     assert_eq!(Vec::from_iter(fixture.store.order_summaries(&asked.into()).await.unwrap()), expected);
+}
+
+pub(crate) async fn summary_has_the_seats_before_an_exchange(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    let sold = OrderRow { seats: vec![Seat(4), Seat(0)], details: full_details(), ..order("a", 1, 100) };
+    let mut moved = OrderRow { seats: vec![Seat(7), Seat(0)], sequence: Sequence(2), ..sold.clone() };
+    moved.details.charges[0].exchanged =
+        Some(ExchangedSeat { sold_seat: 4, sold_category: "stalls".into(), at_ms: 8 });
+    for (sequence, row) in [(1, sold), (2, moved)] {
+        let batch = AppendBatch { orders: vec![row.clone()], ..writer.batch("a", sequence, 1) };
+        fixture.store.append(&batch).await.unwrap();
+        assert_eq!(stored(fixture, "a", 1).await, Some(row));
+        let summaries = fixture.store.order_summaries(&[("a".into(), OrderId(1))].into()).await.unwrap();
+        assert_eq!(summaries.into_values().next().unwrap().seats, [Seat(4), Seat(0)]);
+    }
+}
+
+pub(crate) async fn orders_are_listed_by_channel(fixture: &Fixture) {
+    let mut batch = fixture.writer(5).await.batch("carmen", 1, 1);
+    for (id, channel) in [(1, None), (2, Some("BOX_OFFICE_CASH")), (3, Some("COMPLIMENTARY")), (4, None)] {
+        let details = OrderDetails { channel: channel.map(Into::into), ..OrderDetails::default() };
+        batch.orders.push(OrderRow { details, ..order("carmen", id, 1_000 + id) });
+    }
+    fixture.store.append(&batch).await.unwrap();
+    for (channels, expected) in [
+        (vec![], vec![4, 3, 2, 1]),
+        (vec!["ONLINE"], vec![4, 1]),
+        (vec!["BOX_OFFICE_CASH", "COMPLIMENTARY"], vec![3, 2]),
+        (vec!["BOX_OFFICE_CARD"], vec![]),
+    ] {
+        let filter = OrderFilter { channels, ..OrderFilter::default() };
+        let found = all_pages(fixture, &filter, 1).await;
+        assert_eq!(found.iter().map(|row| row.order.0).collect::<Vec<_>>(), expected, "{filter:?}");
+    }
 }
 
 pub(crate) async fn a_damaged_order_hides_no_other(fixture: &Fixture) {

@@ -97,6 +97,8 @@ fn order_record<'s>(view: &OrderView<'s>) -> OrderRecord<'s> {
         fees_minor: view.fees_minor,
         payment_key: view.payment_key,
         reference: view.reference,
+        origin: view.origin,
+        exchanges: view.exchanges,
         coupon: view.coupon,
         decline_reason: view.decline_reason,
         deposit_deadline: view.deposit_deadline,

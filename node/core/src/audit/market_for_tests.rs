@@ -52,6 +52,9 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
     let paying = state.paying_orders().choose(random).map_or(OrderId(0), |order| order.order);
     let refund = state.pending_refunds().choose(random).map_or(RefundId(0), |refund| refund.refund);
     let seat = SeatIndex(random.random_range(0..state.capacity()));
+    if random.random_bool(0.04) {
+        return box_office_wish(random, state, someone);
+    }
     match random.random_range(0..100) {
         0..25 => Action::Hold { buyer: someone, grade: None, seats: free_seats(random, state) },
         25..32 => {
@@ -135,6 +138,34 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
             let is_blocked = |seat: &SeatIndex| state.seat_status(*seat) == Some(SeatStatus::Blocked);
             let seats = (0..state.capacity()).map(SeatIndex).filter(is_blocked).choose_multiple(random, 2);
             Action::Unblock { seats: seats.into_iter().collect() }
+        }
+    }
+}
+
+/// A sale at the counter, a complimentary order or an exchange.
+fn box_office_wish(random: &mut StdRng, state: &State, guest: BuyerId) -> Action {
+    let free = free_seats(random, state);
+    let paid = state.order(any_order(random, state, OrderStateName::Paid));
+    match (random.random_range(0..4), state.holds().min_by_key(|hold| hold.hold), paid) {
+        (0, Some(hold), _) => {
+            let charges = state.price_tickets(hold.hold, hold.seats, &[]).expect("they are sold so");
+            Action::SellHold(Box::new(CounterSale {
+                buyer: hold.buyer.clone(),
+                hold: hold.hold,
+                tickets: Box::default(),
+                amount_minor: charges.iter().map(SeatCharge::paid_minor).sum(),
+                coupon: None,
+                reference: None,
+                channel: SalesChannel::BoxOfficeCard,
+            }))
+        }
+        (1 | 2, _, Some(order)) => {
+            let pairs = order.seats_left.iter().copied().zip(free).collect();
+            Action::ExchangeSeats(Box::new(SeatSwap { buyer: None, grade: None, order: order.order, pairs }))
+        }
+        _ => {
+            let (seats, allotment, note) = (SeatChoice::Named(free), String::new(), "press".into());
+            Action::IssueComplimentary(Box::new(Complimentary { buyer: guest, seats, allotment, note }))
         }
     }
 }

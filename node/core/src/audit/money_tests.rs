@@ -306,6 +306,7 @@ fn details() -> OrderDetails {
         price_minor: 100,
         fee_minor: 0,
         discount_minor: 0,
+        exchanged: None,
     };
     let refund = RefundDetails {
         refund: 1,
@@ -390,6 +391,8 @@ fn every_column_is_compared() {
         OrderRow { details: OrderDetails { fees_minor: 1, ..details() }, ..row() },
         OrderRow { details: OrderDetails { deposit_deadline_ms: Some(1), ..details() }, ..row() },
         OrderRow { details: OrderDetails { settle_by_ms: Some(1), ..details() }, ..row() },
+        OrderRow { details: OrderDetails { channel: Some("COMPLIMENTARY".into()), ..details() }, ..row() },
+        OrderRow { details: OrderDetails { allotment: "house".into(), ..details() }, ..row() },
         OrderRow { details: OrderDetails { captured_late: true, ..details() }, ..row() },
     ];
     for row in wrong {

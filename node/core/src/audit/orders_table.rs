@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use earlybird_engine::{OrderStateName, SeatCharge, SeatIndex};
+use earlybird_engine::{OrderStateName, SeatCharge, SeatIndex, last_exchange_time, seats_before_exchanges};
 use earlybird_persistence::{
     AuditStore, ChargeDetails, DamagedOrder, OrderCursor, OrderDetails, OrderFilter, OrderRow, RefundDetails,
     Seat, Sequence, StoreError,
@@ -14,7 +14,7 @@ use super::replay::Replay;
 use super::report::{AuditError, PAGE_ROWS};
 use super::rule::Rule;
 use crate::catalog::PerformanceInfo;
-use crate::sale::shard::refund_reason_name;
+use crate::sale::shard::{refund_reason_name, stored_channel};
 
 /// Compares all rows of a performance.
 pub(super) async fn compare_orders(
@@ -143,8 +143,26 @@ impl<'l> OrdersTable<'l> {
             && details.settle_by_ms == record.settle_by.map(|settle_by| settle_by.0)
             && details.captured_late == record.captured_late
             && self.has_charges(record, details)
+            && has_origin(record, details)
+            && self.has_exchanges(record, details)
             && details.refunds.len() == refunds.len()
             && refunds.iter().zip(&details.refunds).all(|(record, refund)| is_refund(record, refund))
+    }
+
+    /// Whether the row has the exchanges of the journal, and knows for each charge the seat that it was paid for.
+    fn has_exchanges(&self, record: &OrderRecord<'_>, details: &OrderDetails) -> bool {
+        let journalled =
+            record.exchanges.iter().map(|it| (&it.old_seats, &it.new_seats, it.at_ms, it.is_box_office));
+        let stored =
+            details.exchanges.iter().map(|it| (&it.old_seats, &it.new_seats, it.at_ms, it.box_office));
+        let seats = record.seats.iter().zip(seats_before_exchanges(record.seats, record.exchanges));
+        journalled.eq(stored)
+            && seats.zip(&details.charges).all(|((seat, sold), charge)| {
+                let at = last_exchange_time(*seat, record.exchanges);
+                let stored =
+                    charge.exchanged.as_ref().map(|it| (it.sold_seat, Some(&*it.sold_category), it.at_ms));
+                stored == at.map(|at| (sold.0, self.ledger.category_of(sold), at.0))
+            })
     }
 
     /// Whether the row says as the journal does when the order was paid, and what for. Releases of form 2 wrote neither.
@@ -177,6 +195,13 @@ fn is_row(record: &OrderRecord<'_>, row: &OrderRow, currency: &str) -> bool {
         && row.hold.0 == record.hold.0
         && row.seats_left == seats(record.seats_left)
         && row.decline_reason.as_deref() == record.decline_reason
+}
+
+fn has_origin(record: &OrderRecord<'_>, details: &OrderDetails) -> bool {
+    let origin = record.origin.cloned().unwrap_or_default();
+    details.channel.as_deref() == stored_channel(origin.channel())
+        && *details.allotment == origin.allotment
+        && *details.note == origin.note
 }
 
 fn is_charge(record: &SeatCharge, charge: &ChargeDetails) -> bool {

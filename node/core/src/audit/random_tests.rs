@@ -123,7 +123,7 @@ fn a_random_sale_is_clean() {
     replay.expect_snapshot(&snapshot);
     replay.expect_states(snapshot.state_hash.map(|hash| (snapshot.sequence, hash)).into_iter().collect());
     assert!(sale.records.iter().all(|record| replay.replay_record(record).is_continue()));
-    assert_eq!(replay.events.len(), 18, "some kind of event never happened: {:?}", replay.events);
+    assert_eq!(replay.events.len(), 19, "some kind of event never happened: {:?}", replay.events);
     let mut replay = finish_replay(replay, Some(sale.state.clone()));
     let Replay { ledger, findings, entries, .. } = &mut replay;
     let mut table = OrdersTable::new(ledger, "KRW", *entries);

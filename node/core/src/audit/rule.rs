@@ -24,11 +24,12 @@ pub(super) enum Rule {
     LiveState,
     Limits,
     Allotments,
+    Exchanges,
 }
 
 impl Rule {
     /// All rules, in the order in which they are reported.
-    pub(super) const ALL: [Self; 21] = [
+    pub(super) const ALL: [Self; 22] = [
         Self::OneClaim,
         Self::StaysSold,
         Self::Money,
@@ -50,6 +51,7 @@ impl Rule {
         Self::LiveState,
         Self::Limits,
         Self::Allotments,
+        Self::Exchanges,
     ];
 
     /// The id of the invariant, and a description of the check.
@@ -58,7 +60,9 @@ impl Rule {
             Self::OneClaim => {
                 ("I1", "a seat has one claim at most: only a free seat is held, offered or blocked")
             }
-            Self::StaysSold => ("I2", "a sold seat leaves its order only by a refund of that order"),
+            Self::StaysSold => {
+                ("I2", "a sold seat leaves its order only by a refund or an exchange of that order")
+            }
             Self::Money => (
                 "I3",
                 "a payment charges what its seats cost less the discount; refunds and fees add up to it",
@@ -107,6 +111,10 @@ impl Rule {
                 "I15",
                 "an allotted seat is held through its allotment, and a companion seat with its wheelchair place",
             ),
+            Self::Exchanges => (
+                "I17",
+                "an exchange replaces seats of a paid order one for one; a buyer's keeps to price and limit",
+            ),
             Self::Limits => ("I13", "no buyer, hold or waitlist exceeds the limits of the performance"),
         }
     }
@@ -124,6 +132,7 @@ impl Rule {
             "I11" => Self::Counts,
             "I14" => Self::Coupons,
             "I15" => Self::Allotments,
+            "I17" => Self::Exchanges,
             _ => Self::Journal,
         }
     }

@@ -103,6 +103,10 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
     if let (Event::Held { .. }, Some(extension)) = (event, &entry.extension) {
         change.allotment = extension.hold_origin.clone().unwrap_or_default().allotment;
     }
+    if let (Event::PaymentBegun { .. }, Some(extension)) = (event, &entry.extension) {
+        // The engine and the API number the channels alike.
+        change.channel = extension.origin.as_ref().map_or(0, |origin| origin.channel);
+    }
     Some(Change {
         // A database that was restored from a backup gives its places out again, but at other times. Entries of older forms keep the ids by
         // which their readers know them.
@@ -220,6 +224,11 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::RefundFailed { refund, order, reason } => {
             Change { reason: reason.to_string(), ..of_refund(Type::RefundFailed, order, refund) }
         }
+        Event::SeatsExchanged { order, old_seats, new_seats, .. } => Change {
+            seats: seat_numbers(new_seats),
+            old_seats: seat_numbers(old_seats),
+            ..of_order(Type::Exchanged, order)
+        },
         Event::WaitlistJoined { seat, buyer } => {
             Change { buyer_id: buyer.0.to_string(), seats: vec![seat.0], ..of_type(Type::Waiting) }
         }

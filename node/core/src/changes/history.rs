@@ -74,7 +74,7 @@ impl Changes {
             let read = move || search.read_page(&page).map(|()| search);
             search = read_in_thread(&self.machine, "earlybird-history", read).await??;
             if is_last || search.found.len() >= limit {
-                self.add_order_fields(search.found.iter_mut().collect()).await?;
+                self.add_history_fields(&mut search.found).await?;
                 return Ok(search.found);
             }
         }
@@ -131,6 +131,16 @@ impl HistorySearch {
             | Event::DepositCancelled { order, .. }
             | Event::SettlementAwaited { order, .. }
             | Event::LateSold { order, .. } => Claim::Order(*order),
+            Event::SeatsExchanged { order, old_seats, new_seats, .. } => {
+                if let HistorySubject::Seat(seat) = self.subject {
+                    if !old_seats.contains(&seat) && !new_seats.contains(&seat) {
+                        return None;
+                    }
+                    // The search may have passed over the sale of this order. Then the `orders` table gives the buyer.
+                    self.claims.entry(Claim::Order(*order)).or_default();
+                }
+                Claim::Order(*order)
+            }
             Event::RefundBegun { refund, order, seats, .. } => self.add_refund(*refund, *order, seats),
             Event::Refunded { refund, .. }
             | Event::RefundFailed { refund, .. }

@@ -1,4 +1,4 @@
-//! Adds the buyer, seats and amount to `PAID` and `REFUNDED` changes.
+//! Adds the buyer, seats and amount to `PAID` and `REFUNDED` changes, and the buyer and seat labels to `EXCHANGED`.
 //!
 //! Their events name only an order and a refund, and a reader's cursor may lie after the earlier events of that order. So the fields come from
 //! the `orders` table, which is written in the same transaction as the event. They never change there, except that an erasure replaces the buyer.
@@ -19,7 +19,7 @@ use crate::catalog::StoredVenue;
 const ORDERS_AT_ONCE_MAX: usize = 500;
 
 fn has_order_fields(kind: Type) -> bool {
-    matches!(kind, Type::Paid | Type::Refunded)
+    matches!(kind, Type::Paid | Type::Refunded | Type::Exchanged)
 }
 
 impl Changes {
@@ -31,6 +31,18 @@ impl Changes {
     /// The store does not answer.
     pub(super) async fn add_order_fields(&self, mut changes: Vec<&mut Change>) -> Result<(), StoreError> {
         changes.retain(|change| has_order_fields(change.r#type()));
+        self.read_order_fields(changes).await
+    }
+
+    /// As [`Changes::add_order_fields`]. Also adds the buyer to other changes of orders that lack it.
+    pub(super) async fn add_history_fields(&self, changes: &mut [Change]) -> Result<(), StoreError> {
+        let is_incomplete = |change: &&mut Change| {
+            has_order_fields(change.r#type()) || (change.buyer_id.is_empty() && !change.order.is_empty())
+        };
+        self.read_order_fields(changes.iter_mut().filter(is_incomplete).collect()).await
+    }
+
+    async fn read_order_fields(&self, mut changes: Vec<&mut Change>) -> Result<(), StoreError> {
         for batch in changes.chunks_mut(ORDERS_AT_ONCE_MAX) {
             let keys: BTreeSet<_> =
                 batch.iter().filter_map(|change| parse_order_name(&change.order)).collect();
@@ -104,11 +116,14 @@ fn copy_order_fields(change: &mut Change, order: &OrderSummary, venue: Option<&S
         };
         change.seats.clone_from(&refund.seats);
         change.amount_minor = refund.amount_minor;
-    } else {
+    } else if change.r#type() == Type::Paid {
         change.seats = order.seats.iter().map(|seat| seat.0).collect();
         change.amount_minor = order.amount_minor;
     }
     change.buyer_id = order.buyer.to_string();
+    if !has_order_fields(change.r#type()) {
+        return;
+    }
     change.currency_code = order.currency.to_string();
     let label = |seat: &u32| Some(venue?.venue.seat(SeatIndex(*seat))?.full_label());
     change.seat_labels = change.seats.iter().map(label).collect::<Option<_>>().unwrap_or_default();

@@ -32,19 +32,21 @@ impl Payments {
         coupon: CouponId,
         expires_at: Instant,
     ) -> Result<Reply, CouponError> {
-        let (Action::BeginPayment { buyer, hold, tickets, coupon: reserved_coupon, .. }
-        | Action::BeginOutsidePayment { buyer, hold, tickets, coupon: reserved_coupon, .. }) =
-            &mut command.action
-        else {
+        let (buyer, hold, tickets, reserved_coupon) = match &mut command.action {
+            Action::BeginPayment { buyer, hold, tickets, coupon, .. }
+            | Action::BeginOutsidePayment { buyer, hold, tickets, coupon, .. } => {
+                (buyer, hold, &tickets.tickets, coupon)
+            }
+            Action::SellHold(sale) => (&mut sale.buyer, &mut sale.hold, &sale.tickets, &mut sale.coupon),
             // Other actions have no price, so the coupon is ignored.
-            return Ok(shard.submit_and_wait(command, Some(expires_at)).await);
+            _ => return Ok(shard.submit_and_wait(command, Some(expires_at)).await),
         };
         let (request, hold, buyer) = (command.request, *hold, BuyerId::from(&*buyer.0));
         let token = HoldToken { performance: shard.performance().id.clone(), hold: store::HoldId(hold.0) };
         // 1. Lock the hold, and reserve the coupon for it. The time-out covers both, since the store may not answer.
         let reserving = async {
             let hold_lock = self.coupons.lock_hold(&token).await;
-            let bought = (hold, &*tickets.tickets);
+            let bought = (hold, &**tickets);
             let reserved = self.reserve_coupon(shard, request, bought, &buyer, coupon, &token).await?;
             Ok::<_, CouponError>((reserved, hold_lock))
         };

@@ -3,6 +3,7 @@
 use super::Findings;
 use crate::state::orders::{Order, Refund};
 use crate::{OrderId, OrderStateName, RefundReason, RefundState, SeatCharge, SeatIndex, State, Ticket};
+use crate::{SalesChannel, seats_before_exchanges};
 
 pub(super) fn check(state: &State, findings: &mut Findings) {
     let mut listed = 0;
@@ -17,12 +18,21 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
 
 /// What is charged is the price of the tickets with their booking fees, less the discount.
 fn check_charge(state: &State, id: OrderId, order: &Order, findings: &mut Findings) {
+    if order.origin().is_some_and(|origin| origin.channel() == SalesChannel::Complimentary) {
+        let is_free = order.amount_minor == 0
+            && order.charges.len() == order.seats.len()
+            && order.charges.iter().all(|charge| *charge == SeatCharge::default());
+        return findings
+            .require(is_free, "I3", || format!("complimentary order {id} charges {:?}", order.charges));
+    }
+    // A charge moves with an exchange, and keeps the price of the seat that was sold.
+    let seats = seats_before_exchanges(&order.seats, order.exchanges());
     let ticket = |(&seat, charge): (&SeatIndex, &SeatCharge)| {
         let ticket_type = charge.ticket_type.clone();
         Ticket { seat, ticket_type }
     };
-    let tickets: Vec<Ticket> = order.seats.iter().zip(&order.charges).map(ticket).collect();
-    let mut priced = state.price_tickets(order.hold, &order.seats, &tickets).ok();
+    let tickets: Vec<Ticket> = seats.iter().zip(&order.charges).map(ticket).collect();
+    let mut priced = state.price_tickets(order.hold, &seats, &tickets).ok();
     // A coupon can waive the booking fee of a seat, but only as a whole.
     for (priced, charge) in priced.iter_mut().flatten().zip(&order.charges) {
         if order.coupon.is_some() && charge.fee_minor == 0 {

@@ -4,7 +4,8 @@ use crate::event::Events;
 use crate::promote::give_back;
 use crate::state::orders::{Order, Refund};
 use crate::{
-    Chance, Event, Form, OrderStateName, RefundId, RefundReason, RefundState, Rejection, State, Timestamp,
+    Chance, Event, Form, OrderStateName, RefundId, RefundReason, RefundState, Rejection, SeatIndex, State,
+    Timestamp, last_exchange_time,
 };
 
 pub(super) fn decide(
@@ -27,11 +28,16 @@ fn refused_outside(state: &State, id: RefundId) -> Option<(&Refund, &Order)> {
     let refund = state.orders.find_refund(id)?;
     let order = state.orders.find(refund.order)?;
     let is_refused = matches!(refund.state, RefundState::Failed(_)) && order.settle_by.is_some();
+    // A seat that has left the order and come back may have another charge by now.
+    let is_exchanged = |seat: &SeatIndex| {
+        last_exchange_time(*seat, order.exchanges()).is_some_and(|at| at >= refund.began_at)
+    };
     let is_there = match refund.reason {
         RefundReason::LateCapture => order.state == OrderStateName::Declined,
         _ => {
             order.state == OrderStateName::Paid
                 && refund.seats.iter().all(|seat| order.seats_left.contains(seat))
+                && !refund.seats.iter().any(is_exchanged)
         }
     };
     (is_refused && is_there).then_some((refund, order))

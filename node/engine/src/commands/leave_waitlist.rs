@@ -11,6 +11,14 @@ pub(super) fn decide(state: &State, name: &BuyerId, seat: SeatIndex) -> Result<E
     Ok(smallvec![Event::WaitlistLeft { seat, buyer: name.clone() }])
 }
 
+/// The events by which a buyer who is given seats leaves their waitlists (I6). A buyer keeps waiting for a standing area.
+pub(super) fn leave_for_seats(state: &State, name: &BuyerId, seats: &[SeatIndex]) -> Events {
+    let is_given = |seat: &SeatIndex| seats.contains(seat) && state.layout.standing_area_of(*seat).is_none();
+    let mut left: Vec<_> = state.waits_of(name).filter(is_given).collect();
+    left.sort_unstable();
+    left.into_iter().map(|seat| Event::WaitlistLeft { seat, buyer: name.clone() }).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use crate::testing::Stage;

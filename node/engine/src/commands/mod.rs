@@ -5,6 +5,7 @@ mod begin_outside_payment;
 mod begin_payment;
 mod begin_refund;
 mod block;
+mod box_office;
 mod cancel_deposit;
 mod cancel_performance;
 mod capture_late;
@@ -13,6 +14,7 @@ mod complete_refund;
 mod confirm_payment;
 mod decline_payment;
 mod delete_performance;
+mod exchange_seats;
 mod expire_hold;
 mod extend_hold;
 mod fail_refund;
@@ -21,6 +23,7 @@ mod forget_requests;
 mod hold;
 mod hold_best_available;
 mod hold_with_access;
+mod issue_complimentary;
 mod join_waitlist;
 mod leave_waitlist;
 mod over_time;
@@ -32,10 +35,14 @@ mod renew_offer;
 mod resume_sale;
 mod revert_deposit;
 mod sale_end;
+mod sell_hold;
 pub(crate) mod shape;
 mod unblock;
 
+pub use exchange_seats::SeatSwap;
 pub use forget_orders::OldOrders;
+pub use issue_complimentary::Complimentary;
+pub use sell_hold::CounterSale;
 
 pub use hold::find_taken_seats;
 pub use hold_with_access::{AccessHold, BOX_OFFICE_SEATS_MAX, SeatChoice};
@@ -80,8 +87,10 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
             return answer.map(Decision::Replay).ok_or(Rejection::HoldNotFound);
         }
         Err(rejection) => return Err(rejection),
-        // The command has had its effect already, under another request id.
-        Ok(ref events) if events.is_empty() => return Ok(Decision::Replay(Answer::Done)),
+        // The command has had its effect already: under another request id, or under one that only its order remembers.
+        Ok(ref events) if events.is_empty() => {
+            return Ok(Decision::Replay(box_office::answer_again(state, command).unwrap_or(Answer::Done)));
+        }
         Ok(ref mut events) => events,
     };
     let withholds_offers = sale_end::withhold_offers(state, true_time, events);
@@ -149,12 +158,17 @@ fn write_extension(
         },
         hold_origin: match action {
             Action::HoldWithAccess { request, .. } => Some(request.origin.clone()),
+            Action::IssueComplimentary(gift) => {
+                Some(crate::HoldOrigin { allotment: gift.allotment.clone(), is_box_office: true })
+            }
             _ => None,
         },
+        origin: box_office::origin_of(state, action),
         reference: match action {
             Action::BeginPayment { reference, .. } | Action::BeginOutsidePayment { reference, .. } => {
                 reference.as_deref().map(str::to_owned)
             }
+            Action::SellHold(sale) => sale.reference.as_deref().map(str::to_owned),
             _ => None,
         },
     };
@@ -210,6 +224,14 @@ fn decide_events(
                 begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon, reference };
             begin_outside_payment::decide(state, now, buyer, *hold, &payment, *settle_within)
         }
+        Action::SellHold(_) | Action::IssueComplimentary(_) | Action::ExchangeSeats(_)
+            if box_office::answer_again(state, command).is_some() =>
+        {
+            Ok(Events::new())
+        }
+        Action::SellHold(sale) => sell_hold::decide(state, now, sale),
+        Action::IssueComplimentary(gift) => issue_complimentary::decide(state, now, gift),
+        Action::ExchangeSeats(swap) => exchange_seats::decide(state, now, true_time, chance, swap),
         Action::AwaitDeposit { order, deadline } => await_deposit::decide(state, now, *order, *deadline),
         Action::CancelDeposit { buyer, order, note } => {
             cancel_deposit::decide(state, buyer.as_ref(), *order, note)
@@ -352,6 +374,12 @@ pub enum Action {
         /// How long the caller may take, or until the hold lapses if that is longer.
         settle_within: Millis,
     },
+    /// Sell a hold for money that the box office has taken. Needs format 9.
+    SellHold(Box<CounterSale>),
+    /// Give free seats away as a paid order of zero. Needs format 9.
+    IssueComplimentary(Box<Complimentary>),
+    /// Replace seats of a paid order with free seats. Needs format 9.
+    ExchangeSeats(Box<SeatSwap>),
     /// The provider has opened a virtual account for the order and waits for its deposit.
     AwaitDeposit {
         order: OrderId,
@@ -453,7 +481,7 @@ pub enum Action {
 
 /// The buyer of an action, borrowed or owned as the action is.
 macro_rules! buyer_of {
-    ($action:expr) => {
+    ($action:expr $(, $borrow:tt)?) => {
         match $action {
             Action::Hold { buyer, .. }
             | Action::HoldBestAvailable { buyer, .. }
@@ -466,6 +494,9 @@ macro_rules! buyer_of {
             | Action::LeaveWaitlist { buyer, .. }
             | Action::BeginRefund { by: RefundBy::Buyer(buyer), .. }
             | Action::CancelDeposit { buyer: Some(buyer), .. } => Some(buyer),
+            Action::SellHold(sale) => Some($($borrow)? sale.buyer),
+            Action::IssueComplimentary(gift) => Some($($borrow)? gift.buyer),
+            Action::ExchangeSeats(swap) => ($($borrow)? swap.buyer).into(),
             _ => None,
         }
     };
@@ -475,7 +506,7 @@ impl Action {
     /// The buyer who asks for it. None for an action of an administrator or of the node.
     #[inline]
     pub fn buyer(&self) -> Option<&BuyerId> {
-        buyer_of!(self)
+        buyer_of!(self, &)
     }
 
     /// The same buyer, without a copy.
@@ -504,6 +535,7 @@ impl Action {
             | Action::ReleaseHold { .. }
             | Action::BeginRefund { .. }
             | Action::CancelDeposit { .. }
+            | Action::SellHold(_)
             | Action::PauseSale { .. }
             | Action::ResumeSale
             | Action::DeletePerformance
@@ -514,6 +546,8 @@ impl Action {
             | Action::HoldBestAvailable { .. }
             | Action::HoldWithAccess { .. }
             | Action::ExtendHold { .. }
+            | Action::IssueComplimentary(_)
+            | Action::ExchangeSeats(_)
             | Action::JoinWaitlist { .. }
             // Behind the joins that were sent before it: else who joins and leaves at once stays in line.
             | Action::LeaveWaitlist { .. }

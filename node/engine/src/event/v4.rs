@@ -179,7 +179,7 @@ macro_rules! convert_events {
             fn from(event: Event) -> Self {
                 match event {
                     $(Event::$same { $($field),* } => Self::$same { $($field),* },)*
-                    Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } | Event::AllotmentReleased { .. } => {
+                    Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } | Event::AllotmentReleased { .. } | Event::SeatsExchanged { .. } => {
                         unreachable!("that is not decided in form 4")
                     }
                     Event::TermsChanged { terms } => {

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use super::Application;
 use crate::state::orders::{Order, Refund};
 use crate::state::seats::Claim;
+use crate::state::slots::BuyerSlot;
 use crate::{
     Answer, CouponUse, Form, HoldId, OrderId, OrderStateName, Receipt, RefundId, RefundReason, RefundState,
-    SeatCharge, Seats, State, Timestamp,
+    SeatCharge, SeatIndex, Seats, State, Timestamp,
 };
 
 impl Application<'_> {
@@ -41,6 +42,7 @@ impl Application<'_> {
             fees_minor: 0,
             payment_key: payment_key.into(),
             reference: None,
+            extras: None,
             coupon: coupon.cloned(),
             decline_reason: None,
             deposit_deadline: None,
@@ -174,12 +176,17 @@ impl Application<'_> {
         self.claim_all(&seats, Claim::Sold(order_id.into()), Claim::Free);
         self.give_up_claims(buyer, seats.len() as u32);
         if gives_back {
-            let (at, limits) = (self.at, self.state.settings().limits_over_time());
-            let State { track_records, buyers, .. } = self.state;
-            track_records.begin_if_missing(buyers, buyer, at);
-            track_records.change(buyers, buyer, |record| record.bar_seats(at, &seats, &limits));
+            self.bar_seats(buyer, &seats);
         }
         Answer::Done
+    }
+
+    /// Keeps a buyer from holding again at once the sold seats that they give back.
+    pub(super) fn bar_seats(&mut self, buyer: BuyerSlot, seats: &[SeatIndex]) {
+        let (at, limits) = (self.at, self.state.settings().limits_over_time());
+        let State { track_records, buyers, .. } = self.state;
+        track_records.begin_if_missing(buyers, buyer, at);
+        track_records.change(buyers, buyer, |record| record.bar_seats(at, seats, &limits));
     }
 
     /// The order is what it was before the refund began.

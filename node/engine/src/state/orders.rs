@@ -12,8 +12,8 @@ use super::paged_list::PagedList;
 use super::shareable::Shareable;
 use super::slots::{BuyerSlot, OrderSlot};
 use crate::{
-    CouponUse, HoldId, OrderId, OrderStateName, Receipt, RefundId, RefundReason, SeatCharge, SeatIndex,
-    Seats, Sequence, Timestamp,
+    CouponUse, Exchange, HoldId, OrderExtras, OrderId, OrderOrigin, OrderStateName, Receipt, RefundId,
+    RefundReason, SeatCharge, SeatIndex, Seats, Sequence, Timestamp,
 };
 
 /// Why an order was declined whose caller has not said in time what became of the money.
@@ -45,6 +45,8 @@ pub(crate) struct Order {
     pub(crate) payment_key: Box<str>,
     /// The shop's own reference. From format 9 on.
     pub(crate) reference: Option<Box<str>>,
+    /// From format 9 on.
+    pub(crate) extras: Option<Box<OrderExtras>>,
     pub(crate) coupon: Option<CouponUse>,
     pub(crate) decline_reason: Option<Box<str>>,
     /// By when a virtual account must be, or had to be, paid.
@@ -130,6 +132,14 @@ pub(crate) struct Orders {
 }
 
 impl Order {
+    pub(crate) fn origin(&self) -> Option<&OrderOrigin> {
+        self.extras.as_ref()?.origin.as_ref()
+    }
+
+    pub(crate) fn exchanges(&self) -> &[Exchange] {
+        self.extras.as_ref().map_or(&[], |extras| &extras.exchanges)
+    }
+
     /// Whether a deposit is or was awaited, and has not come.
     pub(crate) fn has_unpaid_deposit(&self) -> bool {
         self.deposit_deadline.is_some() && self.paid_at.is_none()

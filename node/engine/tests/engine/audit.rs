@@ -63,6 +63,8 @@ pub(crate) struct Audit {
     store_was_away: bool,
     /// Whether the last entry sells seats to late money, which may end their rest.
     sells_late: bool,
+    /// Whether the last entry is a hold of the box office.
+    is_box_office: bool,
 }
 
 impl Audit {
@@ -78,6 +80,8 @@ impl Audit {
         }
         self.store_was_away = entry.store_away_since.is_some();
         self.sells_late = matches!(entry.events.last(), Some(Event::LateSold { .. }));
+        let origin = entry.extension.as_ref().and_then(|extension| extension.hold_origin.as_ref());
+        self.is_box_office = origin.is_some_and(|origin| origin.is_box_office);
         for event in &entry.events {
             self.event(entry.at, event, settings);
         }
@@ -112,7 +116,10 @@ impl Audit {
         let hold_time = self.holds_wait_since.unwrap_or(at);
         match event {
             Event::Held { hold, buyer, seats, deadline, .. } => {
-                assert!(!self.cancelled && !self.paused, "only an open sale takes holds");
+                assert!(
+                    !self.cancelled && (!self.paused || self.is_box_office),
+                    "only an open sale takes holds"
+                );
                 self.hold(*hold, buyer, seats, *deadline, hold_time);
             }
             Event::Offered { hold, buyer, seat, deadline, draw } => {
@@ -259,6 +266,13 @@ impl Audit {
                 self.refunds.insert(*refund, Refund { seats, settles_minor, reason, is_refused: false });
             }
             Event::Refunded { refund, order } => self.refunded(*refund, *order),
+            Event::SeatsExchanged { order, old_seats, new_seats, .. } => {
+                assert_eq!(old_seats.len(), new_seats.len(), "I17");
+                for (old, new) in old_seats.iter().zip(new_seats) {
+                    assert_eq!(self.claims.insert(*new, Claim::Order(*order)), None, "I1");
+                    assert_eq!(self.claims.remove(old), Some(Claim::Order(*order)), "I2, I17");
+                }
+            }
             Event::RefundFailed { refund, .. } => {
                 let refund = self.refunds.get_mut(refund).expect("I3: a refund fails before it is paid");
                 assert!(!std::mem::replace(&mut refund.is_refused, true), "I3: one outcome");

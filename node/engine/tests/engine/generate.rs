@@ -241,6 +241,9 @@ fn terms(random: &mut StdRng, model: &Model) -> Terms {
     if model.form >= Form::V9 {
         add_ticket_rules(random, &mut settings);
     }
+    if model.form >= Form::V9 && random.random_bool(0.8) {
+        settings.extension.get_or_insert_default().exchanges_max = random.random_range(1..=3);
+    }
     let revision = model.revision + u64::from(random.random_bool(0.95));
     let start_time = random.random_bool(0.3).then(|| Timestamp(OPENS + random.random_range(1_000..15_000)));
     Terms { revision, display_name: "Carmen".into(), start_time, settings }
@@ -268,6 +271,9 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
         return Action::ChangeTerms { terms: Box::new(terms(random, model)) };
     }
     let buyer = buyers.choose(random).expect("there are buyers").clone();
+    if random.random_bool(0.04) {
+        return crate::generate_box_office::action(random, model, buyer);
+    }
     let grade = match random.random_range(0..4) {
         0 => Some(Grade("vip".into())),
         1 => Some(Grade("silver".into())),
@@ -468,7 +474,12 @@ fn coupon(random: &mut StdRng, model: &Model, hold: Option<&Hold>, tickets: &[Ti
 }
 
 /// Mostly seats that are wanted; sometimes any, twice the same, or one that is not there.
-fn some_seats(random: &mut StdRng, model: &Model, wanted: impl Fn(Seat) -> bool, count: usize) -> Seats {
+pub(crate) fn some_seats(
+    random: &mut StdRng,
+    model: &Model,
+    wanted: impl Fn(Seat) -> bool,
+    count: usize,
+) -> Seats {
     let all: Vec<_> = (0..model.seats.len() as u32).map(SeatIndex).collect();
     let fitting: Vec<_> = all.iter().copied().filter(|seat| wanted(model.seats[seat.as_usize()])).collect();
     if random.random_bool(0.02) {
@@ -479,7 +490,7 @@ fn some_seats(random: &mut StdRng, model: &Model, wanted: impl Fn(Seat) -> bool,
 }
 
 /// Mostly a hold that lives, and its owner; `stranger` otherwise.
-fn some_hold(random: &mut StdRng, model: &Model, stranger: BuyerId) -> (BuyerId, HoldId) {
+pub(crate) fn some_hold(random: &mut StdRng, model: &Model, stranger: BuyerId) -> (BuyerId, HoldId) {
     match model.holds.choose(random) {
         Some(hold) if random.random_bool(0.95) => (hold.buyer.clone(), hold.id),
         Some(hold) if random.random_bool(0.5) => (stranger, hold.id),
@@ -488,7 +499,7 @@ fn some_hold(random: &mut StdRng, model: &Model, stranger: BuyerId) -> (BuyerId,
 }
 
 /// Mostly an order in this state.
-fn some_order(random: &mut StdRng, model: &Model, state: OrderStateName) -> OrderId {
+pub(crate) fn some_order(random: &mut StdRng, model: &Model, state: OrderStateName) -> OrderId {
     let orders: Vec<u64> =
         (1..).zip(&model.orders).filter(|(_, order)| order.state == state).map(|(id, _)| id).collect();
     match orders.choose(random) {

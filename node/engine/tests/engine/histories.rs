@@ -69,7 +69,7 @@ fn engine_model_and_audit_agree() {
     }
     println!("events: {:?}\nrejections: {:?}", tally.events, tally.rejections);
     if commands >= COMMANDS_DEFAULT {
-        assert_eq!(tally.events.len(), 27, "some kind of event never happened");
+        assert_eq!(tally.events.len(), 28, "some kind of event never happened");
         let is_rare = |(kind, count): &(&&str, &u64)| match **kind {
             "performance_cancelled" => **count < CANCELLED_WORLDS_MIN,
             "performance_deleted" => **count < DELETED_WORLDS_MIN,
@@ -86,7 +86,7 @@ fn engine_model_and_audit_agree() {
         );
         assert!(tally.replays > EVENTS_OF_EACH_KIND_MIN, "I8 was tried {} times", tally.replays);
         // All but AmountOverflow, which small prices cannot reach: `begin_payment` has a test of it.
-        assert_eq!(tally.rejections.len(), 55, "some rejection never happened");
+        assert_eq!(tally.rejections.len(), 57, "some rejection never happened");
     }
 }
 
@@ -160,7 +160,7 @@ impl World {
         }
         let command = self.next_command();
         let name = format!("{:?}", command.action);
-        let name = name.split([' ', '{']).next().unwrap_or_default().to_owned();
+        let name = name.split([' ', '(', '{']).next().unwrap_or_default().to_owned();
         let counted = tally.commands.entry(name).or_default();
         counted.0 += 1;
         let decision = decide(&self.state, self.now, &command);

@@ -66,6 +66,11 @@ pub(crate) struct Order {
     pub(crate) declined_at: Option<Timestamp>,
     pub(crate) paid_at: Option<Timestamp>,
     pub(crate) last_sequence: u64,
+    pub(crate) tickets: Box<[Ticket]>,
+    /// Whether it was sold at the counter or given away.
+    pub(crate) is_box_office: bool,
+    /// The time of each, its new seats, and whether the box office made it.
+    pub(crate) exchanges: Vec<(Timestamp, Seats, bool)>,
 }
 
 #[derive(Clone, Debug)]
@@ -93,6 +98,8 @@ pub(crate) struct Model {
     /// Everybody who waits for anything, in the order of joining.
     pub(crate) queue: Vec<(SeatIndex, BuyerId)>,
     pub(crate) answered: Vec<(RequestStamp, Timestamp, Answer)>,
+    /// Never forgotten.
+    pub(crate) box_office_answers: Vec<(Command, Answer)>,
     pub(crate) cancelled_at: Option<Timestamp>,
     pub(crate) deleted: bool,
     pub(crate) pause: Option<SalePause>,
@@ -129,6 +136,7 @@ impl Model {
             refunds,
             queue,
             answered,
+            box_office_answers: Vec::new(),
             cancelled_at: None,
             deleted: false,
             pause: None,
@@ -148,6 +156,9 @@ impl Model {
             return if same { Ok(Outcome::Replay(answer.clone())) } else { Err(Rejection::RequestIdReused) };
         }
         self.check_shape(&command.action)?;
+        if let Some(answer) = self.answer_of_order(command) {
+            return Ok(Outcome::Replay(answer));
+        }
         if self.is_cancelled_already(&command.action) {
             return Ok(Outcome::Replay(Answer::Done));
         }
@@ -160,6 +171,10 @@ impl Model {
         };
         self.sequence += 1;
         self.count_command(now, command);
+        if let Action::SellHold(_) | Action::IssueComplimentary(_) | Action::ExchangeSeats(_) = command.action
+        {
+            self.box_office_answers.push((command.clone(), answer.clone()));
+        }
         let limits = self.settings.limits;
         let is_old = |at: Timestamp| now.since(at) >= limits.request_memory_ms;
         let forgotten_max = match (self.form >= Form::V4, command.request) {
@@ -192,7 +207,10 @@ impl Model {
             return None;
         };
         let is_paid = |order: &Order| {
-            order.hold == *hold && order.buyer == *buyer && order.state != OrderStateName::Declined
+            order.hold == *hold
+                && order.buyer == *buyer
+                && order.state != OrderStateName::Declined
+                && !order.is_box_office
         };
         let at = self.orders.iter().position(is_paid)?;
         let amount_minor = self.orders[at].amount_minor;
@@ -425,7 +443,11 @@ impl Model {
         let is_refused = matches!(refund.state, RefundState::Failed(_)) && order.settle_by.is_some();
         let is_there =
             order.state == state && refund.seats.iter().all(|seat| order.seats_left.contains(seat));
-        (self.form >= Form::V5 && is_refused && is_there).then_some(state)
+        let has_moved = order
+            .exchanges
+            .iter()
+            .any(|(at, new, _)| *at >= refund.began_at && new.iter().any(|seat| refund.seats.contains(seat)));
+        (self.form >= Form::V5 && is_refused && is_there && !has_moved).then_some(state)
     }
 
     pub(crate) fn free_hold(&mut self, now: Timestamp, at: usize) {

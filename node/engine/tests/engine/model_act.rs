@@ -63,6 +63,17 @@ impl Model {
                 order.settle_by = Some(lapses_at.max(now.plus(*settle_within)));
                 Ok(answer)
             }
+            Action::SellHold(_) | Action::IssueComplimentary(_) | Action::ExchangeSeats(_)
+                if self.form < Form::V9 =>
+            {
+                Err(Rejection::OlderNodes)
+            }
+            Action::SellHold(sale) => self.sell_hold(now, sale),
+            Action::IssueComplimentary(gift) => match &gift.seats {
+                SeatChoice::Named(seats) => self.give_seats(now, &gift.buyer, seats),
+                SeatChoice::Best(_) => unreachable!("the histories name the seats"),
+            },
+            Action::ExchangeSeats(swap) => self.exchange(now, swap),
             Action::AwaitDeposit { order, deadline } => self.await_deposit(now, *order, *deadline),
             Action::CancelDeposit { buyer, order, .. } => self.cancel_deposit(buyer.as_ref(), *order),
             Action::CaptureLate { order, has_coupon, starts_at, .. } => {
@@ -185,6 +196,14 @@ impl Model {
         seats: &Seats,
     ) -> Result<Answer, Rejection> {
         self.phase(now, grade)?;
+        self.require_free(seats)?;
+        self.room(buyer, seats.len())?;
+        self.require_moderation(now, buyer)?;
+        self.require_none_barred(now, buyer, |seat| seats.contains(&seat), |_| true)?;
+        Ok(self.hold(now, buyer, seats, None))
+    }
+
+    pub(crate) fn require_free(&self, seats: &Seats) -> Result<(), Rejection> {
         let taken = self.those(seats, |seat| matches!(seat, Seat::Hold(_) | Seat::Order(_)));
         if !taken.is_empty() {
             return Err(Rejection::SeatTaken(taken));
@@ -193,10 +212,7 @@ impl Model {
         if !blocked.is_empty() {
             return Err(Rejection::SeatBlocked(blocked));
         }
-        self.room(buyer, seats.len())?;
-        self.require_moderation(now, buyer)?;
-        self.require_none_barred(now, buyer, |seat| seats.contains(&seat), |_| true)?;
-        Ok(self.hold(now, buyer, seats, None))
+        Ok(())
     }
 
     fn hold_best(

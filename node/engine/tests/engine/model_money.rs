@@ -80,6 +80,9 @@ impl Model {
             declined_at: None,
             paid_at: None,
             last_sequence: self.sequence + 1,
+            tickets: tickets.into(),
+            is_box_office: false,
+            exchanges: Vec::new(),
         });
         if expected_minor == 0 {
             self.confirm(now, order)?;

@@ -92,6 +92,7 @@ impl Model {
             | Action::ReleaseHold { buyer, .. }
             | Action::JoinWaitlist { buyer, .. }
             | Action::LeaveWaitlist { buyer, .. } => buyer,
+            Action::IssueComplimentary(gift) => &gift.buyer,
             _ => return,
         };
         if self.form < Form::V4 {

@@ -86,7 +86,13 @@ pub(crate) fn assert_same_orders(state: &State, model: &Model) {
         let expected = (order.captured_late, order.deposit_deadline, order.settle_by);
         assert_eq!(late, expected, "order {}", view.order);
         assert_eq!((view.began_at, view.paid_at), (order.began_at, order.paid_at), "order {}", view.order);
-        assert_eq!((view.decline_reason, view.payment_key), (order.decline_reason.as_deref(), "key"));
+        let key = if order.is_box_office { "" } else { "key" };
+        assert_eq!((view.decline_reason, view.payment_key), (order.decline_reason.as_deref(), key));
+        let exchanges = view.exchanges.iter().map(|exchange| (exchange.at_ms, exchange.is_box_office));
+        assert!(
+            exchanges.eq(order.exchanges.iter().map(|(at, _, is_box_office)| (at.0, *is_box_office))),
+            "I17"
+        );
         assert_eq!(view.last_sequence.0, order.last_sequence, "order {}", view.order);
     }
     let paying = model.orders.iter().filter(|order| order.state == OrderStateName::Paying);

@@ -159,7 +159,7 @@ impl Caller {
         self.check_buyer(Some(performance), buyer_id)
     }
 
-    /// Checks that the caller may read, extend or release the holds of this buyer. The box office may do so for every buyer.
+    /// Checks that the caller may read, extend, release or sell the holds of this buyer. The box office may do so for every buyer.
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.

@@ -5,9 +5,11 @@ mod begin_payment;
 mod block_seats;
 mod cancel_deposit;
 mod delete_performance;
+mod exchange_seats;
 mod extend_hold;
 mod hold_best_available;
 mod hold_seats;
+mod issue_complimentary;
 mod join_waitlist;
 mod leave_waitlist;
 mod pause_sale;
@@ -16,6 +18,7 @@ mod refund_order;
 mod release_allotment;
 mod release_hold;
 mod resume_sale;
+mod sell_hold;
 mod unblock_seats;
 
 use std::future::ready;
@@ -54,6 +57,9 @@ pub(super) const MUTATIONS: &[(CommandKind, &str, Option<u32>)] = &[
     describe::<v1::BeginPaymentRequest>(),
     describe::<v1::CancelDepositRequest>(),
     describe::<v1::ReleaseAllotmentRequest>(),
+    describe::<v1::SellHoldRequest>(),
+    describe::<v1::IssueComplimentaryRequest>(),
+    describe::<v1::ExchangeSeatsRequest>(),
 ];
 
 const fn describe<M: Mutation>() -> (CommandKind, &'static str, Option<u32>) {

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use earlybird_core::runtime::time::rfc3339;
 use earlybird_engine::{
-    AllotmentRefusal, LimitKind, LimitOverTimeKind, OrderStateName, Rejection, SeatIndex, SeatList, Timestamp,
+    AllotmentRefusal, ExchangeRefusal, LimitKind, LimitOverTimeKind, OrderStateName, Rejection, SeatIndex,
+    SeatList, Timestamp,
 };
 use earlybird_proto::names;
 use smallvec::smallvec;
@@ -83,6 +84,7 @@ impl Problem {
                     .with_seats(smallvec![seat])
                     .with_fact("ticket_type", ticket_type)
             }
+            Rejection::ExchangeNotAllowed(refusal) => exchange_not_allowed(refusal),
             money @ (Rejection::AmountMismatch { .. }
             | Rejection::InvalidDiscount { .. }
             | Rejection::RefundDeadlinePassed { .. }
@@ -218,6 +220,18 @@ fn allotment_closed(refusal: AllotmentRefusal) -> Problem {
         AllotmentRefusal::NotForBuyer => ("NOT_FOR_BUYER", "the allotment is not for this buyer", None),
     };
     with_open_time(Problem::new(Reason::AllotmentClosed, message).with_fact("cause", cause), opens_at)
+}
+
+fn exchange_not_allowed(refusal: ExchangeRefusal) -> Problem {
+    let problem =
+        |cause| Problem::new(Reason::ExchangeNotAllowed, refusal.to_string()).with_fact("cause", cause);
+    match refusal {
+        ExchangeRefusal::Disabled => problem("DISABLED"),
+        ExchangeRefusal::LimitReached { max } => problem("LIMIT_REACHED").with_fact("max", max.to_string()),
+        ExchangeRefusal::OtherPrice(seat) => problem("OTHER_PRICE").with_seats(smallvec![seat]),
+        ExchangeRefusal::SeatRefunded(seat) => problem("SEAT_REFUNDED").with_seats(smallvec![seat]),
+        ExchangeRefusal::NoCharges => problem("NO_CHARGES"),
+    }
 }
 
 fn given_back(seats: SeatList) -> Problem {

@@ -4,6 +4,7 @@
 mod access_codes;
 mod admin;
 mod allotments;
+mod box_office;
 pub(crate) mod browsers;
 pub mod catalog;
 mod changes;

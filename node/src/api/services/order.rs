@@ -7,7 +7,7 @@ use earlybird_core::runtime::time::from_store;
 use earlybird_core::sale::shard::{Shard, order_details, order_state_name};
 use earlybird_engine::{HoldId, OrderId, OrderView, State, Timestamp};
 use earlybird_persistence as store;
-use earlybird_persistence::{ChargeDetails, OrderDetails, OrderRow, RefundDetails};
+use earlybird_persistence::{ChargeDetails, ExchangeDetails, OrderDetails, OrderRow, RefundDetails};
 use earlybird_proto::v1;
 
 use crate::api::errors::{Problem, Reason};
@@ -134,6 +134,7 @@ fn from_row(row: &OrderRow) -> v1::Order {
 
 /// The fields that the store keeps in one document.
 fn from_details(details: &OrderDetails, seats: impl Iterator<Item = u32>) -> v1::Order {
+    let charges = seats.zip(&details.charges).map(wire_charge);
     v1::Order {
         coupon: details.coupon.as_deref().map(names::of_coupon).unwrap_or_default(),
         discount_minor: details.discount_minor,
@@ -145,7 +146,12 @@ fn from_details(details: &OrderDetails, seats: impl Iterator<Item = u32>) -> v1:
         pay_time: details.paid_at_ms.map(|at| wire_time(Timestamp(at))),
         merchant_account: details.merchant_account.to_string(),
         receipt_url: details.receipt_url.to_string(),
-        charges: seats.zip(&details.charges).map(wire_charge).collect(),
+        charges: charges
+            .map(|charge| v1::SeatCharge { allotment: details.allotment.to_string(), ..charge })
+            .collect(),
+        channel: channel_number(details.channel.as_deref()),
+        note: details.note.to_string(),
+        exchanges: details.exchanges.iter().map(wire_exchange).collect(),
         ..v1::Order::default()
     }
 }
@@ -161,6 +167,16 @@ fn wire_charge((seat, charge): (u32, &ChargeDetails)) -> v1::SeatCharge {
         entry_number: charge.entry_number.unwrap_or(0),
         ..Default::default()
     }
+}
+
+fn wire_exchange(details: &ExchangeDetails) -> v1::Exchange {
+    let ExchangeDetails { old_seats, new_seats, at_ms, box_office } = details.clone();
+    v1::Exchange { old_seats, new_seats, exchange_time: Some(wire_time(Timestamp(at_ms))), box_office }
+}
+
+/// The number of a sales channel, from its name in the store.
+pub(super) fn channel_number(name: Option<&str>) -> i32 {
+    name.and_then(v1::SalesChannel::from_str_name).unwrap_or_default().into()
 }
 
 fn wire_refund(details: &RefundDetails) -> v1::Refund {

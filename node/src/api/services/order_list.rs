@@ -1,6 +1,6 @@
 //! `ListOrders`: which orders a request asks for, page by page.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence as store;
@@ -90,10 +90,10 @@ impl Api {
     }
 }
 
-/// The text that ties a page token to its list. An empty reference is left out, so that tokens stay valid between nodes of
+/// The text that ties a page token to its list. An empty reference and no channels are left out, so that tokens stay valid between nodes of
 /// this release and of 7bf3f11.
 fn identify_list(request: &v1::ListOrdersRequest) -> String {
-    format!("{request:?}").replace(r#", reference: "" }"#, " }")
+    format!("{request:?}").replace(", channels: [] }", " }").replace(r#", reference: "" }"#, " }")
 }
 
 /// Where a page ends for whoever sees only performances whose ids begin so: an order of another one would tell what others sell. As many of
@@ -160,6 +160,7 @@ fn check_filter(request: &v1::ListOrdersRequest) -> Result<OrderFilter, Problem>
         from: from.map(to_store),
         before: before.map(to_store),
         states: check_states(&request.states)?,
+        channels: check_channels(&request.channels)?,
         text: text.map(Into::into),
         oldest_first: request.oldest_first,
     })
@@ -178,6 +179,15 @@ fn check_states(wire: &[i32]) -> Result<Vec<&'static str>, Problem> {
         }
     }
     Ok(names)
+}
+
+/// The sales channels by the names that the store has, each once.
+fn check_channels(wire: &[i32]) -> Result<Vec<&'static str>, Problem> {
+    let name = |channel: &i32| v1::SalesChannel::try_from(*channel).map(|channel| channel.as_str_name());
+    let names: Result<BTreeSet<_>, _> = wire.iter().map(name).collect();
+    names
+        .map(Vec::from_iter)
+        .map_err(|_| Problem::invalid_field("channels", "must be sales channels, such as ONLINE"))
 }
 
 /// Writes the place of an order in a list for the token of a page.
@@ -293,6 +303,7 @@ mod tests {
             from_time: at(1),
             to_time: at(2),
             states: vec![refunded, paid, refunded],
+            channels: vec![3, 0, 3],
             text: "Key".into(),
             oldest_first: true,
             ..Default::default()
@@ -305,6 +316,7 @@ mod tests {
             from: Some(UnixMillis(1_000)),
             before: Some(UnixMillis(2_000)),
             states: vec!["REFUNDED", "PAID"],
+            channels: vec!["COMPLIMENTARY", "ONLINE"],
             text: Some("Key".into()),
             oldest_first: true,
         };
@@ -332,6 +344,7 @@ mod tests {
         }
         assert!(with(|request| request.text = "t".repeat(201)).starts_with("text: "));
         assert!(with(|request| request.text = "a\nb".into()).starts_with("text: "));
+        assert!(with(|request| request.channels = vec![4]).starts_with("channels: "));
         assert!(with(|request| request.reference = "r".repeat(201)).starts_with("reference: "));
     }
 }

@@ -175,9 +175,9 @@ impl Orders for Services {
 
     async fn exchange_seats(
         &self,
-        _: Request<v1::ExchangeSeatsRequest>,
+        request: Request<v1::ExchangeSeatsRequest>,
     ) -> Result<Response<v1::Order>, Status> {
-        Err(Status::unimplemented("ExchangeSeats"))
+        self.0.run_mutation(request).await
     }
 
     async fn cancel_deposit(

@@ -17,6 +17,7 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 
+use super::order::channel_number;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
@@ -205,10 +206,10 @@ async fn send_summary(sender: &mpsc::Sender<Result<v1::ReconcileResponse, Status
 
 fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::Report {
     let minor = |sum: i128| sum.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
-    let lines = report.lines.into_iter().map(|((performance, currency, category), sums)| v1::ReportLine {
-        performance: names::of_performance(&performance),
-        category: category.into(),
-        currency_code: currency.into(),
+    let lines = report.lines.into_iter().map(|(line, sums)| v1::ReportLine {
+        performance: names::of_performance(&line.performance),
+        category: line.category.into(),
+        currency_code: line.currency.into(),
         seats_sold: sums.seats_sold,
         seats_returned: sums.seats_returned,
         price_minor: minor(sums.prices_minor),
@@ -217,7 +218,8 @@ fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::R
         refunded_minor: minor(sums.refunded_minor),
         kept_minor: minor(sums.kept_minor()),
         refund_fee_minor: minor(sums.refund_fees_minor),
-        ..Default::default()
+        channel: channel_number(line.channel.as_deref()),
+        allotment: line.allotment.into(),
     });
     let comparison = report.books.map(|books| v1::ReportComparison {
         payments: books.payments,

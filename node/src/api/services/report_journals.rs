@@ -33,7 +33,7 @@ impl Api {
             Some(performance) => vec![performance],
             None => self.find_journals_of(period).await?,
         });
-        performances.extend(report.lines.keys().map(|(performance, ..)| performance.clone()));
+        performances.extend(report.lines.keys().map(|line| line.performance.clone()));
         performances.extend(report.damaged.iter().map(|(performance, _)| performance.clone()));
         // A hold that expired late has cost nobody anything, and would stay in the journal for good.
         let options = AuditOptions {

@@ -331,6 +331,28 @@ mod tests {
             }
         );
         check!(5_045_317_706_653_737_507, CancelDepositRequest { name: order, buyer_id: "a", reason: "ill" });
+        check!(
+            13_659_577_137_945_236_575,
+            SellHoldRequest {
+                hold: hold,
+                buyer_id: "a",
+                amount_minor: 100,
+                channel: v1::SalesChannel::BoxOfficeCash
+            }
+        );
+        check!(
+            6_972_249_437_277_438_690,
+            IssueComplimentaryRequest {
+                performance: performance,
+                buyer_id: "a",
+                count: 2_u32,
+                note: "press"
+            }
+        );
+        check!(
+            7_554_011_190_010_007_471,
+            ExchangeSeatsRequest { name: order, buyer_id: "a", old_seats: [1], new_seats: [2] }
+        );
         let wanted = v1::Performance { name: performance.into(), ..Default::default() };
         let mask = prost_types::FieldMask { paths: vec!["phases".into()] };
         let update = request!(UpdatePerformanceRequest { performance: wanted, update_mask: mask });

@@ -25,7 +25,7 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 16] = [
+const METHODS: [(&str, &[(&str, For)]); 17] = [
     (
         "AccessCodes",
         &[
@@ -53,6 +53,7 @@ const METHODS: [(&str, &[(&str, For)]); 16] = [
     ),
     // Without a buyer's name, the list is for the box office.
     ("Allotments", &[("ListAllotments", Cashiers), ("ReleaseAllotment", Administrators)]),
+    ("BoxOffice", &[("SellHold", Cashiers), ("IssueComplimentary", Administrators)]),
     ("Browsers", &[("CreateBrowserSession", Frontends)]),
     (
         "Catalog",
@@ -134,6 +135,7 @@ const METHODS: [(&str, &[(&str, For)]); 16] = [
             ("RefundOrder", Administrators),
             ("QuoteRefund", Administrators),
             ("CancelDeposit", Administrators),
+            ("ExchangeSeats", Cashiers),
         ],
     ),
     (
@@ -229,6 +231,30 @@ fn body(method: &str) -> Vec<u8> {
             v1::ReleaseAllotmentRequest { performance, allotment: "house".into(), request_id: request_id() }
                 .encode_to_vec()
         }
+        "ExchangeSeats" => v1::ExchangeSeatsRequest {
+            name,
+            old_seats: seats,
+            new_seats: vec![2],
+            request_id: request_id(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
+        "SellHold" => v1::SellHoldRequest {
+            hold: format!("{performance}/holds/1"),
+            buyer_id: "alice".into(),
+            channel: v1::SalesChannel::BoxOfficeCash.into(),
+            request_id: request_id(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
+        "IssueComplimentary" => v1::IssueComplimentaryRequest {
+            performance,
+            buyer_id: "alice".into(),
+            seats,
+            request_id: request_id(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
         "QuoteRefund" => v1::QuoteRefundRequest { name, ..Default::default() }.encode_to_vec(),
         "UpdatePerformance" => v1::UpdatePerformanceRequest {
             performance: Some(v1::Performance { name: performance, ..Default::default() }),
@@ -341,7 +367,8 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
     let server = server().await;
     let (channel, buyer) = (server.channel(), token("alice", "buyer"));
     // What an administrator may do depends on the request for these.
-    let depends = ["ListAllotments", "RefundOrder", "QuoteRefund", "CancelDeposit", "ListOrders"];
+    let depends =
+        ["ListAllotments", "RefundOrder", "QuoteRefund", "CancelDeposit", "ExchangeSeats", "ListOrders"];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {
             if *is_for != Buyers && !depends.contains(method) {

@@ -6,6 +6,7 @@
 //!       ├──► allotments who may hold which seat         I15
 //!       ├──► orders     payments and refunds            I2 I3 I4
 //!       ├──► coupons    which order uses which          I14
+//!       ├──► exchanges  seats that replace others       I2 I17
 //!       ├──► waitlists  joins, offers, who is eligible  I6 I7
 //!       ├──► returns    rests and draws of freed seats  I5 I6 I7
 //!       ├──► requests   what had its effect             I8
@@ -18,6 +19,7 @@
 mod allotments;
 mod buyers;
 mod coupons;
+mod exchanges;
 mod holds;
 mod money;
 mod orders;
@@ -32,7 +34,8 @@ mod waitlists;
 use std::sync::Arc;
 
 use earlybird_engine::{
-    Counts, Entry, Event, Form, HoldId, Layout, Millis, SalePause, SeatIndex, Settings, Timestamp,
+    Counts, Entry, Event, Form, HoldId, Layout, Millis, OrderOrigin, SalePause, SeatIndex, Settings,
+    Timestamp,
 };
 use hashbrown::HashMap;
 
@@ -90,6 +93,8 @@ pub(super) struct Ledger {
     has_withheld_offers: bool,
     /// Since when the store had taken nothing before it, if that delayed it.
     store_away_since: Option<Timestamp>,
+    /// The origin of the order that the current entry begins.
+    origin: Option<Box<OrderOrigin>>,
     /// Seats that may have to be offered to a waiter after the current entry: they became free, or the limits have changed.
     seats_to_offer: Vec<SeatIndex>,
     /// Seats that may have to be offered to one waiter, who has joined their waitlist or has fewer seats than before.
@@ -123,6 +128,7 @@ impl Ledger {
             true_time: Timestamp(0),
             has_withheld_offers: false,
             store_away_since: None,
+            origin: None,
             seats_to_offer: Vec::new(),
             places_to_offer: Vec::new(),
         }
@@ -137,6 +143,7 @@ impl Ledger {
         self.true_time = Timestamp(entry.at.0.saturating_sub(extension.clock_lead_ms));
         self.store_away_since = entry.store_away_since;
         self.allotments.origin = extension.hold_origin.clone().unwrap_or_default();
+        self.origin.clone_from(&extension.origin);
         self.returns.begin_entry(&entry.events);
         self.timing.record_epoch(epoch, entry.at, findings);
         if let Some(stamp) = &entry.request {
@@ -293,6 +300,9 @@ impl Ledger {
             Event::Refunded { refund, order } => self.complete_refund(*refund, *order, findings),
             Event::RefundAccountGiven { refund, order } => {
                 self.accept_refund_account(*refund, *order, findings);
+            }
+            Event::SeatsExchanged { order, old_seats, new_seats, is_box_office } => {
+                self.exchange_seats(*order, (old_seats, new_seats), *is_box_office, findings);
             }
             Event::RefundFailed { refund, order, .. } => self.fail_refund(*refund, *order, findings),
             other => findings

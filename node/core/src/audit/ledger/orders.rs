@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::{BuyerId, CouponUse, HoldId, OrderId, OrderStateName, RefundId, RefundReason};
+use earlybird_engine::{Exchange, OrderOrigin};
 use earlybird_engine::{SeatCharge, SeatIndex, SeatPrice, Seats, Sequence, Settings, Timestamp};
 
 use super::Ledger;
@@ -29,6 +30,8 @@ pub(super) struct Order {
     pub(super) reverted_minor: i64,
     pub(super) payment_key: Box<str>,
     pub(super) reference: Option<Box<str>>,
+    pub(super) origin: Option<Box<OrderOrigin>>,
+    pub(super) exchanges: Vec<Exchange>,
     pub(super) coupon: Option<CouponUse>,
     pub(super) decline_reason: Option<Box<str>>,
     pub(super) deposit_deadline: Option<Timestamp>,
@@ -82,6 +85,8 @@ pub(in crate::audit) struct OrderRecord<'l> {
     pub(in crate::audit) fees_minor: i64,
     pub(in crate::audit) payment_key: &'l str,
     pub(in crate::audit) reference: Option<&'l str>,
+    pub(in crate::audit) origin: Option<&'l OrderOrigin>,
+    pub(in crate::audit) exchanges: &'l [Exchange],
     pub(in crate::audit) coupon: Option<&'l CouponUse>,
     pub(in crate::audit) decline_reason: Option<&'l str>,
     pub(in crate::audit) deposit_deadline: Option<Timestamp>,
@@ -216,6 +221,8 @@ impl Ledger {
             fees_minor: order.fees_minor,
             payment_key: &order.payment_key,
             reference: order.reference.as_deref(),
+            origin: order.origin.as_deref(),
+            exchanges: &order.exchanges,
             coupon: order.coupon.as_ref(),
             decline_reason: order.decline_reason.as_deref(),
             deposit_deadline: order.deposit_deadline,

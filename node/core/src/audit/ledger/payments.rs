@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::{CouponUse, Form, HoldId, OrderId, OrderStateName, SeatCharge, SeatIndex, Seats};
-use earlybird_engine::{Sequence, Timestamp};
+use earlybird_engine::{SalesChannel, Sequence, Timestamp};
 
 use super::holds::Hold;
 use super::orders::Order;
@@ -62,6 +62,8 @@ impl Ledger {
             reverted_minor: 0,
             payment_key: payment.payment_key.into(),
             reference: None,
+            origin: self.origin.clone(),
+            exchanges: Vec::new(),
             coupon: payment.coupon.cloned(),
             decline_reason: None,
             deposit_deadline: None,
@@ -88,6 +90,15 @@ impl Ledger {
 
     /// Checks that the amount is the price of the tickets with their booking fees, less the discount, which is at most the price.
     fn require_charge(&self, hold: &Hold, payment: &BegunPayment<'_>, findings: &mut Findings) {
+        if self.origin.as_ref().is_some_and(|origin| origin.channel() == SalesChannel::Complimentary) {
+            let is_free = payment.amount_minor == 0
+                && payment.coupon.is_none()
+                && payment.charges == vec![SeatCharge::default(); hold.seats.len()];
+            findings.require(Rule::Money, is_free, || {
+                format!("a complimentary order charges {:?}", payment.charges)
+            });
+            return;
+        }
         let discount_minor = payment.coupon.map_or(0, |coupon| coupon.discount_minor);
         let types = payment.charges.iter().map(|charge| &*charge.ticket_type).chain(std::iter::repeat(""));
         let add = |sum: i64, (seat, ticket_type): (&SeatIndex, &str)| {

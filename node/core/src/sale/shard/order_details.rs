@@ -2,8 +2,9 @@
 
 use std::borrow::Cow;
 
+use earlybird_engine::{Exchange, OrderOrigin, SalesChannel, last_exchange_time, seats_before_exchanges};
 use earlybird_engine::{OrderView, RefundReason, RefundState, RefundView, SeatIndex, State};
-use earlybird_persistence::{ChargeDetails, OrderDetails, RefundDetails};
+use earlybird_persistence::{ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails};
 
 /// The details of an order that have no column of their own.
 #[must_use]
@@ -20,7 +21,27 @@ pub fn order_details(state: &State, order: &OrderView<'_>) -> OrderDetails {
         receipt_url: storable_text(&order.receipt.url),
         charges: charge_details(state, order),
         refunds: state.refunds_of(order.order).map(|refund| refund_details(&refund)).collect(),
+        channel: order.origin.map(OrderOrigin::channel).and_then(stored_channel).map(Cow::Borrowed),
+        allotment: order.origin.map(|origin| origin.allotment.as_str().into()).unwrap_or_default(),
+        note: order.origin.map(|origin| storable_text(&origin.note)).unwrap_or_default(),
+        exchanges: order.exchanges.iter().map(exchange_details).collect(),
     }
+}
+
+/// A sales channel as the `orders` table names it: in the API's words, but none for `ONLINE`.
+#[must_use]
+pub fn stored_channel(channel: SalesChannel) -> Option<&'static str> {
+    match channel {
+        SalesChannel::Online => None,
+        SalesChannel::BoxOfficeCash => Some("BOX_OFFICE_CASH"),
+        SalesChannel::BoxOfficeCard => Some("BOX_OFFICE_CARD"),
+        SalesChannel::Complimentary => Some("COMPLIMENTARY"),
+    }
+}
+
+fn exchange_details(exchange: &Exchange) -> ExchangeDetails {
+    let Exchange { old_seats, new_seats, at_ms, is_box_office } = exchange.clone();
+    ExchangeDetails { old_seats, new_seats, at_ms, box_office: is_box_office }
 }
 
 fn charge_details(state: &State, order: &OrderView<'_>) -> Vec<ChargeDetails> {
@@ -29,14 +50,20 @@ fn charge_details(state: &State, order: &OrderView<'_>) -> Vec<ChargeDetails> {
         let place = layout.seats.get(seat.as_usize())?;
         layout.categories.get(usize::from(place.category.0)).cloned()
     };
-    let charges = state.charges_of(order).into_iter();
-    let charges = order.seats.iter().zip(charges).map(|(seat, charge)| ChargeDetails {
+    let charges =
+        state.charges_of(order).into_iter().zip(seats_before_exchanges(order.seats, order.exchanges));
+    let charges = order.seats.iter().zip(charges).map(|(seat, (charge, sold))| ChargeDetails {
         category: category(seat).unwrap_or_default(),
         entry_number: layout.entry_number(*seat),
         ticket_type: charge.ticket_type,
         price_minor: charge.price_minor,
         fee_minor: charge.fee_minor,
         discount_minor: charge.discount_minor,
+        exchanged: last_exchange_time(*seat, order.exchanges).map(|at| ExchangedSeat {
+            sold_seat: sold.0,
+            sold_category: category(&sold).unwrap_or_default(),
+            at_ms: at.0,
+        }),
     });
     charges.collect()
 }

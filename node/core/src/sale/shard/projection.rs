@@ -58,6 +58,9 @@ pub(crate) fn project_entry(
             | Event::RefundAccountGiven { order, .. }
             | Event::RefundFailed { order, .. } => (*order, ChangedSeats::None),
             Event::Refunded { order, refund } => (*order, ChangedSeats::Refund(*refund)),
+            Event::SeatsExchanged { order, old_seats, new_seats, .. } => {
+                (*order, ChangedSeats::Exchange { old_seats, new_seats })
+            }
             event if changes_sale(event) => {
                 let projection = projection.get_or_insert_default();
                 projection.performance_changes = performance_changes(performance, state);
@@ -75,6 +78,11 @@ pub(crate) fn project_entry(
             ChangedSeats::Order(guard) => (guard, view.seats),
             ChangedSeats::Refund(refund) => {
                 (SeatGuard::Free, state.refund(refund).map_or(&[][..], |refund| refund.seats))
+            }
+            ChangedSeats::Exchange { old_seats, new_seats } => {
+                let free = |seat: &SeatIndex| guard_change(performance, order, *seat, SeatGuard::Free);
+                projection.seat_changes.extend(old_seats.iter().map(free));
+                (SeatGuard::Take, new_seats)
             }
         };
         projection
@@ -110,10 +118,11 @@ fn due_settlement(state: &State, event: &Event) -> Option<DueSettlement> {
     }
 }
 
-enum ChangedSeats {
+enum ChangedSeats<'e> {
     None,
     Order(SeatGuard),
     Refund(earlybird_engine::RefundId),
+    Exchange { old_seats: &'e [SeatIndex], new_seats: &'e [SeatIndex] },
 }
 
 #[derive(Clone, Copy)]

@@ -1,5 +1,6 @@
-//! What orders sold and gave back within a period, by performance and category.
+//! What orders sold and gave back within a period, by performance, category, sales channel and allotment.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -31,8 +32,18 @@ impl CategorySums {
     }
 }
 
-/// The performance, the currency and the category's name.
-pub(crate) type ReportLine = (PerformanceId, Box<str>, Box<str>);
+/// The key of a line of a report. Lines are sorted by its fields.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ReportLine {
+    pub performance: PerformanceId,
+    pub currency: Box<str>,
+    /// The category at the time of the sale. An exchange moves no money, so it changes no report.
+    pub category: Box<str>,
+    /// In the API's words; none for `ONLINE`.
+    pub channel: Option<Cow<'static, str>>,
+    /// Empty for the public sale.
+    pub allotment: Box<str>,
+}
 
 /// Money that moved at one moment: positive from the buyer, negative back.
 pub(super) struct Movement {
@@ -49,14 +60,20 @@ pub(super) fn add_order(
 ) -> i128 {
     let charges = charges_of(order);
     let mut kept = 0;
-    let mut change = |category: &str, add: &dyn Fn(&mut CategorySums)| {
-        let line = (order.performance.clone(), order.currency.as_ref().into(), category.into());
+    let mut change = |charge: &ChargeDetails, add: &dyn Fn(&mut CategorySums)| {
+        let line = ReportLine {
+            performance: order.performance.clone(),
+            currency: order.currency.as_ref().into(),
+            category: charge.exchanged.as_ref().map_or(&charge.category, |seat| &seat.sold_category).clone(),
+            channel: order.details.channel.clone(),
+            allotment: order.details.allotment.clone(),
+        };
         add(lines.entry(line).or_default());
     };
     if paid_at(order).is_some_and(|at| period.contains(&at)) {
         for charge in &charges {
             kept += i128::from(paid_for(charge));
-            change(&charge.category, &|sums| {
+            change(charge, &|sums| {
                 sums.seats_sold += 1;
                 sums.prices_minor += i128::from(charge.price_minor);
                 sums.fees_minor += i128::from(charge.fee_minor);
@@ -81,7 +98,7 @@ pub(super) fn add_order(
             paid_so_far = by_now;
             let share = |sum: i128| sum * by_now / paid - sum * before / paid;
             kept -= share(back);
-            change(&charge.category, &|sums| {
+            change(charge, &|sums| {
                 sums.seats_returned += 1;
                 sums.refunded_minor += share(back);
                 sums.refund_fees_minor += share(refund.fee_minor.into());
@@ -162,6 +179,7 @@ fn charges_of(order: &OrderRow) -> Vec<ChargeDetails> {
         price_minor: order.amount_minor.saturating_add(discount_minor),
         fee_minor: 0,
         discount_minor,
+        exchanged: None,
     };
     let nothing = ChargeDetails { price_minor: 0, discount_minor: 0, ..all.clone() };
     let others = order.seats.len().saturating_sub(1);
@@ -170,7 +188,7 @@ fn charges_of(order: &OrderRow) -> Vec<ChargeDetails> {
 
 #[cfg(test)]
 mod tests {
-    use earlybird_persistence::{HoldId, OrderDetails, OrderId, Seat, Sequence, UnixMillis};
+    use earlybird_persistence::{ExchangedSeat, HoldId, OrderDetails, OrderId, Seat, Sequence, UnixMillis};
 
     use super::*;
 
@@ -182,6 +200,7 @@ mod tests {
             price_minor,
             fee_minor: 10,
             discount_minor,
+            exchanged: None,
         }
     }
 
@@ -228,7 +247,7 @@ mod tests {
         let mut lines = BTreeMap::new();
         let kept = add_order(&mut lines, order, &period);
         assert_eq!(kept, lines.values().map(CategorySums::kept_minor).sum::<i128>());
-        let line = |((_, _, category), sums): (ReportLine, CategorySums)| {
+        let line = |(ReportLine { category, .. }, sums): (ReportLine, CategorySums)| {
             let (sold, returned, kept) = (sums.seats_sold, sums.seats_returned, sums.kept_minor());
             (category.into(), sold, returned, sums.refunded_minor, kept)
         };
@@ -255,8 +274,21 @@ mod tests {
         let order = order(vec![RefundDetails { fee_minor: 50, ..refund(&[1, 2], 150, "BUYER", 8) }]);
         let mut lines = BTreeMap::new();
         add_order(&mut lines, &order, &(8..9));
-        let fees = lines.iter().map(|((.., category), sums)| (&**category, sums.refund_fees_minor));
+        let fees = lines.iter().map(|(line, sums)| (&*line.category, sums.refund_fees_minor));
         assert_eq!(fees.collect::<Vec<_>>(), [("stalls", 18), ("vip", 32)]);
+    }
+
+    #[test]
+    fn exchanged_seat_is_sold_and_refunded_in_its_first_category() {
+        let plain = order(vec![refund(&[1], 130, "BUYER", 8)]);
+        let mut moved = order(vec![refund(&[9], 130, "BUYER", 8)]);
+        moved.seats[0] = Seat(9);
+        moved.details.charges[0].category = "circle".into();
+        moved.details.charges[0].exchanged =
+            Some(ExchangedSeat { sold_seat: 1, sold_category: "vip".into(), at_ms: 6 });
+        for period in [5..6, 6..8, 8..9] {
+            assert_eq!(sums(&moved, period.clone()), sums(&plain, period));
+        }
     }
 
     #[test]

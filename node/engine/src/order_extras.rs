@@ -1,0 +1,94 @@
+//! The facts of an order that most orders lack: a sales channel, an allotment and exchanges. From format 9 on.
+//!
+//! The types are protobuf messages, because the extensions of entries and snapshots store them as they are.
+
+use prost::{Enumeration, Message};
+
+use crate::{RequestStamp, SeatIndex, Seats, Timestamp};
+
+/// How an order was sold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Enumeration)]
+#[repr(i32)]
+pub enum SalesChannel {
+    Online = 0,
+    BoxOfficeCash = 1,
+    BoxOfficeCard = 2,
+    Complimentary = 3,
+}
+
+/// How an order was sold, and from which seats.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct OrderOrigin {
+    #[prost(enumeration = "SalesChannel", tag = "1")]
+    pub channel: i32,
+    /// The id of the allotment of the order's hold; empty for the public sale.
+    #[prost(string, tag = "2")]
+    pub allotment: String,
+    /// The reason for a complimentary order.
+    #[prost(string, tag = "3")]
+    pub note: String,
+}
+
+/// One exchange of seats within an order.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct Exchange {
+    /// The seats that were given back.
+    #[prost(uint32, repeated, tag = "1")]
+    pub old_seats: Vec<u32>,
+    /// The seats that replaced them, in the same order.
+    #[prost(uint32, repeated, tag = "2")]
+    pub new_seats: Vec<u32>,
+    /// The time of its entry.
+    #[prost(uint64, tag = "3")]
+    pub at_ms: u64,
+    /// If so, it does not count against the buyer's limit.
+    #[prost(bool, tag = "4")]
+    pub is_box_office: bool,
+}
+
+/// All such facts of one order.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct OrderExtras {
+    /// None for an online order from the public sale.
+    #[prost(message, optional, tag = "1")]
+    pub origin: Option<OrderOrigin>,
+    /// The oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub exchanges: Vec<Exchange>,
+    /// The hashed stamps of the requests that sold the order at the box office or exchanged its seats. They outlive the
+    /// idempotency records, so a late retry has no second effect (I8).
+    #[prost(bytes = "vec", repeated, tag = "3")]
+    pub requests: Vec<Vec<u8>>,
+}
+
+impl OrderExtras {
+    pub(crate) fn remember_request(&mut self, stamp: Option<RequestStamp>) {
+        self.requests.extend(stamp.map(encode_stamp));
+    }
+
+    /// `stamp` is as an entry has it.
+    pub(crate) fn has_request(&self, stamp: RequestStamp) -> bool {
+        self.requests.contains(&encode_stamp(stamp))
+    }
+}
+
+fn encode_stamp(stamp: RequestStamp) -> Vec<u8> {
+    [&stamp.id.0[..], &stamp.fingerprint.to_le_bytes()].concat()
+}
+
+/// The seats that an order was sold with, given its present seats. Each has the position of the seat that replaces it.
+#[must_use]
+pub fn seats_before_exchanges(seats: &[SeatIndex], exchanges: &[Exchange]) -> Seats {
+    let undo = |seat: u32, exchange: &Exchange| {
+        let mut pairs = exchange.new_seats.iter().zip(&exchange.old_seats);
+        pairs.find(|(new, _)| **new == seat).map_or(seat, |(_, old)| *old)
+    };
+    seats.iter().map(|seat| SeatIndex(exchanges.iter().rfold(seat.0, undo))).collect()
+}
+
+/// When a present seat of an order came into it by an exchange. None if the order has had the seat since its sale.
+#[must_use]
+pub fn last_exchange_time(seat: SeatIndex, exchanges: &[Exchange]) -> Option<Timestamp> {
+    let last = exchanges.iter().rfind(|exchange| exchange.new_seats.contains(&seat.0));
+    last.map(|exchange| Timestamp(exchange.at_ms))
+}

@@ -1,0 +1,52 @@
+//! `IssueComplimentary` gives free seats away as a paid order of zero.
+
+use earlybird_engine::best_available::Wish;
+use earlybird_engine::{Complimentary, SeatChoice};
+
+use super::*;
+use crate::api::request::Filter;
+
+impl Mutation for v1::IssueComplimentaryRequest {
+    const KIND: CommandKind = CommandKind(19);
+    const LABEL: &str = "issue_complimentary";
+    type Reply = v1::Order;
+
+    fn write_fingerprint(&self, body: &mut Body<'_>) {
+        body.add_message(&Self { request_id: String::new(), ..self.clone() });
+    }
+
+    fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
+        let named = validate::seats(&self.seats, validate::SEATS_NAMED_MAX)?;
+        let stamp = self.stamp(&self.request_id, by)?;
+        let id_len = names::performance("performance", &self.performance)?.len();
+        let has_filter = !self.category.is_empty() || !self.zone.is_empty();
+        let seats = match (named.is_empty(), self.count) {
+            (true, count @ 1..) => SeatChoice::Best(Wish { count, category: None, zone: None }),
+            (false, 0) if has_filter => {
+                let field = if self.category.is_empty() { "zone" } else { "category" };
+                return Err(Problem::invalid_field(field, "is for count; leave it out with seats"));
+            }
+            (false, 0) => SeatChoice::Named(named),
+            _ => return Err(Problem::invalid_field("count", "exactly one of seats and count is required")),
+        };
+        validate::optional_text("allotment", &self.allotment)?;
+        validate::optional_text("note", &self.note)?;
+        let buyer = validate::buyer(self.buyer_id)?;
+        let gift = Complimentary { buyer, seats, allotment: self.allotment, note: self.note };
+        let mut checked =
+            Self::checked(self.performance, id_len, stamp, Action::IssueComplimentary(Box::new(gift)));
+        checked.filter = has_filter.then(|| Box::new(Filter { category: self.category, zone: self.zone }));
+        Ok(checked)
+    }
+
+    fn check_caller(caller: &Caller) -> Result<(), Status> {
+        caller.require_admin()
+    }
+}
+
+impl WriteReply<v1::IssueComplimentaryRequest> for v1::Order {
+    fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
+        let Answer::PaymentBegun { order, .. } = decided.answer else { return None };
+        Some(async move { api.order_now(&decided.shard, order).await })
+    }
+}

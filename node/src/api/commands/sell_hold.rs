@@ -1,0 +1,54 @@
+//! `SellHold` sells a hold for money that the box office has taken.
+
+use earlybird_engine::{CounterSale, SalesChannel};
+
+use super::*;
+use crate::api::auth::Role;
+
+impl Mutation for v1::SellHoldRequest {
+    const KIND: CommandKind = CommandKind(18);
+    const LABEL: &str = "sell_hold";
+    type Reply = v1::Order;
+
+    fn write_fingerprint(&self, body: &mut Body<'_>) {
+        body.add_message(&Self { request_id: String::new(), ..self.clone() });
+    }
+
+    fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
+        let stamp = self.stamp(&self.request_id, by)?;
+        let (id, hold) = names::hold("hold", &self.hold)?;
+        let id_len = id.len();
+        let channel = match self.channel() {
+            v1::SalesChannel::BoxOfficeCash => SalesChannel::BoxOfficeCash,
+            v1::SalesChannel::BoxOfficeCard => SalesChannel::BoxOfficeCard,
+            v1::SalesChannel::Online | v1::SalesChannel::Complimentary => {
+                return Err(Problem::invalid_field("channel", "must be BOX_OFFICE_CASH or BOX_OFFICE_CARD"));
+            }
+        };
+        let coupon = (!self.coupon.is_empty()).then(|| names::coupon("coupon", &self.coupon)).transpose()?;
+        let sale = CounterSale {
+            buyer: validate::buyer(self.buyer_id)?,
+            hold,
+            tickets: validate::tickets(self.tickets)?,
+            amount_minor: validate::amount_minor(self.amount_minor)?,
+            // `pay_with_coupon` puts the coupon in, once it is reserved.
+            coupon: None,
+            reference: validate::optional_text("reference", &self.reference)?.map(Into::into),
+            channel,
+        };
+        let mut checked = Self::checked(self.hold, id_len, stamp, Action::SellHold(Box::new(sale)));
+        checked.coupon = coupon;
+        Ok(checked)
+    }
+
+    fn check_caller(caller: &Caller) -> Result<(), Status> {
+        caller.require_role(Role::Cashier)
+    }
+}
+
+impl WriteReply<v1::SellHoldRequest> for v1::Order {
+    fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
+        let Answer::PaymentBegun { order, .. } = decided.answer else { return None };
+        Some(async move { api.order_now(&decided.shard, order).await })
+    }
+}
