@@ -97,7 +97,10 @@ fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot,
     free.sort_unstable();
     // Nobody else who waits for them is eligible (I7), so their waitlists need no walk.
     for seat in free {
-        if promotion.is_public(seat) && promotion.is_eligible(former) {
+        if state.layout.companion_of(seat).is_some() {
+            // The release time of companion seats can have made other waiters eligible without an entry.
+            promotion.offer_in_order(smallvec![seat]);
+        } else if promotion.is_public(seat) && promotion.is_eligible(former) {
             promotion.offer(seat, former, None);
         }
     }

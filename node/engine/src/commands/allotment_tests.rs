@@ -132,6 +132,31 @@ fn waiters_of_a_seat_that_was_allotted_later_get_it_at_the_release_or_removal() 
 }
 
 #[test]
+fn a_waiter_who_holds_the_seat_through_its_allotment_leaves_the_waitlist() {
+    for is_box_office in [false, true] {
+        let mut stage = Stage::new(Limits::default());
+        stage.hold("bob", &[0]);
+        stage.wait("ann", 0);
+        change(&mut stage, &[club()]);
+        stage.must(give_back("bob", 1));
+        stage.must(access("fan", "club", is_box_office, best(3)));
+        assert_eq!(stage.state.counts().waiters, 0);
+    }
+}
+
+#[test]
+fn a_late_capture_gets_the_free_seats_of_its_own_allotment() {
+    let mut stage = stage_with(club());
+    stage.must(fan(&[0]));
+    let order = stage.begin_to_pay("ann", HoldId(1), 100);
+    stage.pass(Millis(600_000));
+    stage.must(Action::DeclinePayment { order, reason: "slow".into() });
+    let capture =
+        Action::CaptureLate { order, has_coupon: false, starts_at: None, receipt: Receipt::default() };
+    assert!(matches!(stage.must(capture)[0], Event::LateSold { .. }));
+}
+
+#[test]
 fn a_draw_passes_over_allotted_seats_until_their_release() {
     let returns = ReturnPolicy { is_drawn: true, ..ReturnPolicy::default() };
     let terms = allotting(&[club()], Settings { returns, ..settings(Limits::default()) });

@@ -82,7 +82,6 @@ fn may_have_seats(state: &State, now: Timestamp, id: OrderId, order: &Order, cou
     let claims = state.buyers.get(order.buyer).claims as usize + order.seats.len();
     could_hold
         && (order.seats.iter().all(|&seat| state.seats.is_free(seat)) || rest_of(state, order).is_some())
-        && order.seats.iter().all(|&seat| state.allotment_of(seat).is_none())
         && require_wheelchair_places(state, now, &state.buyers.get(order.buyer).name, &order.seats, &[])
             .is_ok()
         && claims <= state.settings().limits.seats_per_buyer_max as usize
@@ -100,7 +99,13 @@ fn rest_of<'s>(state: &'s State, order: &Order) -> Option<&'s Hold> {
 }
 
 /// Whether the buyer could hold seats now. Grades are not remembered, but who began to pay in a presale was admitted to it.
+/// Allotted seats go only to an order that was made through their allotment.
 fn is_sale_open(state: &State, now: Timestamp, order: &Order) -> bool {
+    if order.seats.iter().any(|&seat| state.allotment_of(seat).is_some()) {
+        let own = order.origin().map_or("", |origin| &origin.allotment);
+        let is_own = |&seat| state.allotment_of(seat).is_some_and(|allotment| allotment.id == own);
+        return order.seats.iter().all(is_own) && !state.settings().is_sale_over(now);
+    }
     let open = state.settings().phases.iter().find(|phase| phase.opens_at <= now && now < phase.closes_at);
     open.is_some_and(|phase| phase.audience == Audience::General || phase.opens_at <= order.began_at)
 }

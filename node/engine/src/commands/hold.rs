@@ -3,6 +3,7 @@
 //! The list of seats has passed `shape.rs` before: it is neither empty nor too long, and its seats exist and differ.
 //! Whether the sale is open was asked in `mod.rs`.
 
+use super::leave_waitlist::leave_for_seats;
 use super::over_time::Past;
 use super::shape;
 use crate::companions::require_wheelchair_places;
@@ -26,7 +27,7 @@ pub(super) fn decide(
     let past = Past::of(state, now, known);
     past.require_within_limits()?;
     past.require_none_barred(seats)?;
-    Ok(Events::from_buf([held(state, now, buyer, Seats::from_slice(seats), None)]))
+    Ok(hold_events(state, now, buyer, Seats::from_slice(seats), None))
 }
 
 /// The seats with which [`crate::decide`] rejects a hold as [`Rejection::SeatTaken`], whichever buyer, grade and fingerprint the hold
@@ -43,6 +44,24 @@ pub fn find_taken_seats(
     // A phase that admits a buyer without a grade admits every buyer.
     let is_open = !state.is_deleted && state.require_open_phase(true_time, None).is_ok();
     (is_open && state.requests.find_sent(request).is_none()).then_some(taken)
+}
+
+/// The events of a new hold. Its buyer may be a waiter of a free seat that could not be offered, such as an allotted one, and then leaves
+/// that waitlist (I6).
+#[inline]
+pub(super) fn hold_events(
+    state: &State,
+    now: Timestamp,
+    buyer: &BuyerId,
+    seats: Seats,
+    together: Option<bool>,
+) -> Events {
+    if state.waitlists.waiters() == 0 {
+        return Events::from_buf([held(state, now, buyer, seats, together)]);
+    }
+    let mut events = leave_for_seats(state, buyer, &seats);
+    events.insert(0, held(state, now, buyer, seats, together));
+    events
 }
 
 /// The event of a new hold of free seats. `together` tells whether best available found seats side by side; it is none if the

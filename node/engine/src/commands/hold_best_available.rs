@@ -1,8 +1,6 @@
 //! Hold the best seats that are free together.
 
-use smallvec::smallvec;
-
-use super::hold::{held, require_buyer_quota};
+use super::hold::{hold_events, require_buyer_quota};
 use super::over_time::Past;
 use crate::best_available::Wish;
 use crate::companions::Candidates;
@@ -33,7 +31,7 @@ pub(super) fn decide(
     }
     // A barred wheelchair place takes its companion seats with it, so the choice can still fail.
     let choice = candidates.choose(&barred.seats).ok_or_else(|| barred.into_rejection())?;
-    Ok(smallvec![held(state, now, buyer, choice.seats, Some(choice.together))])
+    Ok(hold_events(state, now, buyer, choice.seats, Some(choice.together)))
 }
 
 #[cfg(test)]

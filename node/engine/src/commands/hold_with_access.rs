@@ -1,8 +1,6 @@
 //! Hold seats of an allotment, or hold seats at the box office.
 
-use smallvec::smallvec;
-
-use super::hold::{self, held, require_available};
+use super::hold::{self, hold_events, require_available};
 use super::{hold_best_available, shape};
 use crate::best_available::Wish;
 use crate::companions::Candidates;
@@ -39,7 +37,7 @@ pub(super) fn decide(
 ) -> Result<Events, Rejection> {
     if request.origin.is_box_office {
         let (seats, together) = choose_for_box_office(state, now, &request.origin.allotment, &request.seats)?;
-        return Ok(smallvec![held(state, now, buyer, seats, together)]);
+        return Ok(hold_events(state, now, buyer, seats, together));
     }
     shape::check_choice(state, &request.seats, state.settings().limits.seats_per_hold_max)?;
     let position = find_unreleased(state, &request.origin.allotment)?;
