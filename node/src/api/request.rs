@@ -367,6 +367,14 @@ mod tests {
             ..Default::default()
         };
         let best = v1::HoldBestAvailableRequest { grade: "vip".into(), ..best("") };
+        let pay = v1::PayHoldRequest {
+            hold: "performances/carmen/holds/7".into(),
+            buyer_id: "ann".into(),
+            payment_key: "key".into(),
+            grade: "vip".into(),
+            request_id: REQUEST_ID.into(),
+            ..Default::default()
+        };
         let callers = [
             (Caller::new("ann", [Role::Buyer]), true),
             (Caller::new("web", [Role::Bff]), false),
@@ -374,7 +382,9 @@ mod tests {
             (Caller::default(), false),
         ];
         for (caller, is_looked_up) in callers {
-            for mut checked in [parse(hold.clone()), parse(best.clone()), parse(join.clone())] {
+            for mut checked in
+                [parse(hold.clone()), parse(best.clone()), parse(join.clone()), parse(pay.clone())]
+            {
                 checked.authorise_caller(&caller).expect("ann's own request");
                 assert_eq!(checked.buyer_without_grade().is_some(), is_looked_up, "{caller:?} {checked:?}");
             }

@@ -5444,13 +5444,13 @@ pub struct Campaign {
     /// Whether the seats that a coupon discounts are sold without the booking fee.
     #[prost(bool, tag = "27")]
     pub waives_booking_fee: bool,
-    /// What a coupon takes off the price. One of both.
+    /// What a coupon takes off the price. One of both, or neither with `waives_booking_fee`.
     #[prost(oneof = "campaign::Discount", tags = "3, 4")]
     pub discount: ::core::option::Option<campaign::Discount>,
 }
 /// Nested message and enum types in `Campaign`.
 pub mod campaign {
-    /// What a coupon takes off the price. One of both.
+    /// What a coupon takes off the price. One of both, or neither with `waives_booking_fee`.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
     pub enum Discount {
         /// A share, in hundredths of a percent: 1 to 10,000. Fractions of a minor unit are cut off.
@@ -5741,7 +5741,7 @@ pub struct PriceQuote {
     /// What the seats cost together with their booking fees, in minor units.
     #[prost(int64, tag = "1")]
     pub amount_minor: i64,
-    /// What the coupon takes off.
+    /// What the coupon takes off, including the booking fees that it waives. In `charges`, a waived fee is 0 and is no discount.
     #[prost(int64, tag = "2")]
     pub discount_minor: i64,
     /// What is left to pay: the `amount_minor` of `PayHold`.
@@ -5753,8 +5753,9 @@ pub struct PriceQuote {
     /// What each seat costs, as its order will have it.
     #[prost(message, repeated, tag = "5")]
     pub charges: ::prost::alloc::vec::Vec<SeatCharge>,
-    /// What the seats can be sold as, at the prices that the hold keeps when those of the performance change. The first is the ordinary ticket,
-    /// which has no name. Seats in `Performance.seat_prices` cost something else: see `charges`.
+    /// The ticket types that the buyer may choose; all for a hold of the box office. They have the prices that the hold keeps when those of
+    /// the performance change. The first is the ordinary ticket, which has no name. Seats in `Performance.seat_prices` cost something else:
+    /// see `charges`.
     #[prost(message, repeated, tag = "6")]
     pub ticket_types: ::prost::alloc::vec::Vec<TicketType>,
 }
@@ -5856,7 +5857,8 @@ pub mod coupons_client {
         }
         /// Creates a campaign. Needs the role `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`, `CODE_EXISTS`);
+        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9.
         pub async fn create_campaign(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateCampaignRequest>,
@@ -5928,7 +5930,8 @@ pub mod coupons_client {
         /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
         /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`); for a new `promo_code`, those of
+        /// `CreateCampaign`.
         pub async fn update_campaign(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateCampaignRequest>,
@@ -6025,7 +6028,7 @@ pub mod coupons_client {
         ///
         /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
         /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
-        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`).
+        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`; `PROMO_CODE_INVALID`).
         pub async fn claim_coupon(
             &mut self,
             request: impl tonic::IntoRequest<super::ClaimCouponRequest>,
@@ -6123,8 +6126,8 @@ pub mod coupons_client {
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
         /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
-        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`); `INVALID_ARGUMENT`
-        /// (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`).
+        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
+        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`).
         pub async fn quote_price(
             &mut self,
             request: impl tonic::IntoRequest<super::QuotePriceRequest>,

@@ -36,10 +36,13 @@ pub(super) fn decide(
     id: HoldId,
     payment: &Payment<'_>,
 ) -> Result<Events, Rejection> {
-    if payment.reference.is_some() || payment.coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
+    if payment.reference.is_some() {
         state.require_form(Form::V9)?;
     }
     let hold = usable_hold(state, now, buyer, id)?;
+    if payment.coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
+        state.require_form(Form::V9)?;
+    }
     let (charges, amount_minor) = charge(state, hold, payment)?;
     let max = state.settings().limits.payment_attempts_max;
     if state.orders.of_hold(id).count() >= max as usize {

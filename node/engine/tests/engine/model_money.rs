@@ -14,10 +14,10 @@ impl Model {
         (tickets, chooser): (&[Ticket], Chooser<'_>),
         (amount_minor, coupon): (i64, Option<&ReservedCoupon>),
     ) -> Result<Answer, Rejection> {
+        let at = self.usable(now, buyer, hold)?;
         if self.form < Form::V9 && coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
             return Err(Rejection::OlderNodes);
         }
-        let at = self.usable(now, buyer, hold)?;
         let (seats, terms) = (self.holds[at].seats.clone(), self.holds[at].terms.clone());
         self.check_tickets(&terms, &seats, tickets)?;
         check_chooser(&terms, &seats, tickets, chooser)?;

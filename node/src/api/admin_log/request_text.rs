@@ -237,6 +237,17 @@ mod tests {
     }
 
     #[test]
+    fn promo_code_of_a_campaign_is_left_out() {
+        let campaign = v1::Campaign {
+            name: "campaigns/spring".into(),
+            promo_code: "SPRING10".into(),
+            ..Default::default()
+        };
+        let update = v1::UpdateCampaignRequest { campaign: Some(campaign), ..Default::default() };
+        check("Coupons/UpdateCampaign", &update, "campaign: campaigns/spring");
+    }
+
+    #[test]
     fn nothing_hides_what_the_service_understands() {
         let to = |member: &str| {
             v1::IssueCouponRequest { member_id: member.into(), ..Default::default() }.encode_to_vec()

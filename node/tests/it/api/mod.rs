@@ -28,6 +28,8 @@ mod orders;
 mod outside_payments;
 mod pausing;
 mod paying;
+mod pricing;
+mod promo_codes;
 mod provider_rules;
 mod reconciling;
 mod references;

@@ -278,3 +278,38 @@ async fn an_organiser_with_too_many_payments_at_the_provider_begins_no_further_o
         "who repeats a payment that has begun is not told that nothing was done"
     );
 }
+
+#[tokio::test]
+async fn each_organiser_has_its_own_promo_codes() {
+    let server = server().await;
+    let coupons = || CouponsClient::new(server.channel());
+    let ops = token("ops", "admin");
+    for (prefix, code) in [("blue--", "SUMMER"), ("red--", "SUMMER"), ("", "EVERYWHERE")] {
+        let mut request = summer(prefix, &[]);
+        let campaign = request.campaign.as_mut().expect("it is set");
+        (campaign.claimable, campaign.promo_code) = (true, code.into());
+        coupons().create_campaign(with(&ops, request)).await.expect("a good campaign");
+    }
+    let (blue, alice) = (organiser_token("blue", "bff"), token("alice", "buyer"));
+    let invalid = Err(Code::FailedPrecondition);
+    for (token, performance, code, expected) in [
+        (&blue, "blue--night", "summer", Ok("campaigns/blue--summer")),
+        (&blue, "red--night", "summer", Err(Code::PermissionDenied)),
+        (&blue, "blue--night", "everywhere", invalid),
+        (&alice, "red--night", "summer", Ok("campaigns/red--summer")),
+        (&alice, "red--night", "everywhere", Ok("campaigns/summer")),
+        (&alice, "night", "summer", invalid),
+    ] {
+        let request = v1::ClaimCouponRequest {
+            member_id: "alice".into(),
+            promo_code: code.into(),
+            performance: format!("performances/{performance}"),
+            request_id: request_id(),
+            ..Default::default()
+        };
+        let claimed = coupons().claim_coupon(with(token, request)).await;
+        let campaign =
+            claimed.as_ref().map(|coupon| coupon.get_ref().campaign.as_str()).map_err(Status::code);
+        assert_eq!(campaign, expected, "{code} at {performance}");
+    }
+}

@@ -4297,7 +4297,8 @@ pub mod coupons_server {
     pub trait Coupons: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a campaign. Needs the role `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`, `CODE_EXISTS`);
+        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9.
         fn create_campaign(
             &self,
             request: tonic::Request<crate::v1::CreateCampaignRequest>,
@@ -4318,7 +4319,8 @@ pub mod coupons_server {
         /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
         /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`); for a new `promo_code`, those of
+        /// `CreateCampaign`.
         fn update_campaign(
             &self,
             request: tonic::Request<crate::v1::UpdateCampaignRequest>,
@@ -4347,7 +4349,7 @@ pub mod coupons_server {
         ///
         /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
         /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
-        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`).
+        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`; `PROMO_CODE_INVALID`).
         fn claim_coupon(
             &self,
             request: tonic::Request<crate::v1::ClaimCouponRequest>,
@@ -4377,8 +4379,8 @@ pub mod coupons_server {
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
         /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
-        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`); `INVALID_ARGUMENT`
-        /// (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`).
+        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
+        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`).
         fn quote_price(
             &self,
             request: tonic::Request<crate::v1::QuotePriceRequest>,

@@ -1,0 +1,139 @@
+//! Promo codes, which a buyer types to claim a coupon.
+
+use earlybird_proto::Reason;
+use earlybird_proto::v1;
+use earlybird_proto::v1::campaign::Discount;
+use earlybird_proto::v1::coupons_client::CouponsClient;
+use futures::future::join_all;
+use tonic::{Response, Status};
+
+use super::coupon_orders::pay;
+use super::house::*;
+
+fn promotion(code: &str) -> v1::Campaign {
+    v1::Campaign {
+        discount: Some(Discount::PercentBasisPoints(1_000)),
+        claimable: true,
+        per_member_max: 2,
+        promo_code: code.into(),
+        ..Default::default()
+    }
+}
+
+pub(super) async fn create(house: &House, id: &str, campaign: v1::Campaign) -> Result<v1::Campaign, Status> {
+    let campaign = Some(v1::Campaign { display_name: "Spring".into(), valid_days: 7, ..campaign });
+    let request = v1::CreateCampaignRequest { campaign_id: id.into(), campaign, request_id: request_id() };
+    CouponsClient::new(house.server.channel()).create_campaign(request).await.map(Response::into_inner)
+}
+
+async fn change_code(house: &House, id: &str, code: &str) -> Result<v1::Campaign, Status> {
+    let request = v1::UpdateCampaignRequest {
+        campaign: Some(v1::Campaign {
+            name: format!("campaigns/{id}"),
+            promo_code: code.into(),
+            ..Default::default()
+        }),
+        update_mask: Some(prost_types::FieldMask { paths: vec!["promo_code".into()] }),
+        request_id: request_id(),
+    };
+    CouponsClient::new(house.server.channel()).update_campaign(request).await.map(Response::into_inner)
+}
+
+fn typed(member: &str, code: &str) -> v1::ClaimCouponRequest {
+    v1::ClaimCouponRequest {
+        member_id: member.into(),
+        promo_code: code.into(),
+        performance: NAME.into(),
+        request_id: request_id(),
+        ..Default::default()
+    }
+}
+
+async fn claim(house: &House, request: v1::ClaimCouponRequest) -> Result<v1::Coupon, Status> {
+    CouponsClient::new(house.server.channel()).claim_coupon(request).await.map(Response::into_inner)
+}
+
+#[tokio::test]
+async fn typing_a_code_again_returns_the_unused_coupon_also_after_a_kill() {
+    let house = House::open().await;
+    let campaign = create(&house, "spring", promotion("Spring-10")).await.expect("a good campaign");
+    assert_eq!(campaign.promo_code, "Spring-10");
+    let spellings = ["SPRING10", " spring 10\n", "ＳＰＲＩＮＧ－１０"];
+    let claimed = join_all(spellings.map(|code| claim(&house, typed("alice", code)))).await;
+    let house = house.kill_and_restart().await;
+    let first = claim(&house, typed("alice", "spring10")).await.expect("a coupon").name;
+    for coupon in claimed {
+        assert_eq!(coupon.expect("a coupon").name, first);
+    }
+
+    for seat in [0, 1] {
+        let coupon = claim(&house, typed("alice", "spring10")).await.expect("the limit is two").name;
+        assert_eq!(coupon == first, seat == 0, "a used coupon is not returned");
+        let hold = house.hold("alice", &[seat]).await.expect("a free seat");
+        let request = pay(&hold, STALLS_MINOR * 9 / 10, &coupon, &payment_key());
+        house.orders.clone().pay_hold(request).await.expect("it is paid");
+    }
+    assert_eq!(failure(claim(&house, typed("alice", "spring10")).await).1, Reason::LimitReached);
+}
+
+#[tokio::test]
+async fn wrong_claims_name_their_cause() {
+    let house = House::open().await;
+    create(&house, "spring", promotion("SPRING10")).await.expect("a good campaign");
+    let elsewhere = v1::Campaign { performances: vec!["performances/tosca".into()], ..promotion("TOSCA") };
+    create(&house, "tosca", elsewhere).await.expect("a good campaign");
+    let named = |code| v1::ClaimCouponRequest { campaign: "campaigns/spring".into(), ..typed("alice", code) };
+    for (request, expected) in [
+        (typed("alice", "AUTUMN"), Reason::PromoCodeInvalid),
+        (typed("alice", "TOSCA"), Reason::PromoCodeInvalid),
+        (typed("alice", "--"), Reason::PromoCodeInvalid),
+        (typed("alice", "  "), Reason::InvalidField),
+        (typed("alice", "A\0B"), Reason::InvalidField),
+        (typed("alice", &"A".repeat(2_000)), Reason::InvalidField),
+        (named("SPRING10"), Reason::InvalidField),
+        (named(""), Reason::CampaignNotClaimable),
+    ] {
+        assert_eq!(failure(claim(&house, request.clone()).await).1, expected, "{request:?}");
+    }
+    let nowhere = v1::ClaimCouponRequest { performance: String::new(), ..typed("alice", "SPRING10") };
+    let (status, ..) = failure(claim(&house, nowhere).await);
+    assert!(status.message().contains("performance"), "{status:?}");
+}
+
+#[tokio::test]
+async fn code_belongs_to_one_campaign_and_can_be_changed() {
+    let house = House::open().await;
+    for wrong in
+        [promotion("A-B"), promotion(&"A".repeat(65)), v1::Campaign { claimable: false, ..promotion("ABC") }]
+    {
+        let (status, reason, _) = failure(create(&house, "spring", wrong).await);
+        assert!(reason == Reason::InvalidCampaign && status.message().contains("promo_code"), "{status:?}");
+    }
+    create(&house, "spring", promotion("SPRING10")).await.expect("a good campaign");
+    assert_eq!(failure(create(&house, "autumn", promotion("spring 10")).await).1, Reason::CodeExists);
+    assert_eq!(failure(create(&house, "spring", promotion("SPRING10")).await).1, Reason::CampaignExists);
+    create(&house, "autumn", promotion("AUTUMN")).await.expect("a good campaign");
+    assert_eq!(failure(change_code(&house, "autumn", "Spring10").await).1, Reason::CodeExists);
+
+    change_code(&house, "spring", "").await.expect("a code can be removed");
+    change_code(&house, "autumn", "Spring10").await.expect("the code is free");
+    assert_eq!(failure(claim(&house, typed("alice", "AUTUMN")).await).1, Reason::PromoCodeInvalid);
+    assert_eq!(
+        claim(&house, typed("alice", "SPRING10")).await.expect("a coupon").campaign,
+        "campaigns/autumn"
+    );
+}
+
+#[tokio::test]
+async fn new_fields_of_a_campaign_are_refused_beside_older_nodes() {
+    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
+    for campaign in [
+        promotion("SPRING10"),
+        v1::Campaign { discounted_seats_max: 1, ..promotion("") },
+        v1::Campaign { waives_booking_fee: true, ..promotion("") },
+    ] {
+        assert_eq!(failure(create(&house, "spring", campaign).await).1, Reason::OlderNodes);
+    }
+    create(&house, "spring", promotion("")).await.expect("it has no new field");
+    assert_eq!(failure(change_code(&house, "spring", "SPRING10").await).1, Reason::OlderNodes);
+}
