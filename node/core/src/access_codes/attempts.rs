@@ -1,4 +1,4 @@
-//! The rate limit on wrong access codes, for each buyer and organiser.
+//! The rate limit on wrong access codes and promo codes, for each buyer and organiser.
 //!
 //! An attempt counts from its start and is forgiven unless the code is refused, so guesses that are sent together meet the
 //! limit too. Only different codes count: a page that sends one mistyped code again and again does not lock its buyer out.

@@ -40,7 +40,7 @@ pub enum AccessCodeError {
     Invalid,
     #[error("the access code has as many buyers as it allows")]
     Used,
-    #[error("the buyer has tried too many wrong access codes; retry later")]
+    #[error("the buyer has tried too many wrong codes; retry later")]
     TooManyAttempts { retry_after: Duration },
     /// The queue is full, and nothing was done.
     #[error("too many access codes are being checked")]
@@ -116,6 +116,30 @@ impl AccessCodes {
             return Err(AccessCodeError::Overloaded);
         }
         answer.await.unwrap_or(Err(AccessCodeError::Unavailable))
+    }
+
+    /// Runs the `search` for a promo code under the buyer's rate limit on wrong codes. The attempt counts if `is_wrong` says so
+    /// of the result.
+    ///
+    /// # Errors
+    /// [`AccessCodeError::TooManyAttempts`]; then the search did not run.
+    pub async fn limit_promo_search<T>(
+        &self,
+        performance: &PerformanceId,
+        buyer: &str,
+        comparison_key: &str,
+        search: impl Future<Output = T>,
+        is_wrong: impl FnOnce(&T) -> bool,
+    ) -> Result<T, AccessCodeError> {
+        // A comparison key has no hyphen, so this differs from every access code.
+        let attempt = describe_use(performance, buyer, &format!("promo-{comparison_key}"), false);
+        let begun = self.attempts.begin_attempt(&attempt, Instant::now());
+        begun.map_err(|retry_after| AccessCodeError::TooManyAttempts { retry_after })?;
+        let found = search.await;
+        if !is_wrong(&found) {
+            self.attempts.forgive_attempt(&attempt);
+        }
+        Ok(found)
     }
 
     /// Revokes a code. This node refuses it at once, and the others when their caches expire. None if the set has no such code.

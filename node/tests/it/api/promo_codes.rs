@@ -137,3 +137,17 @@ async fn new_fields_of_a_campaign_are_refused_beside_older_nodes() {
     create(&house, "spring", promotion("")).await.expect("it has no new field");
     assert_eq!(failure(change_code(&house, "spring", "SPRING10").await).1, Reason::OlderNodes);
 }
+
+#[tokio::test]
+async fn wrong_codes_are_rate_limited_for_each_buyer() {
+    let house = House::open().await;
+    create(&house, "spring", promotion("SPRING10")).await.expect("a good campaign");
+    claim(&house, typed("alice", "SPRING10")).await.expect("a right code does not count");
+    for number in 0..10 {
+        let wrong = typed("alice", &format!("GUESS{number}"));
+        assert_eq!(failure(claim(&house, wrong).await).1, Reason::PromoCodeInvalid);
+    }
+    let (_, reason, details) = failure(claim(&house, typed("alice", "SPRING10")).await);
+    assert!(reason == Reason::LimitReached && details.retry_info().is_some(), "{details:?}");
+    claim(&house, typed("bob", "SPRING10")).await.expect("another buyer is not limited");
+}

@@ -44,9 +44,7 @@ impl Api {
         let stamp = (request_id, hash_request(CouponMethod::ClaimCoupon, &request));
         if !request.promo_code.is_empty() {
             let member = validate::member(request.member_id.clone())?;
-            let finding = self.find_promo_campaign(caller, &request);
-            let found = tokio::time::timeout(self.config.request_timeout, finding).await;
-            let campaign = found.map_err(|_| IssueError::Unavailable)??;
+            let campaign = self.find_promo_campaign(caller, &member, &request).await?;
             let by = caller.name_as_cause(Some(member.as_str()));
             return self
                 .await_coupon(self.node.coupons.claim_promo_coupon(campaign, member, stamp, by))

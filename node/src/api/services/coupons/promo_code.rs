@@ -1,6 +1,7 @@
 //! Checks the promo code of a campaign, and claims coupons by it.
 
-use earlybird_persistence::{CampaignId, NewCampaign};
+use earlybird_core::coupons::IssueError;
+use earlybird_persistence::{BuyerId, CampaignId, NewCampaign};
 use earlybird_proto::v1;
 use earlybird_text::codes::code_key;
 
@@ -50,6 +51,7 @@ impl Api {
     pub(super) async fn find_promo_campaign(
         &self,
         caller: &Caller,
+        member: &BuyerId,
         request: &v1::ClaimCouponRequest,
     ) -> Result<CampaignId, Problem> {
         if !request.campaign.is_empty() {
@@ -57,12 +59,21 @@ impl Api {
         }
         let performance = names::performance("performance", &request.performance)?;
         caller.may_see(performance)?;
-        if validate::access_code("promo_code", &request.promo_code)?.is_none() {
-            return Err(Problem::invalid_field("promo_code", "must not be blank"));
+        let key = validate::access_code("promo_code", &request.promo_code)?;
+        let key = key.ok_or_else(|| Problem::invalid_field("promo_code", "must not be blank"))?;
+        let search =
+            self.node.coupons.find_promo_code(performance, &request.promo_code, |id| caller.sees(id));
+        let (id, search) = (performance.into(), tokio::time::timeout(self.config.request_timeout, search));
+        let limited =
+            self.node.access_codes.limit_promo_search(&id, member.as_str(), &key, search, |found| {
+                matches!(found, Ok(Ok(None)))
+            });
+        match limited.await?.map_err(|_| IssueError::Unavailable)?? {
+            Some(row) => Ok(row.campaign.id),
+            None => Err(Problem::new(
+                Reason::PromoCodeInvalid,
+                "no campaign for this performance has the promo code",
+            )),
         }
-        let found = self.node.coupons.find_promo_code(performance, &request.promo_code, |id| caller.sees(id));
-        let unknown =
-            || Problem::new(Reason::PromoCodeInvalid, "no campaign for this performance has the promo code");
-        Ok(found.await?.ok_or_else(unknown)?.campaign.id)
     }
 }
