@@ -345,7 +345,7 @@ pub(crate) async fn summary_has_the_seats_before_an_exchange(fixture: &Fixture) 
     moved.details.charges[0].exchanged =
         Some(ExchangedSeat { sold_seat: 4, sold_category: "stalls".into(), at_ms: 8 });
     for (sequence, row) in [(1, sold), (2, moved)] {
-        let batch = AppendBatch { orders: vec![row.clone()], ..writer.batch("a", sequence, 1) };
+        let batch = AppendBatch { orders: vec![row.clone()], ..writer.batch("a", sequence, sequence) };
         fixture.store.append(&batch).await.unwrap();
         assert_eq!(stored(fixture, "a", 1).await, Some(row));
         let summaries = fixture.store.order_summaries(&[("a".into(), OrderId(1))].into()).await.unwrap();

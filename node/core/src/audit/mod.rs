@@ -37,6 +37,8 @@ mod allotment_tests;
 mod claims_tests;
 #[cfg(test)]
 mod damage_tests;
+#[cfg(test)]
+mod exchange_tests;
 #[cfg(any(test, feature = "testing"))]
 pub mod fixture_for_tests;
 #[cfg(test)]
