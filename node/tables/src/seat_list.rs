@@ -39,6 +39,7 @@ const COLUMNS: [Column<'static>; 8] = [
     ] },
 ];
 /// Indexes into [`COLUMNS`].
+const ROW: usize = 1;
 const SEAT: usize = 2;
 const CATEGORY: usize = 3;
 const CAPACITY: usize = 6;
@@ -111,6 +112,11 @@ fn read_list(file: &[u8], seats_max: usize, columns: &[Column<'_>; 8]) -> Result
         }
         let read = cells.and_then(|cells| {
             let is_area = cells[SEAT] == Cell::Empty && cells[CAPACITY] != Cell::Empty;
+            if [ROW, SEAT, CAPACITY].iter().all(|&at| cells[at] == Cell::Empty) {
+                return Err(
+                    "row is empty; give a row and a seat, or a capacity for a standing area".to_owned()
+                );
+            }
             let [zone, row, seat, category, x, y] = read_labels(&cells, is_area)?;
             if is_area {
                 let capacity = read_capacity(&cells[CAPACITY], &row, &category)?;

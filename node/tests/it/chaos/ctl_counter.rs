@@ -296,3 +296,19 @@ async fn the_commands_of_the_counter_pages_work() {
         counter.json(&command[1..].join(" ")).await;
     }
 }
+
+/// A venue of an earlier release has no places, although its plan's area has a capacity.
+#[tokio::test]
+async fn venue_without_the_standing_areas_of_its_plan_is_kept() {
+    let counter = Counter::empty().await;
+    let write_plan = |area: Value| {
+        let zone =
+            json!({"areas": [area], "rows": [{"seats": [{"position": {"x": 0, "y": 0}, "category": "R"}]}]});
+        counter.write("hall.json", &json!({"zones": [zone]}).to_string());
+    };
+    let apply = counter.apply("[venue]\nid = 'hall'\ntime_zone = 'UTC'\nseating_plan = 'hall.json'");
+    write_plan(json!({"text": "Floor"}));
+    counter.json(&apply).await;
+    write_plan(json!({"text": "Floor", "capacity": 9, "category": "R"}));
+    counter.assert_says(&apply, 0, "imported without the plan's standing areas").await;
+}

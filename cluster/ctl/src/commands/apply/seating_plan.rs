@@ -130,7 +130,16 @@ pub(super) async fn compare_plan(
     let message = match imported.or_else(|_| import_seats(plan, areas)) {
         Err(error) => format!("seating_plan: {error}"),
         Ok(planned) => {
-            let Some(difference) = find_difference(on, &planned, present).await? else { return Ok(()) };
+            // Earlier releases ignored the capacity of a plan's area, and their sale files must still apply.
+            let seats = planned.layout.0.seated_capacity();
+            let lacks_areas =
+                areas.is_empty() && present.standing_areas.is_empty() && seats < planned.capacity();
+            let capacity = if lacks_areas { seats } else { planned.capacity() };
+            let Some(difference) = find_difference(on, &planned, capacity, present).await? else {
+                let warning = "warning: the venue was imported without the plan's standing areas; to sell them, give it a new id";
+                review.notes.extend(lacks_areas.then(|| warning.to_owned()));
+                return Ok(());
+            };
             format!(
                 "the seating plan is not the one of {}: {difference}. The seats of a venue cannot change: give the venue a new id \
                  to import this plan, or remove seating_plan to keep the venue",
@@ -142,16 +151,16 @@ pub(super) async fn compare_plan(
     Ok(())
 }
 
+/// `capacity` is the number of planned seats and places that the venue must have.
 async fn find_difference(
     on: &Node,
     planned: &earlybird_plans::Venue,
+    capacity: usize,
     present: &Venue,
 ) -> Result<Option<String>, Failure> {
     // The file may leave out the areas that were added to the plan, as it may leave out any field.
-    let added = present.standing_areas.iter().filter(|area| area.first_seat as usize >= planned.capacity());
-    if planned.capacity() + added.map(|area| area.capacity as usize).sum::<usize>()
-        != present.capacity as usize
-    {
+    let added = present.standing_areas.iter().filter(|area| area.first_seat as usize >= capacity);
+    if capacity + added.map(|area| area.capacity as usize).sum::<usize>() != present.capacity as usize {
         return Ok(Some(format!(
             "it has {} seats, and the venue has {}",
             planned.capacity(),
