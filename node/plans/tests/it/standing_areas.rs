@@ -52,7 +52,7 @@ fn seats_are_the_same_with_and_without_a_capacity() {
         assert_eq!((&new.seats[..6], new.seated_rows()), (&old.seats[..], &old.rows[..]));
     }
     for place in &after.venue.seat_labels[6..] {
-        assert!(f64::from(place.x_hundredths - 900_00).hypot(f64::from(place.y_hundredths)) < 100_00.0);
+        assert!(f64::from(place.x_hundredths - 90_000).hypot(f64::from(place.y_hundredths)) < 10_000.0);
     }
 }
 
@@ -134,8 +134,8 @@ fn places_stay_inside_a_shape_with_a_notch() {
         assert_eq!(venue.capacity(), capacity as usize);
         for place in &venue.seat_labels {
             let (x, y) = (place.x_hundredths, place.y_hundredths);
-            let is_in_notch = (30_01..70_00).contains(&x) && y < 80_00;
-            assert!((0..100_00).contains(&x) && (0..100_00).contains(&y) && !is_in_notch, "{x} {y}");
+            let is_in_notch = (3_001..7_000).contains(&x) && y < 8_000;
+            assert!((0..10_000).contains(&x) && (0..10_000).contains(&y) && !is_in_notch, "{x} {y}");
         }
     }
 }
