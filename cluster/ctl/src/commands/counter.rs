@@ -15,7 +15,7 @@ use crate::cli::CounterSeats;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::short;
-use crate::seat_names::{SeatNames, write_label};
+use crate::seat_names::{SeatGroup, SeatNames, SeatSelection, write_label};
 
 /// A performance with the seats of its venue.
 pub(super) struct Counter {
@@ -46,7 +46,7 @@ impl Counter {
         }
     }
 
-    /// Names the seats of a refusal, and the allotment that the command lacks.
+    /// Names the seats of a refusal, and hints at the allotment, zone or category that was meant.
     pub(super) fn explain(&self, status: Status, choice: &CounterSeats) -> Failure {
         let Some(info) = status.get_details_error_info() else { return status.into() };
         let allotments = &self.performance.allotments;
@@ -68,6 +68,12 @@ impl Counter {
             Some(Reason::AllotmentNotFound) if !allotments.is_empty() => {
                 let ids: Vec<&str> = allotments.iter().map(|allotment| allotment.id.as_str()).collect();
                 Some(format!("the allotments are {}", ids.join(", ")))
+            }
+            Some(Reason::InvalidField) => {
+                let (zone, category) = (choice.zone.clone(), choice.category.clone());
+                self.seats
+                    .select(&SeatSelection::Group(SeatGroup { zone, category, ..SeatGroup::default() }))
+                    .err()
             }
             _ => None,
         };

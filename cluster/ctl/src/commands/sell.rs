@@ -10,6 +10,7 @@ use uuid::Uuid;
 
 use super::counter::{Counter, choose_buyer};
 use super::retry::call_until_known;
+use super::seats::name_seats;
 use crate::cli::{CounterSeats, Manner, SaleTerms};
 use crate::confirm::confirm_unless_interrupted;
 use crate::connect::Node;
@@ -118,7 +119,8 @@ async fn sell_hold(
         tickets,
         ..Default::default()
     };
-    let quote = on.coupons().quote_price(on.quick(request.clone())).await?.into_inner();
+    let quote = on.coupons().quote_price(on.quick(request.clone())).await;
+    let quote = quote.map_err(|status| name_seats(status, counter.seats.all()))?.into_inner();
     let (channel, way) = if terms.cash {
         (SalesChannel::BoxOfficeCash, "in cash")
     } else {

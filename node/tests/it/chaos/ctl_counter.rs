@@ -219,10 +219,12 @@ async fn a_refused_sale_names_its_cause_and_keeps_no_hold() {
         ("--seat A/1 --allotment hose", 1, "the allotments are fan-club, house"),
         ("--seat A/7-11", 1, "the venue has no seat A/9"),
         ("--seat A/8 --seat A/7-8", 2, "Stalls/A/8 is named twice"),
+        ("--count 1 --zone flor", 1, "did you mean Floor?"),
         ("--count 101", 2, "1..=100"),
         ("--seat A/8 --ticket Kid=1", 1, "the performance has Child"),
         ("--seat A/8 --ticket Child=2", 2, "--ticket counts 2 seats"),
         ("--seat A/8 --ticket Child=1", 1, "the hold was released"),
+        ("--seat A/8 --ticket Child=1", 1, "(TICKET_TYPE_UNKNOWN): Stalls, row A: 8"),
         ("--seat A/8 --promo-code WRONG", 1, "PROMO_CODE_INVALID"),
     ] {
         counter.assert_says(&format!("sell carmen-premiere --cash {more}"), code, expected).await;
