@@ -107,7 +107,7 @@ export function performances(visit, rows, search, day) {
       <h1>${words.shows}</h1>
       <form class="search" role="search" action="/">
         <input type="search" name="q" value="${search}" aria-label="${words.searchBy}" placeholder="${words.searchBy}">
-        <input type="date" name="date" value="${day}" aria-label="${words.date}"><button>${words.search}</button>
+        <label>${words.date}<input type="date" name="date" value="${day}"></label><button>${words.search}</button>
       </form>
       ${rows.length ? html`<ul class="shows">${rows.map(describe)}</ul>` : html`<p>${search || day ? words.noMatch : words.none}</p>`}
       ${(search || day) && html`<p><a href="/">${words.showAll}</a></p>`}`,
