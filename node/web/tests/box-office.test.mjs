@@ -100,7 +100,7 @@ test("a group above the public limit buys standing places by card, on a phone an
   await page.getByLabel("매수").fill("12");
   await photograph(page, "counter-phone");
   await press("자동 배정");
-  await total("₩492,000");
+  await total("492,000원");
   await page.getByLabel("영수증 번호").fill("T-77");
   await checkPage(page);
   await press("카드 단말기 결제 완료");

@@ -24,7 +24,7 @@ const PLAN = {
 export async function sellInventory({ catalog }, { capacity = 200, hasSeats = true, ...terms } = {}) {
   const floor = { zone: "Floor", category: "Standing", capacity, corners: hasSeats ? [0, 0, 270, 0, 270, 160, 0, 160] : [] };
   const seatingPlan = new TextEncoder().encode(hasSeats ? JSON.stringify(PLAN) : "");
-  const venue = await catalog.importVenue({ venueId: "annex", seatingPlan, standingAreas: [floor] });
+  const venue = await catalog.importVenue({ venueId: "annex", seatingPlan, standingAreas: [floor], requestId: randomUUID() });
   const performance = {
     displayName: "Neon Tide", venue: venue.name, currencyCode: "KRW", prices: venue.categories.map(category => ({ category, amountMinor: PRICES[category] })),
     phases: [{ kind: 2, openTime: fromNow(-60), closeTime: fromNow(3_600), waitlistOpen: true }], ...terms,

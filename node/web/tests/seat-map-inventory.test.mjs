@@ -74,11 +74,11 @@ test("50,000 standing places are sold on a phone, in Korean, without listing the
   await shows("잔여 50,000매");
   assert.deepEqual(await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name).filter(name => name.includes("ListSeats"))), []);
   await page.touchscreen.tap(...(await locate(0)));
-  await isAt("area");
+  await hears(/Floor, 스탠딩, 40,000원, 잔여 50,000매/);
   await checkPage(page);
   await photograph(page, "standing-only-phone");
   await element().getByRole("button", { name: "스탠딩 2매 선택 완료" }).tap();
-  await shows("입장 번호");
+  await shows("80,000원 결제하기");
   assert.deepEqual(await entryNumbers(), ["1", "2"]);
   assert.deepEqual(page.faults, []);
 });
@@ -137,8 +137,9 @@ test("an access code opens an allotment, whose seats return to it until it is re
   await shows("222 of 222 places left");
   await rest();
   await photograph(page, "allotment");
+  await page.mouse.move(...(await locate(0)));
+  await element().locator(".tip").getByText("available (Fan club)").waitFor();
   await click(0);
-  await hears(/available \(Fan club\)/);
   await click(5);
   await shows("must be reserved separately");
   await press("Reserve 1 seat");

@@ -13,6 +13,9 @@ import type { Till, Wanted } from "./till";
 /** The limit of `HoldSeats` with `box_office`, and of `IssueComplimentary`. */
 export const ORDER_SEATS_MAX = 100;
 
+/** Shown for all seats while their types differ. No ticket type has this name, which is a control character. */
+const VARIOUS = "\t";
+
 export type Step =
   | { is: "choose" }
   /** `types` has the ticket type by seat. While `isStale`, the quote is not for these types. */
@@ -131,7 +134,7 @@ function describePayment(state: CounterState, { hold, types, quote, isStale }: S
   const pay = { class: "main", "aria-disabled": isStale && "true" };
   return [
     h("h2", {}, hold.buyerId), h("p", { class: "hint" }, text.heldUntil(clock(hold.expireTime))),
-    hold.seats.length > 1 && forAll.length > 1 && h("label", { "data-key": "all" }, text.allTypes, select("type", others.length ? "-" : common, forAll)),
+    hold.seats.length > 1 && forAll.length > 1 && h("label", { "data-key": "all" }, text.allTypes, select("type", others.length ? VARIOUS : common, others.length ? [...forAll, [VARIOUS, text.variousTypes]] : forAll)),
     h("ul", { class: "lines", "data-key": "lines" }, lines),
     describeTotal(state, isStale ? undefined : quote?.payableMinor),
     input("reference", text.reference, { maxlength: 200 }),

@@ -177,9 +177,9 @@ export class Counter {
   }
 
   private async resume(): Promise<void> {
-    const { hold: name, pending, canRetry } = this.till;
+    const { hold: stored, pending, canRetry } = this.till;
     // The hold is gone if the pending request has sold it.
-    const hold = name && (await send(() => this.api.seating.getHold({ name })).catch(() => null));
+    const hold = stored && (await send(() => this.api.seating.getHold(stored)).catch(() => null));
     if (hold) await this.showHold(hold);
     else if (!pending) this.till.clear();
     if (pending && canRetry) await this.finish();

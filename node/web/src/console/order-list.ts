@@ -66,9 +66,10 @@ export class OrderList {
 
   private describeTable(): HTMLElement {
     const rows = this.orders.map(order => h("tr", { "data-key": order.name },
-      h("td", {}, button("open-order", words.order(shorten(order.name)), { "data-order": order.name })), h("td", {}, order.buyerId), h("td", {}, clock(order.createTime)),
-      h("td", {}, count(order.seats.length)), h("td", {}, money(order.amountMinor, this.currency)), h("td", {}, nameOrderState(order)), h("td", {}, nameChannel(order.channel))));
+      h("td", {}, button("open-order", words.order(shorten(order.name)), { "data-order": order.name })), h("td", {}, order.buyerId),
+      h("td", {}, clock(order.createTime), h("span", {}, nameChannel(order.channel))),
+      h("td", {}, count(order.seats.length)), h("td", {}, money(order.amountMinor, this.currency)), h("td", {}, nameOrderState(order))));
     return h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": words.orderList },
-      h("table", {}, h("thead", {}, h("tr", {}, [...Object.values(words.orderColumns), counterWords.channel].map(text => h("th", {}, text)))), h("tbody", {}, rows)));
+      h("table", {}, h("thead", {}, h("tr", {}, Object.values(words.orderColumns).map(text => h("th", {}, text)))), h("tbody", {}, rows)));
   }
 }

@@ -52,8 +52,8 @@ class SeatIndex {
   find(name: string): number[] {
     const typed = this.normalize(name);
     const named = /^(?:block )?(.*?) ?\brow (.+?)(?: seats? (.+))?$/i.exec(typed) ?? /^(.*?) ?(\S+)열(?: (\S+)번)?$/.exec(typed);
-    // The only block of a hall need not be named.
-    const onlyBlock = this.blocks.length === 1 ? this.blocks[0] : "";
+    // The only block of seats need not be named.
+    const onlyBlock = this.blocks.length - this.hall.standing.length === 1 ? this.blocks[0] : "";
     if (named) return this.findInRow(`${named[1] || onlyBlock} ${named[2]}`, named[3]);
     const words = typed.split(" ");
     // Names of blocks, rows and seats may have several words.

@@ -29,8 +29,8 @@ export type TillRequest = { buyerId: string } & (
 
 interface Stored {
   pending?: { request: TillRequest; requestId: string; sentAt: number } | undefined;
-  /** The name of the hold that is on the counter. */
-  hold?: string | undefined;
+  /** The hold that is on the counter. */
+  hold?: { name: string; buyerId: string } | undefined;
 }
 
 export class Till {
@@ -51,7 +51,7 @@ export class Till {
     return Date.now() < (this.stored.pending?.sentAt ?? 0) + RETRY_MS_MAX;
   }
 
-  get hold(): string | undefined {
+  get hold(): Stored["hold"] {
     return this.stored.hold;
   }
 
@@ -71,7 +71,7 @@ export class Till {
     const { request, requestId } = this.stored.pending;
     try {
       const answer = await send(() => this.call(request, requestId));
-      this.store(request.does === "hold" ? { hold: answer.name } : {});
+      this.store(request.does === "hold" ? { hold: { name: answer.name, buyerId: answer.buyerId } } : {});
       return answer;
     } catch (error) {
       if (!explain(error).isTransient) this.store({ hold: this.hold });
