@@ -17,7 +17,7 @@ use earlybird_engine::{OrderId, RefundId, RefundReason, Sequence, Timestamp};
 use earlybird_persistence::{HoldToken, PerformanceId};
 
 use crate::payments::compare::{Difference, DifferenceKind};
-use crate::payments::reference::{cancel_key, old_refund_mark};
+use crate::payments::reference::{REVERSION_MARK, cancel_key, old_refund_mark};
 use crate::payments::repeated_refusal::RepeatedRefusal;
 use crate::payments::tasks::TaskGuard;
 use crate::payments::{
@@ -303,11 +303,12 @@ impl Repayment {
         self.is_asked_for && (self.balance_after_minor > 0 || self.reason.is_only_booked())
     }
 
-    /// Whether the bank has taken the deposit back: the virtual account waits for money again, or has expired since.
+    /// Whether the bank has taken the deposit back: the virtual account waits for money again, or has expired or was closed since.
     fn is_deposit_gone(&self, record: &PaymentRecord) -> bool {
         match record.state {
             PaymentState::AwaitingDeposit(_) => true,
             PaymentState::Dead(_) => self.needs_account,
+            PaymentState::Cancelled => record.cancels.iter().any(|cancel| cancel.reason == REVERSION_MARK),
             _ => false,
         }
     }
@@ -474,6 +475,14 @@ mod tests {
         let (bank_code, account_number, secret) = Default::default();
         let deposit = Deposit { deadline: None, bank_code, account_number, secret };
         check(&record(PaymentState::AwaitingDeposit(deposit), 1_000, &[]), false, Standing::Reverted);
+    }
+
+    #[test]
+    fn account_closed_after_a_reversal_is_not_a_refund() {
+        let closed = record(PaymentState::Cancelled, 0, &[(REVERSION_MARK, Done)]);
+        check(&closed, false, Standing::Reverted);
+        let booked = Repayment { reason: RefundReason::PaidByProvider, ..repayment() };
+        assert_eq!(booked.read_standing(&closed, false), Standing::Reverted);
     }
 
     #[test]
