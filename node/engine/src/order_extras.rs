@@ -3,8 +3,9 @@
 //! The types are protobuf messages, because the extensions of entries and snapshots store them as they are.
 
 use prost::{Enumeration, Message};
+use smallvec::SmallVec;
 
-use crate::{RequestStamp, SeatIndex, Seats, Timestamp};
+use crate::{RequestStamp, SeatIndex, Timestamp};
 
 /// How an order was sold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Enumeration)]
@@ -78,7 +79,7 @@ fn encode_stamp(stamp: RequestStamp) -> Vec<u8> {
 
 /// The seats that an order was sold with, given its present seats. Each has the position of the seat that replaces it.
 #[must_use]
-pub fn seats_before_exchanges(seats: &[SeatIndex], exchanges: &[Exchange]) -> Seats {
+pub fn seats_before_exchanges(seats: &[SeatIndex], exchanges: &[Exchange]) -> SmallVec<[SeatIndex; 4]> {
     let undo = |seat: u32, exchange: &Exchange| {
         let mut pairs = exchange.new_seats.iter().zip(&exchange.old_seats);
         pairs.find(|(new, _)| **new == seat).map_or(seat, |(_, old)| *old)

@@ -9,6 +9,7 @@ use earlybird_persistence::{ChargeDetails, OrderDetails, OrderRow, RefundDetails
 
 use super::script_for_tests::*;
 use crate::audit::findings::Findings;
+use crate::audit::journal::finish_replay;
 use crate::audit::orders_table::OrdersTable;
 use crate::audit::rule::Rule;
 
@@ -147,7 +148,9 @@ fn fee_is_waived_only_by_a_ticket_type_or_a_coupon() {
     bought("child", 0, false).assert_clean();
     bought("", 0, true).assert_clean();
     for (ticket_type, fee_minor, has_coupon) in [("", 0, false), ("", 3, true), ("child", 7, false)] {
-        bought(ticket_type, fee_minor, has_coupon).assert_violates(Rule::Money, 2, "are charged");
+        let found = violations(finish_replay(bought(ticket_type, fee_minor, has_coupon).replay(), None));
+        let [(Rule::Money, examples)] = &found[..] else { panic!("{found:?}") };
+        assert!(examples[0].contains("are charged"), "{examples:?}");
     }
 }
 

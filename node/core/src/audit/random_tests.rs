@@ -178,7 +178,7 @@ fn the_ledger_notices_what_the_engine_does_not() {
 /// Somebody else who waits for the seat of the entry's last offer and has no seats.
 fn second_waiter(state: &State, entry: &Entry) -> Option<BuyerId> {
     let Some(Event::Offered { buyer, seat, .. }) = entry.events.last() else { return None };
-    let waits = |name: &BuyerId| state.waitlist_position(name, *seat).is_some_and(|place| place > 1);
+    let waits = |name: &BuyerId| state.waitlist_position(name, *seat) == Some(2);
     let mut others = (0..40).map(|number| BuyerId(format!("buyer-{number}").into()));
     others.find(|name| name != buyer && waits(name) && state.claims_of(name) == 0)
 }

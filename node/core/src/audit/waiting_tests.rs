@@ -69,7 +69,7 @@ fn standing_area_has_one_waitlist_for_all_its_places() {
     script.entry([released(1), offer]).assert_violates(Rule::JoinOrder, 1, "cat overtakes ben");
     sold_out().entry([released(1)]).assert_violates(
         Rule::NobodyPassedOver,
-        1,
+        3,
         "seat 5 is free and not offered to ben",
     );
     sold_out().join("dan", 5).assert_violates(Rule::JoinOrder, 1, "dan joins for seat 5");

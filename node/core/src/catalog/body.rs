@@ -86,8 +86,8 @@ mod tests {
         assert_eq!(decode(1, &plain).unwrap(), ("hall", None));
         let extended = encode_extended(1, &"hall", Some(&TermsExtension::default())).unwrap();
         assert_eq!(decode(1, &extended).unwrap(), ("hall", Some(Box::default())));
-        // The extension has field 15, with the number 1.
-        let newer = [&plain[..], &[1 << 3 | 2, 2, 15 << 3, 1]].concat();
+        // The extension has field 2047, with the number 1.
+        let newer = [&plain[..], &[1 << 3 | 2, 3, 0xf8, 0x7f, 1]].concat();
         assert!(matches!(decode(1, &newer), Err(BodyError::Extension(ExtensionError::Unknown(_)))));
     }
 }
