@@ -140,7 +140,7 @@ pub(crate) enum CouponsCommand {
 }
 
 #[derive(Debug, Args)]
-#[command(group = ArgGroup::new("discount").required(true))]
+#[command(group = ArgGroup::new("discount"), group = ArgGroup::new("benefit").required(true).multiple(true))]
 pub(crate) struct CampaignTerms {
     /// Id of the new campaign, such as spring
     #[arg(value_parser = names::campaign)]
@@ -149,10 +149,10 @@ pub(crate) struct CampaignTerms {
     #[arg(long)]
     pub(crate) name: Option<String>,
     /// Discount in percent, such as 10 or 12.5
-    #[arg(long = "percent", value_name = "PERCENT", group = "discount", value_parser = read_basis_points)]
+    #[arg(long = "percent", value_name = "PERCENT", groups = ["discount", "benefit"], value_parser = read_basis_points)]
     pub(crate) basis_points: Option<u32>,
     /// Discount as an amount, such as 5.00
-    #[arg(long, group = "discount", requires = "currency")]
+    #[arg(long, groups = ["discount", "benefit"], requires = "currency")]
     pub(crate) amount: Option<String>,
     /// Currency of the amount, such as USD
     #[arg(long, value_name = "CODE")]
@@ -178,8 +178,8 @@ pub(crate) struct CampaignTerms {
     /// Maximum number of seats of one order that a coupon discounts, the most expensive first [default: no limit]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) discounted_seats: Option<u32>,
-    /// Sells the discounted seats without the booking fee
-    #[arg(long)]
+    /// Sells the discounted seats without the booking fee; needs no discount
+    #[arg(long, group = "benefit")]
     pub(crate) waive_booking_fee: bool,
 }
 

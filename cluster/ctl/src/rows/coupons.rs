@@ -68,12 +68,13 @@ impl From<Campaign> for CampaignRow {
 }
 
 impl CampaignRow {
-    /// Such as `12.5%` or `5.00 USD`.
+    /// Such as `12.5%`, `5.00 USD` or, for a campaign that only waives it, `booking fee`.
     pub(crate) fn describe_discount(&self) -> String {
-        let Self { amount_minor, currency_code, .. } = self;
-        match self.percent_basis_points {
-            Some(points) => format!("{}%", f64::from(points) / 100.0),
-            None => format!("{} {currency_code}", format_amount(amount_minor.unwrap_or(0), currency_code)),
+        let currency_code = &self.currency_code;
+        match (self.percent_basis_points, self.amount_minor) {
+            (Some(points), _) => format!("{}%", f64::from(points) / 100.0),
+            (None, Some(amount)) => format!("{} {currency_code}", format_amount(amount, currency_code)),
+            (None, None) => "booking fee".to_owned(),
         }
     }
 }
@@ -92,7 +93,7 @@ impl Row for CampaignRow {
         if self.discounted_seats_max > 0 {
             discount += &format!(", seats up to {}", self.discounted_seats_max);
         }
-        if self.waives_booking_fee {
+        if self.waives_booking_fee && (self.percent_basis_points.is_some() || self.amount_minor.is_some()) {
             discount += ", no booking fee";
         }
         vec![

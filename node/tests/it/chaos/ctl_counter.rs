@@ -314,3 +314,24 @@ async fn venue_without_the_standing_areas_of_its_plan_is_kept() {
     write_plan(json!({"text": "Floor", "capacity": 9, "category": "R"}));
     counter.assert_says(&apply, 0, "imported without the plan's standing areas").await;
 }
+
+#[tokio::test]
+async fn a_campaign_may_waive_only_the_booking_fee() {
+    let counter = Counter::empty().await;
+    let sale = SALE
+        .replace("percent_basis_points = 1000", "waives_booking_fee = true")
+        .replace("exchanges_max = 1", "booking_fee_minor = 700");
+    counter.json(&counter.apply(&sale)).await;
+    counter
+        .assert_says(
+            "sell carmen-premiere --count 2 --zone Floor --cash --promo-code SPRING10",
+            0,
+            "40700 KRW",
+        )
+        .await;
+    let create = "coupons create members --valid-days 9 --waive-booking-fee";
+    counter
+        .assert_says(&format!("{create} --percent 5 --amount 5 --currency KRW"), 2, "cannot be used with")
+        .await;
+    counter.assert_says(create, 0, "┆ booking fee ┆").await;
+}

@@ -53,11 +53,11 @@ pub(super) async fn compare_campaign<'f>(
     }
     respell_campaign(&mut wanted, &before);
     // The API has no method that validates a campaign, so the most likely omissions are found here.
-    if wanted.discount.is_none() && !section.has_field("percent_basis_points") {
+    if wanted.discount.is_none() && !wanted.waives_booking_fee && !section.has_field("percent_basis_points") {
         section.add_fault(
             &mut review.faults,
             "amount_minor",
-            "percent_basis_points or amount_minor is needed",
+            "percent_basis_points, amount_minor or waives_booking_fee is needed",
         );
     }
     if wanted.valid_days == 0 && wanted.valid_until.is_none() && !section.has_field("valid_until") {
