@@ -6025,6 +6025,7 @@ pub mod coupons_client {
         }
         /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
         /// `claimable`. Many claims are decided together; the stock is never exceeded.
+        /// The role `cashier` may claim for any buyer, but only with a `promo_code`.
         ///
         /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
         /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
@@ -7627,8 +7628,8 @@ pub struct Change {
     /// coupons also a job, such as `job:coupon-expiry-1767225600000`; empty where an older release has changed them.
     #[prost(string, tag = "5")]
     pub caused_by: ::prost::alloc::string::String,
-    /// Whose hold, order or place in line it is. `ReadChanges` tells it with `HELD`, `OFFERED`, `PAID` and `REFUNDED`, and of places in line;
-    /// `ListHistory` always. Empty for seats that rest. Also the member, or whose coupon it is.
+    /// Whose hold, order or place in line it is. `ReadChanges` tells it with `HELD`, `OFFERED`, `PAID`, `REFUNDED` and `EXCHANGED`, and of places
+    /// in line; `ListHistory` always. Empty for seats that rest. Also the member, or whose coupon it is.
     #[prost(string, tag = "6")]
     pub buyer_id: ::prost::alloc::string::String,
     /// `performances/{performance}/holds/{hold}`, of what happens to a hold, and of `PAYING`.
@@ -7675,7 +7676,8 @@ pub struct Change {
     /// Of `PAID` and `REFUNDED`: the ISO 4217 code of `amount_minor`, such as `KRW`.
     #[prost(string, tag = "20")]
     pub currency_code: ::prost::alloc::string::String,
-    /// Of `PAID` and `REFUNDED`: a label for each of `seats`, in the same order, such as `Stalls, row A, seat 3`. `ListSeats` accepts it as `label`.
+    /// Of `PAID`, `REFUNDED` and `EXCHANGED`: a label for each of `seats`, in the same order, such as `Stalls, row A, seat 3`. `ListSeats` accepts
+    /// it as `label`.
     #[prost(string, repeated, tag = "21")]
     pub seat_labels: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Of `EXCHANGED`: the seats that were given back, in the order of the `seats` that replace them.
@@ -7786,7 +7788,7 @@ pub mod change {
         CouponExpired = 30,
         /// `CancelDeposit` was called for an `order`, with this `reason`. `DECLINED` follows, or `PAID` if the deposit arrives first.
         CancellingDeposit = 31,
-        /// The `old_seats` of an `order` were replaced with `seats`.
+        /// The `old_seats` of an `order` were replaced with `seats`. The change also has `buyer_id` and the `seat_labels` of the new seats.
         Exchanged = 32,
         /// An `allotment` was released to the public.
         AllotmentReleased = 33,

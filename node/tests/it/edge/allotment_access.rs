@@ -89,3 +89,36 @@ async fn a_cashier_holds_quotes_and_releases_at_the_box_office() {
         v1::ReleaseHoldRequest { name: held.name, buyer_id: "ann".into(), request_id: request_id() };
     seating.release_hold(with(&till, release)).await.expect("it is released");
 }
+
+#[tokio::test]
+async fn a_cashier_claims_for_a_customer_only_with_a_promo_code() {
+    let (server, till) = (server_with_allotment().await, token("till", "cashier"));
+    let mut coupons = CouponsClient::new(server.channel());
+    for (id, code) in [("spring", "SPRING10"), ("open", "")] {
+        let campaign = v1::Campaign {
+            display_name: id.into(),
+            waives_booking_fee: true,
+            valid_days: 7,
+            claimable: true,
+            per_member_max: 1,
+            promo_code: code.into(),
+            ..Default::default()
+        };
+        let request = v1::CreateCampaignRequest {
+            campaign_id: id.into(),
+            campaign: Some(campaign),
+            request_id: request_id(),
+        };
+        coupons.create_campaign(with(&token("ops", "admin"), request)).await.expect("a good campaign");
+    }
+    let claim =
+        v1::ClaimCouponRequest { member_id: "ann".into(), request_id: request_id(), ..Default::default() };
+    let named = v1::ClaimCouponRequest { campaign: "campaigns/open".into(), ..claim.clone() };
+    let typed = v1::ClaimCouponRequest { promo_code: "SPRING10".into(), performance: NAME.into(), ..claim };
+    for (token, request) in [(till.clone(), named), (token("bob", "buyer"), typed.clone())] {
+        let status = coupons.claim_coupon(with(&token, request)).await.expect_err("it is for another buyer");
+        assert_eq!(reason(&status).1, Reason::PermissionDenied);
+    }
+    let coupon = coupons.claim_coupon(with(&till, typed)).await.expect("a coupon").into_inner();
+    assert_eq!((coupon.campaign.as_str(), coupon.member_id.as_str()), ("campaigns/spring", "ann"));
+}

@@ -4346,6 +4346,7 @@ pub mod coupons_server {
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
         /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
         /// `claimable`. Many claims are decided together; the stock is never exceeded.
+        /// The role `cashier` may claim for any buyer, but only with a `promo_code`.
         ///
         /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
         /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);

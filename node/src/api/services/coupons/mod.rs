@@ -226,8 +226,12 @@ impl Coupons for Services {
         request: Request<v1::ClaimCouponRequest>,
     ) -> Result<Response<v1::Coupon>, Status> {
         let caller = Caller::of_request(&request);
-        caller.may_act_for(&request.get_ref().member_id)?;
-        if request.get_ref().promo_code.is_empty() {
+        let has_code = !request.get_ref().promo_code.is_empty();
+        // A cashier types the promo code for the customer at the counter.
+        if !has_code || caller.require_role(Role::Cashier).is_err() {
+            caller.may_act_for(&request.get_ref().member_id)?;
+        }
+        if !has_code {
             see_campaign(&caller, "campaign", &request.get_ref().campaign)?;
         }
         Ok(Response::new(self.0.claim_coupon(&caller, request.into_inner()).await?))
