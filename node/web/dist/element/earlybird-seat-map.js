@@ -70,7 +70,7 @@ section > p{color:var(--ink2);font-size:13px;line-height:20px}
 .standing{display:grid;grid-template-columns:minmax(0, 1fr);gap:8px}
 .standing .head, .quantity{display:flex;justify-content:space-between;align-items:center;gap:16px}
 .standing .price b{white-space:normal}
-.quantity .sum{gap:8px;padding:8px 0;font-size:13px;text-align:right}
+.quantity .sum{display:grid;padding:4px 0;font-size:13px;text-align:right}
 .quantity .sum b{white-space:nowrap}
 .companions, .picked{color:var(--ink2);font-size:13px;line-height:20px}
 .companions, .companions button{margin-top:8px}
