@@ -6,10 +6,32 @@ use earlybird_text::names::find_name;
 use smallvec::SmallVec;
 
 use crate::commands::shape::check_distinct;
-use crate::refund_quote::portion;
 use crate::{
-    HoldId, Layout, OrderView, Rejection, ReservedCoupon, SeatCharge, SeatIndex, SeatList, State, Ticket,
+    CategoryIndex, CouponUse, HoldId, Layout, OrderView, Rejection, SeatCharge, SeatIndex, SeatList, State,
+    Ticket,
 };
+
+/// A coupon that is reserved for a payment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReservedCoupon {
+    /// Its id, and what it takes off the price.
+    pub applied: CouponUse,
+    /// The categories that it is for: it takes nothing off the price of other seats.
+    pub categories: Box<[CategoryIndex]>,
+    /// The most seats that it discounts, the most expensive first; 0 for no limit.
+    pub seats_max: u32,
+    /// Whether the discounted seats have no booking fee. Needs format 9.
+    pub waives_booking_fee: bool,
+}
+
+/// `amount × part ÷ whole`, rounded down, for `0 <= part <= whole`; nothing of nothing.
+pub(crate) fn portion(amount_minor: i64, part: i64, whole: i64) -> i64 {
+    if whole == 0 {
+        return 0;
+    }
+    let portion = i128::from(amount_minor) * i128::from(part) / i128::from(whole);
+    i64::try_from(portion).expect("a part of an amount is no more than the amount")
+}
 
 /// Divides an amount in proportion to weights. The parts add up to it, whatever is rounded, unless all weights are 0.
 fn spread(amount_minor: i64, weights: impl Iterator<Item = i64> + Clone) -> impl Iterator<Item = i64> {

@@ -7,6 +7,7 @@
 //! Orders remember what was paid for each seat, so the refunds and fees of an order add up to what was charged, to the last unit,
 //! however many refunds it takes (I3).
 
+use crate::charges::portion;
 use crate::commands::shape::check_distinct;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
@@ -218,15 +219,6 @@ impl RefundStep {
         let booking_fee_minor = if self.returns_booking_fee { 0 } else { charge.fee_minor };
         lower.min(price_minor) + booking_fee_minor
     }
-}
-
-/// `amount × part ÷ whole`, rounded down, for `0 <= part <= whole`; nothing of nothing.
-pub(crate) fn portion(amount_minor: i64, part: i64, whole: i64) -> i64 {
-    if whole == 0 {
-        return 0;
-    }
-    let portion = i128::from(amount_minor) * i128::from(part) / i128::from(whole);
-    i64::try_from(portion).expect("a part of an amount is no more than the amount")
 }
 
 #[cfg(test)]

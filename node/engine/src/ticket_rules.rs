@@ -1,21 +1,8 @@
 //! The rules of a ticket type: the parties that may choose it, and its booking fee.
 
 use earlybird_text::names::find_name;
-use prost::Message;
 
-use crate::{Chooser, Rejection, SeatCharge, SeatIndex, Settings};
-
-/// The rules of one ticket type. By default every buyer may choose it, and pays the booking fee.
-#[derive(Clone, PartialEq, Eq, Message)]
-pub struct TicketRules {
-    #[prost(bool, tag = "1")]
-    pub box_office_only: bool,
-    /// The grades that may choose it; empty for every buyer.
-    #[prost(string, repeated, tag = "2")]
-    pub grades: Vec<String>,
-    #[prost(bool, tag = "3")]
-    pub waives_booking_fee: bool,
-}
+use crate::{Chooser, Rejection, SeatCharge, SeatIndex, Settings, TicketRules};
 
 impl Settings {
     /// The rules of a ticket type, named as the terms spell it. None if it has the default rules.

@@ -1,5 +1,6 @@
 //! The price list: what a seat costs as which ticket.
 
+use prost::Message;
 use serde::{Deserialize, Serialize};
 
 use crate::{CategoryIndex, Grade, InvalidSetup, SeatIndex};
@@ -11,6 +12,18 @@ pub struct TicketType {
     pub name: Box<str>,
     /// Price of one seat in minor units, by [`crate::CategoryIndex`]; none where the category is not sold so.
     pub price_minor_by_category: Vec<Option<i64>>,
+}
+
+/// The rules of one ticket type. By default every buyer may choose it, and pays the booking fee.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct TicketRules {
+    #[prost(bool, tag = "1")]
+    pub box_office_only: bool,
+    /// The grades that may choose it; empty for every buyer.
+    #[prost(string, repeated, tag = "2")]
+    pub grades: Vec<String>,
+    #[prost(bool, tag = "3")]
+    pub waives_booking_fee: bool,
 }
 
 /// What a single seat costs, such as one behind a pillar. For all else it stays in its category.

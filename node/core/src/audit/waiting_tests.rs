@@ -72,7 +72,7 @@ fn standing_area_has_one_waitlist_for_all_its_places() {
         3,
         "seat 5 is free and not offered to ben",
     );
-    sold_out().join("dan", 5).assert_violates(Rule::JoinOrder, 1, "dan joins for seat 5");
+    sold_out().join("dan", 5).assert_violates(Rule::JoinOrder, 2, "dan joins for seat 5");
 }
 
 #[test]

@@ -1,21 +1,14 @@
 //! Hold seats of an allotment, or hold seats at the box office.
 
 use super::hold::{self, hold_events, require_available};
-use super::{hold_best_available, shape};
-use crate::best_available::Wish;
+use super::hold_best_available;
+use super::shape::{self, SeatChoice};
 use crate::companions::Candidates;
 use crate::event::Events;
 use crate::{AllotmentRefusal, BuyerId, Form, Grade, HoldOrigin, Rejection, Seats, State, Timestamp};
 
 /// The most seats in one hold of the box office.
 pub const BOX_OFFICE_SEATS_MAX: u32 = 100;
-
-/// The seats that a command asks for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SeatChoice {
-    Named(Seats),
-    Best(Wish),
-}
 
 /// A hold outside the public sale.
 #[derive(Clone, Debug, PartialEq, Eq)]

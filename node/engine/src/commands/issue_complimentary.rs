@@ -3,8 +3,9 @@
 use smallvec::smallvec;
 
 use super::hold::held;
-use super::hold_with_access::{SeatChoice, choose_for_box_office};
+use super::hold_with_access::choose_for_box_office;
 use super::leave_waitlist::leave_for_seats;
+use super::shape::SeatChoice;
 use crate::event::Events;
 use crate::{BuyerId, Event, Receipt, Rejection, SeatCharge, State, Timestamp};
 

@@ -45,7 +45,8 @@ pub use issue_complimentary::Complimentary;
 pub use sell_hold::CounterSale;
 
 pub use hold::find_taken_seats;
-pub use hold_with_access::{AccessHold, BOX_OFFICE_SEATS_MAX, SeatChoice};
+pub use hold_with_access::{AccessHold, BOX_OFFICE_SEATS_MAX};
+pub use shape::SeatChoice;
 
 use std::mem::take;
 
@@ -53,8 +54,8 @@ use crate::best_available::Wish;
 use crate::event::Events;
 use crate::stamp::SentStamp;
 use crate::{
-    Answer, BuyerId, CategoryIndex, Chance, CouponUse, Entry, EntryExtension, Event, Form, Grade, HoldId,
-    Millis, OrderId, Receipt, RefundId,
+    Answer, BuyerId, CategoryIndex, Chance, Entry, EntryExtension, Event, Form, Grade, HoldId, Millis,
+    OrderId, Receipt, RefundId, ReservedCoupon,
 };
 use crate::{
     Rejection, RequestStamp, SeatIndex, Seats, Sequence, State, Terms, TicketChoice, Timestamp, ZoneIndex,
@@ -567,19 +568,6 @@ pub enum Urgency {
     Urgent,
     /// Wants seats.
     Normal,
-}
-
-/// A coupon that is reserved for a payment.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReservedCoupon {
-    /// Its id, and what it takes off the price.
-    pub applied: CouponUse,
-    /// The categories that it is for: it takes nothing off the price of other seats.
-    pub categories: Box<[CategoryIndex]>,
-    /// The most seats that it discounts, the most expensive first; 0 for no limit.
-    pub seats_max: u32,
-    /// Whether the discounted seats have no booking fee. Needs format 9.
-    pub waives_booking_fee: bool,
 }
 
 /// Who asks for a refund: it decides what is kept.

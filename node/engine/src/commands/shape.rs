@@ -2,9 +2,16 @@
 
 use smallvec::SmallVec;
 
-use super::{Action, SeatChoice};
+use super::Action;
 use crate::best_available::Wish;
-use crate::{LimitKind, Rejection, SeatIndex, State};
+use crate::{LimitKind, Rejection, SeatIndex, Seats, State};
+
+/// The seats that a command asks for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SeatChoice {
+    Named(Seats),
+    Best(Wish),
+}
 
 pub(super) fn check(state: &State, action: &Action) -> Result<(), Rejection> {
     match action {
