@@ -14,7 +14,7 @@ use protox::prost_reflect::DescriptorPool;
 
 use crate::names::in_rust;
 
-const FILES: [&str; 18] = [
+const FILES: [&str; 20] = [
     "catalog",
     "shows",
     "seating",
@@ -32,6 +32,8 @@ const FILES: [&str; 18] = [
     "allotments",
     "access_codes",
     "box_office",
+    "tickets",
+    "check_ins",
     "reason",
 ];
 

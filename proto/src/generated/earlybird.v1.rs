@@ -361,6 +361,9 @@ pub struct Performance {
     /// How often a buyer may exchange seats of one order, with `ExchangeSeats`; default 0, at most 100. The box office has no limit.
     #[prost(uint32, tag = "26")]
     pub exchanges_max: u32,
+    /// If set, buyers get the codes of their tickets only from this long before `start_time`, which must be set; at most 365 days.
+    #[prost(message, optional, tag = "27")]
+    pub reveal_before_start: ::core::option::Option<::prost_types::Duration>,
 }
 /// Seats that the public cannot hold until they are released. The public sees a free one as `BLOCKED`. A seat that comes back returns
 /// to its allotment.
@@ -4222,8 +4225,8 @@ pub struct UpdatePerformanceRequest {
     #[prost(message, optional, tag = "1")]
     pub performance: ::core::option::Option<Performance>,
     /// Which fields to change: `display_name`, `start_time`, `prices`, `ticket_types`, `seat_prices`, `booking_fee_minor`, `phases`, `limits`,
-    /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`. Each is replaced as a
-    /// whole; what is not set in it gets its default.
+    /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`, `reveal_before_start`.
+    /// Each is replaced as a whole; what is not set in it gets its default.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -7607,6 +7610,1111 @@ pub mod browsers_client {
         }
     }
 }
+/// A valid ticket.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IssuedTicket {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+    /// The owner of the order.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The seat or standing place.
+    #[prost(uint32, tag = "3")]
+    pub seat: u32,
+    /// Its label, as in `Change.seat_labels`.
+    #[prost(string, tag = "4")]
+    pub seat_label: ::prost::alloc::string::String,
+    /// The entry number of a standing place; 0 for a seat.
+    #[prost(uint32, tag = "5")]
+    pub entry_number: u32,
+    /// The ticket type; empty for an ordinary ticket.
+    #[prost(string, tag = "6")]
+    pub ticket_type: ::prost::alloc::string::String,
+    /// When the seat was paid, exchanged or reissued, whichever was last.
+    #[prost(message, optional, tag = "7")]
+    pub issue_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The text of the QR code. It is empty with `without_codes`, and before `reveal_time` unless the caller has the role `cashier` or `admin`.
+    #[prost(string, tag = "8")]
+    pub code: ::prost::alloc::string::String,
+    /// When its buyer gets the code; not set if the performance has no `reveal_before_start`, or that time has come.
+    #[prost(message, optional, tag = "9")]
+    pub reveal_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Where its holder is.
+    #[prost(enumeration = "issued_ticket::Presence", tag = "10")]
+    pub presence: i32,
+    /// The `reference` of the order.
+    #[prost(string, tag = "11")]
+    pub reference: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `IssuedTicket`.
+pub mod issued_ticket {
+    /// Where its holder is.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Presence {
+        /// Not given.
+        Unspecified = 0,
+        /// It has not entered.
+        NotEntered = 1,
+        /// It has entered, and not left since.
+        Inside = 2,
+        /// It has left, and may enter again.
+        Exited = 3,
+    }
+    impl Presence {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "PRESENCE_UNSPECIFIED",
+                Self::NotEntered => "NOT_ENTERED",
+                Self::Inside => "INSIDE",
+                Self::Exited => "EXITED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "PRESENCE_UNSPECIFIED" => Some(Self::Unspecified),
+                "NOT_ENTERED" => Some(Self::NotEntered),
+                "INSIDE" => Some(Self::Inside),
+                "EXITED" => Some(Self::Exited),
+                _ => None,
+            }
+        }
+    }
+}
+/// A public key. It is valid only for issue times from its `start_time` until just before that of the next key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TicketKey {
+    /// Its number, 1 to 255.
+    #[prost(uint32, tag = "1")]
+    pub number: u32,
+    /// The 32 bytes of the Ed25519 key.
+    #[prost(bytes = "vec", tag = "2")]
+    pub public_key: ::prost::alloc::vec::Vec<u8>,
+    /// The first issue time that it signs. For the first key it is the start of 1970.
+    #[prost(message, optional, tag = "3")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `ListTickets`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListTicketsRequest {
+    /// `performances/{performance}` or `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// Only the tickets of this buyer; empty for all.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The most tickets in the page; 1,000 when 0, never more than 5,000.
+    #[prost(int32, tag = "3")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "4")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Whether to leave the codes out, as for a door list.
+    #[prost(bool, tag = "5")]
+    pub without_codes: bool,
+}
+/// Response of `ListTickets`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListTicketsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub tickets: ::prost::alloc::vec::Vec<IssuedTicket>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `ReissueTicket`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReissueTicketRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The seat of the ticket.
+    #[prost(uint32, tag = "2")]
+    pub seat: u32,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `ListTicketKeys`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListTicketKeysRequest {}
+/// Response of `ListTicketKeys`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListTicketKeysResponse {
+    /// All keys, by number, also one that starts later.
+    #[prost(message, repeated, tag = "1")]
+    pub keys: ::prost::alloc::vec::Vec<TicketKey>,
+}
+/// Request of `RotateTicketKey`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RotateTicketKeyRequest {
+    /// The time until the key starts, in which nodes and scanners learn of it: 10 seconds to 30 days; one hour when not set.
+    #[prost(message, optional, tag = "1")]
+    pub start_after: ::core::option::Option<::prost_types::Duration>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod tickets_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Tickets. Every sold seat or standing place has one, with a signed code. A ticket is void from the start of its refund, and valid again if
+    /// the refund fails. An exchange, a reissue and the cancellation of the performance void it too.
+    ///
+    /// A code is 82 bytes in Base32 (RFC 4648) without padding, which makes 132 characters. Numbers are big-endian:
+    ///
+    /// - 1 byte: the `number` of a `TicketKey`
+    /// - 8 bytes: the start of the SHA-256 of `performances/{performance}`
+    /// - 3 bytes: the seat
+    /// - 6 bytes: the issue time, in milliseconds since 1970
+    /// - 64 bytes: the Ed25519 signature of the ASCII text `earlybird ticket` followed by the 18 bytes above
+    ///
+    /// Letter case and white space around a code are ignored. The four unused bits of its last character must be zero.
+    #[derive(Debug, Clone)]
+    pub struct TicketsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl TicketsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> TicketsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> TicketsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            TicketsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Lists the valid tickets of an order, of a buyer or of a performance, by seat. The permissions are those of `Orders.ListOrders`.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`).
+        pub async fn list_tickets(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListTicketsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTicketsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/ListTickets",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ListTickets"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Voids the code of a ticket, such as a lost or leaked one, and issues a new one. The new ticket is outside, even if the old code has
+        /// entered.
+        ///
+        /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn reissue_ticket(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReissueTicketRequest>,
+        ) -> std::result::Result<tonic::Response<super::IssuedTicket>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/ReissueTicket",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ReissueTicket"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the public keys that verify codes.
+        pub async fn list_ticket_keys(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListTicketKeysRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTicketKeysResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/ListTicketKeys",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ListTicketKeys"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds a signing key for the tickets that are issued from its `start_time` on. Earlier tickets keep their codes.
+        pub async fn rotate_ticket_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RotateTicketKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketKey>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/RotateTicketKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "RotateTicketKey"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// One reading of a code, or a check-in by hand.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Scan {
+    /// A UUID that the caller chooses for each scan. It makes a retry harmless.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// In or out.
+    #[prost(enumeration = "scan::Direction", tag = "4")]
+    pub direction: i32,
+    /// The time by the scanner's clock. It is recorded, and decides nothing.
+    #[prost(message, optional, tag = "5")]
+    pub scan_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The verdict that the scanner has shown without an answer of the node; not set while it waits for one.
+    #[prost(enumeration = "scan::Verdict", tag = "6")]
+    pub offline_verdict: i32,
+    /// The ticket.
+    #[prost(oneof = "scan::Ticket", tags = "2, 3")]
+    pub ticket: ::core::option::Option<scan::Ticket>,
+}
+/// Nested message and enum types in `Scan`.
+pub mod scan {
+    /// The way in which the ticket passes.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Direction {
+        /// The same as `ENTRY`.
+        Unspecified = 0,
+        /// In.
+        Entry = 1,
+        /// Out. The ticket may then enter again.
+        Exit = 2,
+    }
+    impl Direction {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "DIRECTION_UNSPECIFIED",
+                Self::Entry => "ENTRY",
+                Self::Exit => "EXIT",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "DIRECTION_UNSPECIFIED" => Some(Self::Unspecified),
+                "ENTRY" => Some(Self::Entry),
+                "EXIT" => Some(Self::Exit),
+                _ => None,
+            }
+        }
+    }
+    /// The decision about a scan.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Verdict {
+        /// Not given.
+        Unspecified = 0,
+        /// The ticket may pass.
+        Valid = 1,
+        /// An entry of a ticket that is inside.
+        AlreadyInside = 2,
+        /// An exit of a ticket that is not inside.
+        NotInside = 3,
+        /// The ticket was refunded, exchanged or reissued, or the performance is cancelled.
+        Void = 4,
+        /// The ticket is for another performance.
+        OtherPerformance = 5,
+        /// An entry of a ticket for a zone that the scanner does not serve.
+        OtherZone = 6,
+        /// The text is not a code, or its signature is wrong.
+        NotATicket = 7,
+    }
+    impl Verdict {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "VERDICT_UNSPECIFIED",
+                Self::Valid => "VALID",
+                Self::AlreadyInside => "ALREADY_INSIDE",
+                Self::NotInside => "NOT_INSIDE",
+                Self::Void => "VOID",
+                Self::OtherPerformance => "OTHER_PERFORMANCE",
+                Self::OtherZone => "OTHER_ZONE",
+                Self::NotATicket => "NOT_A_TICKET",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "VERDICT_UNSPECIFIED" => Some(Self::Unspecified),
+                "VALID" => Some(Self::Valid),
+                "ALREADY_INSIDE" => Some(Self::AlreadyInside),
+                "NOT_INSIDE" => Some(Self::NotInside),
+                "VOID" => Some(Self::Void),
+                "OTHER_PERFORMANCE" => Some(Self::OtherPerformance),
+                "OTHER_ZONE" => Some(Self::OtherZone),
+                "NOT_A_TICKET" => Some(Self::NotATicket),
+                _ => None,
+            }
+        }
+    }
+    /// The ticket.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Ticket {
+        /// The text that was read; at most 4,096 bytes.
+        #[prost(string, tag = "2")]
+        Code(::prost::alloc::string::String),
+        /// The seat whose valid ticket passes without its code. Not for scanners.
+        #[prost(uint32, tag = "3")]
+        Seat(u32),
+    }
+}
+/// A scan as the journal has it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordedScan {
+    /// As in `Scan`.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The node's verdict.
+    #[prost(enumeration = "scan::Verdict", tag = "2")]
+    pub verdict: i32,
+    /// As in `Scan`.
+    #[prost(enumeration = "scan::Direction", tag = "3")]
+    pub direction: i32,
+    /// The seat of the code; not set for `NOT_A_TICKET` and `OTHER_PERFORMANCE`.
+    #[prost(uint32, optional, tag = "4")]
+    pub seat: ::core::option::Option<u32>,
+    /// The seat's label, as in `Change.seat_labels`.
+    #[prost(string, tag = "5")]
+    pub seat_label: ::prost::alloc::string::String,
+    /// The entry number of a standing place; 0 for a seat.
+    #[prost(uint32, tag = "6")]
+    pub entry_number: u32,
+    /// The type of a valid ticket; empty for an ordinary ticket.
+    #[prost(string, tag = "7")]
+    pub ticket_type: ::prost::alloc::string::String,
+    /// The `number` of the scanner; 0 for a caller with another token.
+    #[prost(uint32, tag = "8")]
+    pub scanner: u32,
+    /// When the node recorded it.
+    #[prost(message, optional, tag = "9")]
+    pub record_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// As in `Scan`.
+    #[prost(message, optional, tag = "10")]
+    pub scan_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// As in `Scan`.
+    #[prost(enumeration = "scan::Verdict", tag = "11")]
+    pub offline_verdict: i32,
+    /// Whether it is a conflict.
+    #[prost(enumeration = "recorded_scan::Conflict", tag = "12")]
+    pub conflict: i32,
+    /// Whether it was undone.
+    #[prost(bool, tag = "13")]
+    pub undone: bool,
+    /// Whether it named a seat instead of a code.
+    #[prost(bool, tag = "14")]
+    pub by_hand: bool,
+    /// For `ALREADY_INSIDE`: when the ticket's entry was recorded.
+    #[prost(message, optional, tag = "15")]
+    pub entry_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// For `ALREADY_INSIDE`: the `number` of the scanner at which the ticket entered.
+    #[prost(uint32, tag = "16")]
+    pub entry_scanner: u32,
+}
+/// Nested message and enum types in `RecordedScan`.
+pub mod recorded_scan {
+    /// The way in which an offline scanner and the node disagree.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Conflict {
+        /// They agree, or the scan was online.
+        Unspecified = 0,
+        /// The scanner admitted a ticket that was inside.
+        DoubleEntry = 1,
+        /// The scanner let a code pass that the node refuses for another cause, which `verdict` has.
+        WronglyAdmitted = 2,
+        /// The scanner refused a ticket that the node accepts.
+        WronglyRefused = 3,
+        /// The scanner let a code pass, and uploaded the scan after its revocation.
+        RevokedScanner = 4,
+    }
+    impl Conflict {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "CONFLICT_UNSPECIFIED",
+                Self::DoubleEntry => "DOUBLE_ENTRY",
+                Self::WronglyAdmitted => "WRONGLY_ADMITTED",
+                Self::WronglyRefused => "WRONGLY_REFUSED",
+                Self::RevokedScanner => "REVOKED_SCANNER",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "CONFLICT_UNSPECIFIED" => Some(Self::Unspecified),
+                "DOUBLE_ENTRY" => Some(Self::DoubleEntry),
+                "WRONGLY_ADMITTED" => Some(Self::WronglyAdmitted),
+                "WRONGLY_REFUSED" => Some(Self::WronglyRefused),
+                "REVOKED_SCANNER" => Some(Self::RevokedScanner),
+                _ => None,
+            }
+        }
+    }
+}
+/// A device at the door.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Scanner {
+    /// Its number within the performance, from 1. Set by the server.
+    #[prost(uint32, tag = "1")]
+    pub number: u32,
+    /// The name for people, such as `North door 2`; 1 to 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// The zones whose tickets it admits; empty for all.
+    #[prost(string, repeated, tag = "3")]
+    pub zones: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether it must not decide offline.
+    #[prost(bool, tag = "4")]
+    pub online_only: bool,
+    /// When its token expires. Set by the server.
+    #[prost(message, optional, tag = "5")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether it was revoked. Set by the server.
+    #[prost(bool, tag = "6")]
+    pub revoked: bool,
+    /// The number of its recorded scans. If a scanner has had more acknowledged, a backup was restored, and it should upload all of them again.
+    /// Set by the server.
+    #[prost(uint32, tag = "7")]
+    pub scans: u32,
+    /// Its last call that the present owner node knows of; not set if there is none. Set by the server.
+    #[prost(message, optional, tag = "8")]
+    pub contact_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The token, to be sent as `authorization: Bearer {token}`. Set only in the response of `CreateScanner`.
+    #[prost(string, tag = "9")]
+    pub token: ::prost::alloc::string::String,
+    /// The address of the scanner page with the token, for a QR code. Set only in the response of `CreateScanner`, and only if the node has a
+    /// browser port.
+    #[prost(string, tag = "10")]
+    pub pairing_link: ::prost::alloc::string::String,
+}
+/// Request of `CheckIn`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CheckInRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// 1 to 200 scans.
+    #[prost(message, repeated, tag = "2")]
+    pub scans: ::prost::alloc::vec::Vec<Scan>,
+}
+/// Response of `CheckIn`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CheckInResponse {
+    /// One for each scan of the request, in the same order.
+    #[prost(message, repeated, tag = "1")]
+    pub scans: ::prost::alloc::vec::Vec<RecordedScan>,
+}
+/// Request of `UndoCheckIn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UndoCheckInRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The `id` of the scan.
+    #[prost(string, tag = "2")]
+    pub scan_id: ::prost::alloc::string::String,
+}
+/// Request of `ListCheckIns`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListCheckInsRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// Only conflicts.
+    #[prost(bool, tag = "2")]
+    pub conflicts_only: bool,
+    /// Only the scans of this seat.
+    #[prost(uint32, optional, tag = "3")]
+    pub seat: ::core::option::Option<u32>,
+    /// The most scans in the page; 100 when 0, never more than 5,000.
+    #[prost(int32, tag = "4")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "5")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListCheckIns`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListCheckInsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub scans: ::prost::alloc::vec::Vec<RecordedScan>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `GetDoorStatus`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetDoorStatusRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// The state of a performance's door.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DoorStatus {
+    /// The number of valid tickets.
+    #[prost(uint32, tag = "1")]
+    pub tickets: u32,
+    /// Of these, the number that are inside.
+    #[prost(uint32, tag = "2")]
+    pub inside: u32,
+    /// Of these, the number that have left and not entered again.
+    #[prost(uint32, tag = "3")]
+    pub exited: u32,
+    /// The number of recorded scans.
+    #[prost(uint32, tag = "4")]
+    pub scans: u32,
+    /// Of these, the number of conflicts.
+    #[prost(uint32, tag = "5")]
+    pub conflicts: u32,
+    /// The scanners, by number.
+    #[prost(message, repeated, tag = "6")]
+    pub scanners: ::prost::alloc::vec::Vec<Scanner>,
+    /// The server's time.
+    #[prost(message, optional, tag = "7")]
+    pub server_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `CreateScanner`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateScannerRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The scanner; fields that the server sets are ignored.
+    #[prost(message, optional, tag = "2")]
+    pub scanner: ::core::option::Option<Scanner>,
+    /// The life of its token: 1 second to 31 days; 24 hours when not set.
+    #[prost(message, optional, tag = "3")]
+    pub ttl: ::core::option::Option<::prost_types::Duration>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `RevokeScanner`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeScannerRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The scanner's `number`.
+    #[prost(uint32, tag = "2")]
+    pub scanner: u32,
+}
+/// Request of `GetScannerTable`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetScannerTableRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The `version` of the table that the caller has; empty for none.
+    #[prost(string, tag = "2")]
+    pub version: ::prost::alloc::string::String,
+    /// Whether to send `rows`. They never change.
+    #[prost(bool, tag = "3")]
+    pub with_rows: bool,
+}
+/// The valid ticket of each seat. A code with an issue time before `table_time` is valid only if the table has that time for its seat. A later
+/// code is valid by its signature, unless the performance is cancelled.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScannerTable {
+    /// Names this state of the table.
+    #[prost(string, tag = "1")]
+    pub version: ::prost::alloc::string::String,
+    /// If set, the table replaces the caller's, and a seat that is not listed has no ticket. Otherwise it lists only the seats that changed.
+    #[prost(bool, tag = "2")]
+    pub is_complete: bool,
+    /// The table has every ticket that was issued before this time.
+    #[prost(message, optional, tag = "3")]
+    pub table_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The listed seats, ascending. The next three fields have one value for each.
+    #[prost(uint32, repeated, tag = "4")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// The issue time of the seat's valid ticket, in milliseconds since 1970; 0 if it has none.
+    #[prost(uint64, repeated, tag = "5")]
+    pub issue_times_ms: ::prost::alloc::vec::Vec<u64>,
+    /// Whether that ticket is inside.
+    #[prost(bool, repeated, tag = "6")]
+    pub inside: ::prost::alloc::vec::Vec<bool>,
+    /// Its type: 0 for an ordinary ticket, or else 1 plus its index in `ticket_types`.
+    #[prost(uint32, repeated, tag = "7")]
+    pub ticket_type_numbers: ::prost::alloc::vec::Vec<u32>,
+    /// The names of the ticket types. Between complete tables the list only grows.
+    #[prost(string, repeated, tag = "8")]
+    pub ticket_types: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The keys, as in `ListTicketKeys`.
+    #[prost(message, repeated, tag = "9")]
+    pub keys: ::prost::alloc::vec::Vec<TicketKey>,
+    /// The calling scanner; not set for another token.
+    #[prost(message, optional, tag = "10")]
+    pub scanner: ::core::option::Option<Scanner>,
+    /// The performance's name for people.
+    #[prost(string, tag = "11")]
+    pub display_name: ::prost::alloc::string::String,
+    /// Whether the performance is cancelled.
+    #[prost(bool, tag = "12")]
+    pub cancelled: bool,
+    /// The labels of all seats, if they were asked for.
+    #[prost(message, repeated, tag = "13")]
+    pub rows: ::prost::alloc::vec::Vec<ScannerRow>,
+}
+/// Seats of one row with consecutive indexes, or a standing area.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScannerRow {
+    /// The name of the zone.
+    #[prost(string, tag = "1")]
+    pub zone: ::prost::alloc::string::String,
+    /// The name of the row; empty for a standing area.
+    #[prost(string, tag = "2")]
+    pub row: ::prost::alloc::string::String,
+    /// The index of the first seat.
+    #[prost(uint32, tag = "3")]
+    pub first_seat: u32,
+    /// The number of each seat; none for a standing area.
+    #[prost(string, repeated, tag = "4")]
+    pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The number of places of a standing area; 0 for a row.
+    #[prost(uint32, tag = "5")]
+    pub standing_places: u32,
+}
+/// Generated client implementations.
+pub mod check_ins_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// The door. Scans are entries of the performance's journal, in the order in which they reach its owner. Mutations fail with
+    /// `FAILED_PRECONDITION` (`OLDER_NODES`) before format version 9.
+    ///
+    /// The token of a `Scanner` may call `CheckIn`, `UndoCheckIn` and `GetScannerTable` for its performance, also on the browser port.
+    #[derive(Debug, Clone)]
+    pub struct CheckInsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl CheckInsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> CheckInsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> CheckInsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            CheckInsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Decides and records scans, in their order. A verdict is an answer, not an error. A scan whose `id` was recorded before gets its first
+        /// verdict, however late it is repeated.
+        ///
+        /// A scan with an `offline_verdict` is never refused, not even from a revoked scanner. If the node decides otherwise, it is a conflict.
+        ///
+        /// Errors: `PERMISSION_DENIED` (`SCANNER_REVOKED`) for a request with a scan that has no `offline_verdict`; `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`) when the performance has the most scans that it may have.
+        pub async fn check_in(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CheckInRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckInResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.CheckIns/CheckIn",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "CheckIn"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Undoes the last entry or exit of a ticket. A scanner may undo only its own scans. Repeating it changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`SCAN_NOT_FOUND`); `FAILED_PRECONDITION` (`SCAN_NOT_UNDOABLE`); `PERMISSION_DENIED` (`SCANNER_REVOKED`).
+        pub async fn undo_check_in(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UndoCheckInRequest>,
+        ) -> std::result::Result<tonic::Response<super::RecordedScan>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.CheckIns/UndoCheckIn",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "UndoCheckIn"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists scans, the latest first.
+        pub async fn list_check_ins(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListCheckInsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListCheckInsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.CheckIns/ListCheckIns",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "ListCheckIns"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the counts of the door, and its scanners.
+        pub async fn get_door_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetDoorStatusRequest>,
+        ) -> std::result::Result<tonic::Response<super::DoorStatus>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.CheckIns/GetDoorStatus",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "GetDoorStatus"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds a scanner, and returns it with its token. A performance may have 1,000.
+        pub async fn create_scanner(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateScannerRequest>,
+        ) -> std::result::Result<tonic::Response<super::Scanner>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.CheckIns/CreateScanner",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "CreateScanner"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Revokes a scanner. It can still upload its offline scans, but they are conflicts and change no ticket. Repeating it changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`SCANNER_NOT_FOUND`).
+        pub async fn revoke_scanner(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeScannerRequest>,
+        ) -> std::result::Result<tonic::Response<super::Scanner>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.CheckIns/RevokeScanner",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "RevokeScanner"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the data with which a scanner decides offline, or its changes. Call it every two seconds.
+        ///
+        /// Errors: `PERMISSION_DENIED` (`SCANNER_REVOKED`).
+        pub async fn get_scanner_table(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetScannerTableRequest>,
+        ) -> std::result::Result<tonic::Response<super::ScannerTable>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.CheckIns/GetScannerTable",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "GetScannerTable"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
 /// Something that has happened.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Change {
@@ -7689,6 +8797,9 @@ pub struct Change {
     /// Of `PAYING`: how the order is sold.
     #[prost(enumeration = "SalesChannel", tag = "24")]
     pub channel: i32,
+    /// Of `CHECKED_IN`, `CHECKED_OUT`, `SCAN_REFUSED`, `CHECK_IN_UNDONE` and `SCAN_CONFLICT`: the scan.
+    #[prost(message, optional, tag = "25")]
+    pub scan: ::core::option::Option<RecordedScan>,
 }
 /// Nested message and enum types in `Change`.
 pub mod change {
@@ -7792,6 +8903,18 @@ pub mod change {
         Exchanged = 32,
         /// An `allotment` was released to the public.
         AllotmentReleased = 33,
+        /// The ticket of `seats` has a new code, and its old code is void.
+        TicketReissued = 34,
+        /// A `scan` let a ticket in.
+        CheckedIn = 35,
+        /// A `scan` let a ticket out.
+        CheckedOut = 36,
+        /// A `scan` was refused.
+        ScanRefused = 37,
+        /// A `scan` was undone.
+        CheckInUndone = 38,
+        /// An offline scanner decided a `scan` otherwise than the node. `scan.conflict` says how.
+        ScanConflict = 39,
     }
     impl Type {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -7834,6 +8957,12 @@ pub mod change {
                 Self::CancellingDeposit => "CANCELLING_DEPOSIT",
                 Self::Exchanged => "EXCHANGED",
                 Self::AllotmentReleased => "ALLOTMENT_RELEASED",
+                Self::TicketReissued => "TICKET_REISSUED",
+                Self::CheckedIn => "CHECKED_IN",
+                Self::CheckedOut => "CHECKED_OUT",
+                Self::ScanRefused => "SCAN_REFUSED",
+                Self::CheckInUndone => "CHECK_IN_UNDONE",
+                Self::ScanConflict => "SCAN_CONFLICT",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -7873,6 +9002,12 @@ pub mod change {
                 "CANCELLING_DEPOSIT" => Some(Self::CancellingDeposit),
                 "EXCHANGED" => Some(Self::Exchanged),
                 "ALLOTMENT_RELEASED" => Some(Self::AllotmentReleased),
+                "TICKET_REISSUED" => Some(Self::TicketReissued),
+                "CHECKED_IN" => Some(Self::CheckedIn),
+                "CHECKED_OUT" => Some(Self::CheckedOut),
+                "SCAN_REFUSED" => Some(Self::ScanRefused),
+                "CHECK_IN_UNDONE" => Some(Self::CheckInUndone),
+                "SCAN_CONFLICT" => Some(Self::ScanConflict),
                 _ => None,
             }
         }
@@ -9502,6 +10637,18 @@ pub enum Reason {
     ExchangeNotAllowed = 97,
     /// The ticket type is only for the box office, or for other grades.
     TicketTypeRestricted = 98,
+    /// The seat has no valid ticket.
+    TicketNotFound = 99,
+    /// The ticket was used at the door, so its buyer cannot refund or exchange it.
+    TicketUsed = 100,
+    /// The performance has no such scan.
+    ScanNotFound = 101,
+    /// The scan let no ticket pass, or its ticket has passed again since.
+    ScanNotUndoable = 102,
+    /// The performance has no such scanner.
+    ScannerNotFound = 103,
+    /// The scanner was revoked, has expired, or is unknown to the node. Pair it again.
+    ScannerRevoked = 104,
     /// What is stored cannot be what was written.
     StoreCorrupt = 74,
     /// A fault of the server.
@@ -9611,6 +10758,12 @@ impl Reason {
             Self::PromoCodeInvalid => "PROMO_CODE_INVALID",
             Self::ExchangeNotAllowed => "EXCHANGE_NOT_ALLOWED",
             Self::TicketTypeRestricted => "TICKET_TYPE_RESTRICTED",
+            Self::TicketNotFound => "TICKET_NOT_FOUND",
+            Self::TicketUsed => "TICKET_USED",
+            Self::ScanNotFound => "SCAN_NOT_FOUND",
+            Self::ScanNotUndoable => "SCAN_NOT_UNDOABLE",
+            Self::ScannerNotFound => "SCANNER_NOT_FOUND",
+            Self::ScannerRevoked => "SCANNER_REVOKED",
             Self::StoreCorrupt => "STORE_CORRUPT",
             Self::Internal => "INTERNAL",
         }
@@ -9715,6 +10868,12 @@ impl Reason {
             "PROMO_CODE_INVALID" => Some(Self::PromoCodeInvalid),
             "EXCHANGE_NOT_ALLOWED" => Some(Self::ExchangeNotAllowed),
             "TICKET_TYPE_RESTRICTED" => Some(Self::TicketTypeRestricted),
+            "TICKET_NOT_FOUND" => Some(Self::TicketNotFound),
+            "TICKET_USED" => Some(Self::TicketUsed),
+            "SCAN_NOT_FOUND" => Some(Self::ScanNotFound),
+            "SCAN_NOT_UNDOABLE" => Some(Self::ScanNotUndoable),
+            "SCANNER_NOT_FOUND" => Some(Self::ScannerNotFound),
+            "SCANNER_REVOKED" => Some(Self::ScannerRevoked),
             "STORE_CORRUPT" => Some(Self::StoreCorrupt),
             "INTERNAL" => Some(Self::Internal),
             _ => None,

@@ -6278,6 +6278,868 @@ pub mod browsers_server {
     }
 }
 /// Generated server implementations.
+pub mod tickets_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with TicketsServer.
+    pub trait Tickets: std::marker::Send + std::marker::Sync + 'static {
+        /// Lists the valid tickets of an order, of a buyer or of a performance, by seat. The permissions are those of `Orders.ListOrders`.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`).
+        fn list_tickets(
+            &self,
+            request: tonic::Request<crate::v1::ListTicketsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListTicketsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Voids the code of a ticket, such as a lost or leaked one, and issues a new one. The new ticket is outside, even if the old code has
+        /// entered.
+        ///
+        /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn reissue_ticket(
+            &self,
+            request: tonic::Request<crate::v1::ReissueTicketRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::IssuedTicket>,
+            tonic::Status,
+        >> + Send;
+        /// Lists the public keys that verify codes.
+        fn list_ticket_keys(
+            &self,
+            request: tonic::Request<crate::v1::ListTicketKeysRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListTicketKeysResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Adds a signing key for the tickets that are issued from its `start_time` on. Earlier tickets keep their codes.
+        fn rotate_ticket_key(
+            &self,
+            request: tonic::Request<crate::v1::RotateTicketKeyRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::TicketKey>, tonic::Status>> + Send;
+    }
+    /// Tickets. Every sold seat or standing place has one, with a signed code. A ticket is void from the start of its refund, and valid again if
+    /// the refund fails. An exchange, a reissue and the cancellation of the performance void it too.
+    ///
+    /// A code is 82 bytes in Base32 (RFC 4648) without padding, which makes 132 characters. Numbers are big-endian:
+    ///
+    /// - 1 byte: the `number` of a `TicketKey`
+    /// - 8 bytes: the start of the SHA-256 of `performances/{performance}`
+    /// - 3 bytes: the seat
+    /// - 6 bytes: the issue time, in milliseconds since 1970
+    /// - 64 bytes: the Ed25519 signature of the ASCII text `earlybird ticket` followed by the 18 bytes above
+    ///
+    /// Letter case and white space around a code are ignored. The four unused bits of its last character must be zero.
+    #[derive(Debug)]
+    pub struct TicketsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> TicketsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for TicketsServer<T>
+    where
+        T: Tickets,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Tickets/ListTickets" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListTicketsSvc<T: Tickets>(pub Arc<T>);
+                    impl<
+                        T: Tickets,
+                    > tonic::server::UnaryService<crate::v1::ListTicketsRequest>
+                    for ListTicketsSvc<T> {
+                        type Response = crate::v1::ListTicketsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ListTicketsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tickets>::list_tickets(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListTicketsSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.Tickets/ReissueTicket" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReissueTicketSvc<T: Tickets>(pub Arc<T>);
+                    impl<
+                        T: Tickets,
+                    > tonic::server::UnaryService<crate::v1::ReissueTicketRequest>
+                    for ReissueTicketSvc<T> {
+                        type Response = crate::v1::IssuedTicket;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ReissueTicketRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tickets>::reissue_ticket(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReissueTicketSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.Tickets/ListTicketKeys" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListTicketKeysSvc<T: Tickets>(pub Arc<T>);
+                    impl<
+                        T: Tickets,
+                    > tonic::server::UnaryService<crate::v1::ListTicketKeysRequest>
+                    for ListTicketKeysSvc<T> {
+                        type Response = crate::v1::ListTicketKeysResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ListTicketKeysRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tickets>::list_ticket_keys(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListTicketKeysSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.Tickets/RotateTicketKey" => {
+                    #[allow(non_camel_case_types)]
+                    struct RotateTicketKeySvc<T: Tickets>(pub Arc<T>);
+                    impl<
+                        T: Tickets,
+                    > tonic::server::UnaryService<crate::v1::RotateTicketKeyRequest>
+                    for RotateTicketKeySvc<T> {
+                        type Response = crate::v1::TicketKey;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::RotateTicketKeyRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Tickets>::rotate_ticket_key(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RotateTicketKeySvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for TicketsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Tickets";
+    impl<T> tonic::server::NamedService for TicketsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod check_ins_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with CheckInsServer.
+    pub trait CheckIns: std::marker::Send + std::marker::Sync + 'static {
+        /// Decides and records scans, in their order. A verdict is an answer, not an error. A scan whose `id` was recorded before gets its first
+        /// verdict, however late it is repeated.
+        ///
+        /// A scan with an `offline_verdict` is never refused, not even from a revoked scanner. If the node decides otherwise, it is a conflict.
+        ///
+        /// Errors: `PERMISSION_DENIED` (`SCANNER_REVOKED`) for a request with a scan that has no `offline_verdict`; `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`) when the performance has the most scans that it may have.
+        fn check_in(
+            &self,
+            request: tonic::Request<crate::v1::CheckInRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CheckInResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Undoes the last entry or exit of a ticket. A scanner may undo only its own scans. Repeating it changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`SCAN_NOT_FOUND`); `FAILED_PRECONDITION` (`SCAN_NOT_UNDOABLE`); `PERMISSION_DENIED` (`SCANNER_REVOKED`).
+        fn undo_check_in(
+            &self,
+            request: tonic::Request<crate::v1::UndoCheckInRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::RecordedScan>,
+            tonic::Status,
+        >> + Send;
+        /// Lists scans, the latest first.
+        fn list_check_ins(
+            &self,
+            request: tonic::Request<crate::v1::ListCheckInsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListCheckInsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the counts of the door, and its scanners.
+        fn get_door_status(
+            &self,
+            request: tonic::Request<crate::v1::GetDoorStatusRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::DoorStatus>, tonic::Status>> + Send;
+        /// Adds a scanner, and returns it with its token. A performance may have 1,000.
+        fn create_scanner(
+            &self,
+            request: tonic::Request<crate::v1::CreateScannerRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Scanner>, tonic::Status>> + Send;
+        /// Revokes a scanner. It can still upload its offline scans, but they are conflicts and change no ticket. Repeating it changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`SCANNER_NOT_FOUND`).
+        fn revoke_scanner(
+            &self,
+            request: tonic::Request<crate::v1::RevokeScannerRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Scanner>, tonic::Status>> + Send;
+        /// Returns the data with which a scanner decides offline, or its changes. Call it every two seconds.
+        ///
+        /// Errors: `PERMISSION_DENIED` (`SCANNER_REVOKED`).
+        fn get_scanner_table(
+            &self,
+            request: tonic::Request<crate::v1::GetScannerTableRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ScannerTable>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// The door. Scans are entries of the performance's journal, in the order in which they reach its owner. Mutations fail with
+    /// `FAILED_PRECONDITION` (`OLDER_NODES`) before format version 9.
+    ///
+    /// The token of a `Scanner` may call `CheckIn`, `UndoCheckIn` and `GetScannerTable` for its performance, also on the browser port.
+    #[derive(Debug)]
+    pub struct CheckInsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> CheckInsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for CheckInsServer<T>
+    where
+        T: CheckIns,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.CheckIns/CheckIn" => {
+                    #[allow(non_camel_case_types)]
+                    struct CheckInSvc<T: CheckIns>(pub Arc<T>);
+                    impl<
+                        T: CheckIns,
+                    > tonic::server::UnaryService<crate::v1::CheckInRequest>
+                    for CheckInSvc<T> {
+                        type Response = crate::v1::CheckInResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::CheckInRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckIns>::check_in(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CheckInSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.CheckIns/UndoCheckIn" => {
+                    #[allow(non_camel_case_types)]
+                    struct UndoCheckInSvc<T: CheckIns>(pub Arc<T>);
+                    impl<
+                        T: CheckIns,
+                    > tonic::server::UnaryService<crate::v1::UndoCheckInRequest>
+                    for UndoCheckInSvc<T> {
+                        type Response = crate::v1::RecordedScan;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::UndoCheckInRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckIns>::undo_check_in(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = UndoCheckInSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.CheckIns/ListCheckIns" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListCheckInsSvc<T: CheckIns>(pub Arc<T>);
+                    impl<
+                        T: CheckIns,
+                    > tonic::server::UnaryService<crate::v1::ListCheckInsRequest>
+                    for ListCheckInsSvc<T> {
+                        type Response = crate::v1::ListCheckInsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ListCheckInsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckIns>::list_check_ins(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListCheckInsSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.CheckIns/GetDoorStatus" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetDoorStatusSvc<T: CheckIns>(pub Arc<T>);
+                    impl<
+                        T: CheckIns,
+                    > tonic::server::UnaryService<crate::v1::GetDoorStatusRequest>
+                    for GetDoorStatusSvc<T> {
+                        type Response = crate::v1::DoorStatus;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::GetDoorStatusRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckIns>::get_door_status(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetDoorStatusSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.CheckIns/CreateScanner" => {
+                    #[allow(non_camel_case_types)]
+                    struct CreateScannerSvc<T: CheckIns>(pub Arc<T>);
+                    impl<
+                        T: CheckIns,
+                    > tonic::server::UnaryService<crate::v1::CreateScannerRequest>
+                    for CreateScannerSvc<T> {
+                        type Response = crate::v1::Scanner;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::CreateScannerRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckIns>::create_scanner(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CreateScannerSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.CheckIns/RevokeScanner" => {
+                    #[allow(non_camel_case_types)]
+                    struct RevokeScannerSvc<T: CheckIns>(pub Arc<T>);
+                    impl<
+                        T: CheckIns,
+                    > tonic::server::UnaryService<crate::v1::RevokeScannerRequest>
+                    for RevokeScannerSvc<T> {
+                        type Response = crate::v1::Scanner;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::RevokeScannerRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckIns>::revoke_scanner(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RevokeScannerSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.CheckIns/GetScannerTable" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetScannerTableSvc<T: CheckIns>(pub Arc<T>);
+                    impl<
+                        T: CheckIns,
+                    > tonic::server::UnaryService<crate::v1::GetScannerTableRequest>
+                    for GetScannerTableSvc<T> {
+                        type Response = crate::v1::ScannerTable;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::GetScannerTableRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckIns>::get_scanner_table(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetScannerTableSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for CheckInsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.CheckIns";
+    impl<T> tonic::server::NamedService for CheckInsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
 pub mod changes_server {
     #![allow(
         unused_variables,
