@@ -6,6 +6,7 @@ import { BoxOffice } from "./generated/earlybird/v1/box_office_pb.js";
 import { Browsers } from "./generated/earlybird/v1/browsers_pb.js";
 import { Catalog } from "./generated/earlybird/v1/catalog_pb.js";
 import { Changes } from "./generated/earlybird/v1/changes_pb.js";
+import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
 import { Cluster } from "./generated/earlybird/v1/cluster_pb.js";
 import { Coupons } from "./generated/earlybird/v1/coupons_pb.js";
 import { Jobs } from "./generated/earlybird/v1/jobs_pb.js";
@@ -14,6 +15,7 @@ import { Orders } from "./generated/earlybird/v1/orders_pb.js";
 import { Payments } from "./generated/earlybird/v1/payments_pb.js";
 import { Seating } from "./generated/earlybird/v1/seating_pb.js";
 import { Shows } from "./generated/earlybird/v1/shows_pb.js";
+import { Tickets } from "./generated/earlybird/v1/tickets_pb.js";
 import { Waitlist } from "./generated/earlybird/v1/waitlist_pb.js";
 import { Webhooks } from "./generated/earlybird/v1/webhooks_pb.js";
 import { createService, type ServiceClient } from "./service.js";
@@ -28,6 +30,7 @@ export class Earlybird {
   readonly browsers: ServiceClient<typeof Browsers>;
   readonly catalog: ServiceClient<typeof Catalog>;
   readonly changes: ServiceClient<typeof Changes>;
+  readonly checkIns: ServiceClient<typeof CheckIns>;
   readonly cluster: ServiceClient<typeof Cluster>;
   readonly coupons: ServiceClient<typeof Coupons>;
   readonly jobs: ServiceClient<typeof Jobs>;
@@ -36,6 +39,7 @@ export class Earlybird {
   readonly payments: ServiceClient<typeof Payments>;
   readonly seating: ServiceClient<typeof Seating>;
   readonly shows: ServiceClient<typeof Shows>;
+  readonly tickets: ServiceClient<typeof Tickets>;
   readonly waitlist: ServiceClient<typeof Waitlist>;
   readonly webhooks: ServiceClient<typeof Webhooks>;
   /** Holds, payments, refunds and waitlist commands over one shared stream, which is faster than unary calls. */
@@ -53,6 +57,7 @@ export class Earlybird {
     this.browsers = createService(Browsers, caller);
     this.catalog = createService(Catalog, caller);
     this.changes = createService(Changes, caller);
+    this.checkIns = createService(CheckIns, caller);
     this.cluster = createService(Cluster, caller);
     this.coupons = createService(Coupons, caller);
     this.jobs = createService(Jobs, caller);
@@ -61,6 +66,7 @@ export class Earlybird {
     this.payments = createService(Payments, caller);
     this.seating = createService(Seating, caller);
     this.shows = createService(Shows, caller);
+    this.tickets = createService(Tickets, caller);
     this.waitlist = createService(Waitlist, caller);
     this.webhooks = createService(Webhooks, caller);
     this.session = createSession(caller);

@@ -4,6 +4,7 @@ import { type DescMethod, getOption } from "@bufbuild/protobuf";
 import { Code } from "@connectrpc/connect";
 import type { EarlybirdError, ReasonName } from "./errors.js";
 import { AccessCodes } from "./generated/earlybird/v1/access_codes_pb.js";
+import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
 import { rules } from "./generated/earlybird/v1/options_pb.js";
 import { Reason } from "./generated/earlybird/v1/reason_pb.js";
 
@@ -43,7 +44,13 @@ export function classify(error: EarlybirdError): Outcome {
 export const isReadOnly = (method: DescMethod): boolean => getOption(method, rules).readOnly;
 
 /** These have no request id, but a repetition changes nothing. */
-const REPEATABLE: readonly DescMethod[] = [AccessCodes.method.redeemAccessCode, AccessCodes.method.revokeAccessCode];
+const REPEATABLE: readonly DescMethod[] = [
+  AccessCodes.method.redeemAccessCode,
+  AccessCodes.method.revokeAccessCode,
+  CheckIns.method.checkIn,
+  CheckIns.method.undoCheckIn,
+  CheckIns.method.revokeScanner,
+];
 
 export const isRepeatable = (method: DescMethod): boolean => isReadOnly(method) || REPEATABLE.includes(method);
 

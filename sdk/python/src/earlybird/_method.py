@@ -10,7 +10,13 @@ Request = TypeVar("Request", bound=Message)
 Reply = TypeVar("Reply", bound=Message)
 
 # These have no request id, but a repetition changes nothing.
-REPEATABLE = {"earlybird.v1.AccessCodes.RedeemAccessCode", "earlybird.v1.AccessCodes.RevokeAccessCode"}
+REPEATABLE = {
+    "earlybird.v1.AccessCodes.RedeemAccessCode",
+    "earlybird.v1.AccessCodes.RevokeAccessCode",
+    "earlybird.v1.CheckIns.CheckIn",
+    "earlybird.v1.CheckIns.UndoCheckIn",
+    "earlybird.v1.CheckIns.RevokeScanner",
+}
 
 
 class Method(Generic[Request, Reply]):
