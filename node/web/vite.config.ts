@@ -3,7 +3,7 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
 
-// Three builds: the element as one module for any page, the page of the demo, and the console. Names are fixed, since they are committed.
+// Four builds: the element as one module for any page, the page of the demo, the console, and the scanner. Names are fixed, since they are committed.
 const output = { entryFileNames: "[name].js", assetFileNames: "[name][extname]" };
 
 /** The style of the element is a text in a script, whose spaces no minifier touches. */
@@ -48,4 +48,10 @@ const page = (name: string): UserConfig => ({
   build: { outDir: `../../dist/${name}`, emptyOutDir: true, modulePreload: false, rolldownOptions: { input: { [name]: `src/${name}/index.html` }, output } },
 });
 
-export default defineConfig(({ mode }) => (mode === "production" ? element : page(mode)));
+const scanner: UserConfig = {
+  ...page("scanner"),
+  publicDir: false,
+  build: { ...page("scanner").build, rolldownOptions: { input: { scanner: "src/scanner/index.html", "service-worker": "src/scanner/service-worker.ts" }, output } },
+};
+
+export default defineConfig(({ mode }) => (mode === "production" ? element : mode === "scanner" ? scanner : page(mode)));

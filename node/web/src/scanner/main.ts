@@ -1,0 +1,1 @@
+document.body.textContent = "The scanner is not built yet.";
