@@ -17,6 +17,7 @@ mod ctl_apply;
 mod ctl_box_office;
 mod ctl_counter;
 mod ctl_sale;
+mod door_rush;
 mod drain;
 mod draw;
 pub(crate) mod house;

@@ -1,5 +1,6 @@
 //! The command line.
 
+mod door;
 mod loops;
 mod onsale;
 mod postpone;
@@ -26,6 +27,7 @@ Examples:
   rush onsale --performance gala --endpoint http://node-1:50051 --endpoint http://node-2:50051
   rush postpone --plan arena.json --buyers 100000 --by 10m
   rush standing --places 50000
+  rush door --people 50000 --scanners 40 --offline 10
   rush churn --plan arena.json --in-flight 1024
   rush mix --venue hall --reject-share 0.995 --rate 50000 --json mix.json";
 
@@ -45,6 +47,8 @@ enum Scenario {
     Postpone(postpone::Postpone),
     /// Sells out a standing area; checks that each entry number is given once, and compares the rate with seat holds.
     Standing(standing::Standing),
+    /// Admits a sold-out house through scanners, some offline; checks that no scan is lost and every double entry is reported.
+    Door(door::Door),
     /// Holds and releases seats in a loop.
     Churn(loops::Churn),
     /// Requests seats that are already taken, in a loop.
@@ -61,6 +65,7 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<ExitCode> {
         Scenario::Onsale(flags) => runtime.block_on(onsale::run(*flags)),
         Scenario::Postpone(flags) => runtime.block_on(flags.run()),
         Scenario::Standing(flags) => runtime.block_on(flags.run()),
+        Scenario::Door(flags) => runtime.block_on(flags.run()),
         Scenario::Churn(flags) => runtime.block_on(flags.run()),
         Scenario::Reject(flags) => runtime.block_on(flags.run()),
         Scenario::Mix(flags) => runtime.block_on(flags.run()),
