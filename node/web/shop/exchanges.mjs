@@ -63,7 +63,7 @@ export async function exchange(visit, name) {
     if (!(error instanceof EarlybirdError)) throw error;
     const failure = nameFailure(error);
     // Other seats would not help with these, or the order's page must say which seats the buyer has now.
-    const isFinal = error.outcomeUnknown || ["ORDER_STATE", "EXCHANGE_NOT_ALLOWED", "SALE_NOT_OPEN"].includes(failure);
+    const isFinal = error.outcomeUnknown || ["ORDER_STATE", "EXCHANGE_NOT_ALLOWED", "SALE_NOT_OPEN", "TICKET_USED"].includes(failure);
     return isFinal ? goTo(`/${name}?failure=${failure}`) : pickAgain(name, oldSeats, failure);
   }
 }

@@ -19,3 +19,9 @@ const write = value => {
 
 /** A part of a page: html`<p>${name}</p>`. */
 export const html = (parts, ...values) => new Html(parts.reduce((text, part, index) => text + write(values[index - 1]) + part));
+
+/**
+ * Markup from a library, such as a drawing. It is not escaped, so it must contain no text of users.
+ * @type {(markup: string) => object}
+ */
+export const trustMarkup = markup => new Html(markup);

@@ -144,17 +144,32 @@ const money = (words, { performance }, amount) => formatMoney(amount, performanc
 export const title = (words, { performance, venue }) =>
   html`<header class="title"><h2>${performance.displayName}</h2><p>${joinFacts(", ", formatTime(performance.startTime, words, venue), venue.displayName)}</p></header>`;
 
-const nameType = (words, type) => words.types[type] ?? type;
+/** @type {(words: import("./visit.mjs").Words, type: string) => string} */
+export const nameType = (words, type) => new Map(Object.entries(words.types)).get(type) ?? type;
+
+/**
+ * The names and values by which a place is found: block, row and seat, or area and entry number.
+ * @type {(words: import("./visit.mjs").Words, seat: import("./visit.mjs").Seat) => string[][]}
+ */
+export const namePlace = (words, { block, row, number, standing }) =>
+  standing ? [[words.area, block], [words.entryNumber, number]] : [[words.block, block], [words.row, row], [words.seat, number]];
+
+/**
+ * The link to an order's tickets, if it may have any. During a refund, the other seats keep theirs.
+ * @type {(words: import("./visit.mjs").Words, order: import("@earlybird/sdk").Order, performance: import("@earlybird/sdk").Performance, kind?: string) => object | false}
+ */
+const linkTickets = (words, { name, state }, { cancellation }, kind = "") =>
+  ["PAID", "PARTIALLY_REFUNDED", "REFUNDING"].includes(STATES[state]) && !cancellation && html`<p class="to-tickets"><a class="button ${kind}" href="/tickets/${name}">${words.showTickets}</a></p>`;
 
 /**
  * Seats as people look for them at the door, priced with their booking fee as on the seat map. `mark` adds to a ticket.
  * @type {(words: import("./visit.mjs").Words, show: object, charges: import("@earlybird/sdk").SeatCharge[], mark?: (charge: import("@earlybird/sdk").SeatCharge) => unknown) => object}
  */
 export function tickets(words, show, charges, mark = () => "") {
-  const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
+  const fact = ([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
   const rows = charges.map(charge => {
-    const { block, row, number, standing } = show.venue.seats[charge.seat];
-    const place = standing ? [fact(words.area, block), fact(words.entryNumber, number)] : [fact(words.block, block), fact(words.row, row), fact(words.seat, number)];
+    const { standing } = show.venue.seats[charge.seat];
+    const place = namePlace(words, show.venue.seats[charge.seat]).map(fact);
     return html`<li class="ticket price-${show.ranks.get(charge.category)}"><dl class="${standing && "standing"}">${place}</dl>
       <p><span>${charge.category}${charge.ticketType && `, ${nameType(words, charge.ticketType)}`}</span><b>${money(words, show, charge.priceMinor + charge.feeMinor)}</b></p>${mark(charge)}</li>`;
   });
@@ -261,7 +276,8 @@ export function orders(visit, found, held) {
     <li><a href="/${show.performance.name}">${title(words, show)}<p class="sale"><b>${countSeats(words, show, hold.seats)}</b> <strong class="status">${(hold.offer ? words.offered : words.held)(until)}</strong></p></a></li>`;
   };
   const row = ({ order, ...show }) => html`
-    <li><a href="/${order.name}">${title(words, show)}<p class="sale"><b>${countSeats(words, show, order.seatsLeft.length ? order.seatsLeft : order.seats)}</b> ${words.states[STATES[order.state]]}</p></a></li>`;
+    <li><a href="/${order.name}">${title(words, show)}<p class="sale"><b>${countSeats(words, show, order.seatsLeft.length ? order.seatsLeft : order.seats)}</b> ${words.states[STATES[order.state]]}</p></a>
+      ${linkTickets(words, order, show.performance)}</li>`;
   return layout(visit, {
     title: words.mine,
     isPassing: found.some(({ order }) => PASSING.includes(STATES[order.state])),
@@ -291,6 +307,7 @@ export function order(visit, { order, lacksSeats, failure, isSimulated, ...show 
     body: html`
       <h1>${heading}</h1>${title(words, show)}
       ${notice(words, failure)}${lacksSeats && html`<p class="notice" role="alert">${words.tickFirst}</p>`}
+      ${linkTickets(words, order, show.performance, "main")}
       ${canReturn && order.exchanges.length > 0 && html`<p role="status">${words.exchanged(formatTime(order.exchanges.at(-1).exchangeTime, words, show.venue, "medium"))}</p>`}
       ${canReturn && order.seatsLeft.some(seat => show.venue.seats[seat].standing) && html`<p>${words.entryNote}</p>`}
       ${state === "AWAITING_DEPOSIT" && account && sum(words.account, `${account.bankCode} ${account.accountNumber}`)}

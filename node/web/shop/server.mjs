@@ -17,6 +17,7 @@ import { exchange, showExchange } from "./exchanges.mjs";
 import { readCachedSeats, readOrder, readPerformance, TOSS_CURRENCIES } from "./lookups.mjs";
 import * as pages from "./pages.mjs";
 import { SimulatedBank } from "./simulated-bank.mjs";
+import { sendCalendarFile, showTickets } from "./tickets.mjs";
 import { createToken, createUuid, goTo, hash } from "./visit.mjs";
 import { WORDS } from "./words.mjs";
 
@@ -26,6 +27,7 @@ const FILES = {
   "/seats.js": ["text/javascript", here("public/seats.js")],
   "/pay.js": ["text/javascript", here("public/pay.js")],
   "/exchange.js": ["text/javascript", here("public/exchange.js")],
+  "/print.js": ["text/javascript", here("public/print.js")],
   ...Object.fromEntries((await readdir(here("public/posters"))).map(name => [`/posters/${name}`, ["image/svg+xml", here(`public/posters/${name}`)]])),
   "/icon.svg": ["image/svg+xml", here("../dist/demo/icon.svg")],
   "/earlybird-seat-map.js": ["text/javascript", here("../dist/element/earlybird-seat-map.js")],
@@ -60,6 +62,8 @@ const ROUTES = [
   ["POST", /^\/choice\/(performances\/[^/]+\/holds\/\d+)$/, choose],
   ["GET", /^\/orders$/, listOrders],
   ["GET", /^\/(performances\/[^/]+\/orders\/\d+)$/, showOrder],
+  ["GET", /^\/tickets\/(performances\/[^/]+\/orders\/\d+)$/, showTickets],
+  ["GET", /^\/calendar\/(performances\/[^/]+\/orders\/\d+)$/, sendCalendarFile],
   ["GET", /^\/refund\/(performances\/[^/]+\/orders\/\d+)$/, quoteRefund],
   ["POST", /^\/refund\/(performances\/[^/]+\/orders\/\d+)$/, refund],
   ["GET", /^\/exchange\/(performances\/[^/]+\/orders\/\d+)$/, showExchange],
@@ -132,6 +136,8 @@ function fail(shop, request, url, error) {
   const isOthers = error.reason === "NOT_HOLDER";
   const isNoName = request.method === "GET" && error.reason === "INVALID_FIELD";
   if (error.code === Code.NotFound || isOthers || isNoName) return { status: 404, body: pages.message({ words }, words.notFound) };
+  // A refund was refused. On the order's page the buyer can select other tickets.
+  if (error.reason === "TICKET_USED") return goTo(`${url.pathname.replace(/^\/refund/, "")}?failure=TICKET_USED`);
   console.error(`${request.method} ${url.pathname}: ${error.message}`);
   return { status: 503, body: pages.message({ words }, words.failures[error.reason] ?? words.failed) };
 }

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
  * @typedef {{ api: import("@earlybird/sdk").Earlybird, url: string, browsers: string, seats: Map<string, Promise<Seat[]>>,
  *   bank: import("./simulated-bank.mjs").SimulatedBank | null }} Shop
  * @typedef {{ shop: Shop, buyer: string, words: Words, form: URLSearchParams, codes: Map<string, string> }} Visit
- * @typedef {{ status?: number, headers?: Record<string, string>, cookies?: string[], body?: object }} Answer
+ * @typedef {{ status?: number, type?: string, headers?: Record<string, string>, cookies?: string[], body?: object | string }} Answer
  */
 
 /** @type {(location: string) => Answer} */

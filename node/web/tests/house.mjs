@@ -105,7 +105,7 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
   const transport = createGrpcWebTransport({ baseUrl: `http://${node.grpc}` });
   const client = service => createClient(service, transport);
   const sdk = new Earlybird(`http://${node.grpc}`);
-  const performance = await sell(sdk, planFile, "tonight", "Haeun: First Light", { limits, returnPolicy });
+  const performance = await sell(sdk, planFile, "tonight", "First Light", { limits, returnPolicy });
   shop.node = `http://${node.browsers}`;
   shop.openSession = async (buyerId, wanted) => (await client(Browsers).createBrowserSession({ performance: wanted === MATINEE ? wanted : performance, buyerId, origin: shop.url })).token;
   return {
