@@ -48,6 +48,7 @@ mod sqlite;
 mod store;
 #[cfg(feature = "testing")]
 pub mod testing;
+mod ticket_keys;
 
 pub use access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict,
@@ -101,3 +102,4 @@ pub use store::{
     AuditStore, BillingStore, BuyerErasureStore, CatalogCacheStore, CouponExpiryStore, FeedStore,
     JobRunnerStore, ListingStore, MemberCouponStore, OwnershipStore, SaleStore, Store,
 };
+pub use ticket_keys::{KeySeed, NewTicketKey, TicketKeyRow, TicketKeyStore};

@@ -22,6 +22,7 @@ use crate::payments::PaymentStore;
 use crate::receivers::ReceiverStore;
 use crate::seals::SealStore;
 use crate::shows::ShowStore;
+use crate::ticket_keys::TicketKeyStore;
 
 /// Declares a trait that every store with the given traits implements.
 macro_rules! combine {
@@ -53,6 +54,7 @@ pub trait Store:
     AdminLogStore
     + AccessCodeStore
     + ReceiverStore
+    + TicketKeyStore
     + AuditStore
     + BillingStore
     + BuyerErasureStore

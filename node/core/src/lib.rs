@@ -19,3 +19,4 @@ pub mod payments;
 pub mod runtime;
 pub mod sale;
 pub mod shows;
+pub mod tickets;

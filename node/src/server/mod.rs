@@ -113,6 +113,7 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
     let addresses = ports.addresses()?;
     // Port 0 has become one that was free, by which the node is reached.
     config.grpc.listen = addresses.grpc;
+    config.browsers.listen = addresses.browsers;
 
     // 2. Probes and metrics are answered while the store opens.
     let readiness = Arc::new(Readiness::new(config.http.store_silence_max));
@@ -183,7 +184,7 @@ async fn start_api(
 ) -> RunningApi {
     let sessions = Arc::new(BrowserSessions::new(node.cluster.key(), Arc::clone(&node.clock)));
     let gate = Gate::new(verifier, node.cluster.key().cloned(), &config.grpc);
-    let gate = Arc::new(gate.with_sessions(Arc::clone(&sessions)));
+    let gate = Arc::new(gate.with_own_tokens(Arc::clone(&sessions), Arc::clone(&node.scanner_tokens)));
     let (draining, stop, ended) =
         (CancellationToken::new(), CancellationToken::new(), CancellationToken::new());
     let server =

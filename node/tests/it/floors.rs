@@ -17,7 +17,7 @@ const CORE_LAYERS: Layers = &[
     &["deliveries", "payments"],
     &["audit", "changes", "cluster", "coupons", "shows"],
     &["sale"],
-    &["access_codes", "catalog", "jobs", "members"],
+    &["access_codes", "catalog", "jobs", "members", "tickets"],
     &["config", "runtime"],
 ];
 
@@ -30,7 +30,18 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["access_codes", "coupons", "erasures", "members"],
     &["commits", "seals"],
     &["journal"],
-    &["admin_log", "catalog", "clock", "cluster", "differences", "jobs", "orders", "payments", "receivers"],
+    &[
+        "admin_log",
+        "catalog",
+        "clock",
+        "cluster",
+        "differences",
+        "jobs",
+        "orders",
+        "payments",
+        "receivers",
+        "ticket_keys",
+    ],
     &["base"],
 ];
 

@@ -78,7 +78,8 @@ macro_rules! additions {
             "commit_shift",
             "order_references",
             "promo_codes",
-            "access_codes"
+            "access_codes",
+            "ticket_keys"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -37,3 +37,4 @@ mod receivers;
 mod replays;
 mod seals;
 mod shows;
+mod ticket_keys;

@@ -37,6 +37,7 @@ mod snapshots;
 mod sqlite_faults;
 mod storage_faults;
 mod support;
+mod ticket_keys;
 mod writes;
 
 /// Instantiates every test for one store; `$fixture` makes a fresh one of it, or says why it is skipped.
@@ -291,5 +292,9 @@ conformance! {
         an_older_snapshot_is_not_kept,
         a_stale_epoch_keeps_no_snapshot,
         a_snapshot_of_lost_entries_is_not_kept,
+    },
+    ticket_keys::{
+        one_of_two_racing_first_keys_is_kept,
+        a_later_key_starts_by_the_clock_and_after_all_others,
     },
 }

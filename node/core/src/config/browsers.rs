@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use url::Url;
 
 use super::check::Checks;
+use super::tls::TlsConfig;
 use super::value::{duration, optional_address};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -14,6 +15,8 @@ use super::value::{duration, optional_address};
 pub struct BrowsersConfig {
     #[serde(with = "optional_address", skip_serializing_if = "Option::is_none")]
     pub listen: Option<SocketAddr>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub public_url: Option<String>,
     pub origins: Vec<String>,
     #[serde(with = "duration")]
     pub session_ttl: Duration,
@@ -26,6 +29,7 @@ impl Default for BrowsersConfig {
     fn default() -> Self {
         Self {
             listen: None,
+            public_url: None,
             origins: Vec::new(),
             session_ttl: Duration::from_secs(600),
             connections_max: 20_000,
@@ -35,6 +39,12 @@ impl Default for BrowsersConfig {
 }
 
 impl BrowsersConfig {
+    /// The address at which browsers reach the port, without a final slash.
+    pub(crate) fn find_public_url(&self, tls: &TlsConfig) -> Option<String> {
+        let configured = self.public_url.as_ref().map(|url| url.trim_end_matches('/').to_owned());
+        configured.or_else(|| Some(format!("{}://{}", tls.scheme(), self.listen?)))
+    }
+
     pub(super) fn check(&self, checks: &mut Checks) {
         checks.require_duration_s("browsers.session_ttl", self.session_ttl, 10, 86_400);
         checks.require_number("browsers.connections_max", self.connections_max, 1, 1_000_000);
@@ -50,10 +60,10 @@ impl BrowsersConfig {
                 format!("{wrong:?} is not an origin such as \"https://tickets.example\""),
             );
         }
-        if self.listen.is_some() && self.origins.is_empty() {
+        if let Some(wrong) = self.public_url.as_ref().filter(|url| !is_origin(url.trim_end_matches('/'))) {
             checks.add_fault(
-                "browsers.origins",
-                "is needed with browsers.listen: list the origins of your pages (CORS)",
+                "browsers.public_url",
+                format!("{wrong:?} is not an address without a path, such as \"https://seats.example\""),
             );
         }
     }

@@ -39,6 +39,7 @@ use crate::sale::old_orders::keep_forgetting_orders;
 use crate::sale::ownership::JournalForm;
 use crate::sale::shard::{Shard, SnapshotRequest};
 use crate::shows::Shows;
+use crate::tickets::{ScannerTokens, TicketKeys};
 pub use env::Env;
 
 /// How often idle performances are closed.
@@ -70,6 +71,8 @@ pub struct Node {
     pub members: Arc<Members>,
     pub access_codes: Arc<AccessCodes>,
     pub coupons: Arc<Coupons>,
+    pub ticket_keys: TicketKeys,
+    pub scanner_tokens: Arc<ScannerTokens>,
     /// Background work in steps, such as bulk issues of coupons.
     pub jobs: Arc<Jobs>,
     /// How long a reply waits for its entry to be durable.
@@ -90,9 +93,14 @@ impl Node {
         let first_coupon = CouponId(config.shard.first_number);
         store.number_coupons_from(first_coupon).await.context("cannot number the coupons")?;
 
-        // 1. Join the cluster. From here on the lease must be renewed in time.
         let clock = Clock::start(&*store, Arc::clone(&machine)).await;
         let clock = Arc::new(clock.context("cannot read the store's clock")?);
+        let ticket_keys = TicketKeys::start(store.clone(), Arc::clone(&clock)).await;
+        let ticket_keys = ticket_keys.context("cannot read the keys that sign tickets")?;
+        let scanner_tokens =
+            Arc::new(ScannerTokens::new(&ticket_keys, config.browsers.find_public_url(&config.tls)));
+
+        // 1. Join the cluster. From here on the lease must be renewed in time.
         let cluster = Cluster::join(config, peers, store.clone(), Arc::clone(&clock)).await?;
 
         // 2. Create the parts that sell, each with those that it calls.
@@ -177,6 +185,8 @@ impl Node {
             members,
             access_codes,
             coupons,
+            ticket_keys,
+            scanner_tokens,
             jobs,
             ack_timeout: config.lane.ack_timeout,
             _ticker: ticker,

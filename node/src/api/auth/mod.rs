@@ -8,7 +8,7 @@
 //! The keys are read again when their files change, and fetched from the issuer as `key_refresh.rs` schedules it. Sessions
 //! and watches end some minutes after their token, or when its key is gone: `api/stream_end.rs`.
 //!
-//! It is off by default: then tokens are ignored, and every caller may do everything.
+//! It is off by default: then tokens are ignored, except those of scanners, and every caller may do everything.
 
 mod claims;
 mod failed_checks;
@@ -18,6 +18,7 @@ mod key_refresh;
 mod key_set;
 mod keys;
 mod organiser;
+mod scanners;
 mod sessions;
 mod signature;
 mod verifier;
@@ -26,6 +27,7 @@ use std::sync::Arc;
 
 use earlybird_core::changes::BY_CALLER;
 use earlybird_core::members::stored_buyer_id;
+use earlybird_core::tickets::ScannerClaims;
 use earlybird_engine::{Timestamp, caller_name};
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Status};
@@ -54,12 +56,13 @@ struct Identity {
     roles: Vec<Role>,
     /// Empty for buyers, who act for themselves alone.
     name_in_journal: Box<str>,
-    /// The one `{performance}` that a browser's session is for; none for tokens, which are for all.
+    /// The one `{performance}` that a browser's session or a scanner is for; none for other tokens, which are for all.
     performance: Option<String>,
     /// The one organiser that a token is for.
     organiser: Option<String>,
     /// The ids of the allotments that the token opens.
     allotments: Vec<String>,
+    scanner: Option<ScannerClaims>,
 }
 
 /// For how long a token lets streams go on.
@@ -98,7 +101,15 @@ impl Caller {
             roles if roles.contains(&Role::Cashier) => caller_name("cashier", &subject),
             _ => Box::default(),
         };
-        let identity = Identity { subject, roles, name_in_journal, performance: None, organiser, allotments };
+        let identity = Identity {
+            subject,
+            roles,
+            name_in_journal,
+            performance: None,
+            organiser,
+            allotments,
+            scanner: None,
+        };
         Self { identity: Some(Arc::new(identity)), token: None }
     }
 

@@ -28,7 +28,7 @@ impl Caller {
         self.organiser().is_none_or(|own| organiser_of(id) == Some(own))
     }
 
-    /// Refuses an organiser what belongs to another.
+    /// Refuses an organiser what belongs to another, and a scanner every other performance.
     ///
     /// # Errors
     /// `PERMISSION_DENIED`, whether there is such a thing or not.
@@ -38,6 +38,9 @@ impl Caller {
                 let prefix = organiser_prefix(own);
                 let message = format!("the token is for an organiser whose ids begin with {prefix}");
                 Err(Problem::new(Reason::PermissionDenied, message))
+            }
+            _ if self.scanner().is_some_and(|scanner| scanner.performance != id) => {
+                Err(Problem::new(Reason::PermissionDenied, "the scanner is for another performance"))
             }
             _ => Ok(()),
         }

@@ -103,6 +103,7 @@ fn caller_of(claims: SessionClaims) -> Caller {
         performance: Some(performance),
         organiser: None,
         allotments: Vec::new(),
+        scanner: None,
     };
     Caller { identity: Some(Arc::new(identity)), token: None }
 }

@@ -12,6 +12,7 @@ use earlybird_core::catalog::PLAN_BYTES_MAX;
 use earlybird_core::cluster::{ClusterKey, FORWARDED};
 use earlybird_core::config::GrpcConfig;
 use earlybird_core::runtime::traces::Span;
+use earlybird_core::tickets::ScannerTokens;
 use earlybird_proto::methods::find_method;
 use http::header::HOST;
 use http::uri::Authority;
@@ -71,6 +72,7 @@ pub(crate) struct Gate {
     key: Option<ClusterKey>,
     /// By which calls of browsers are known that another node forwards.
     sessions: Option<Arc<BrowserSessions>>,
+    scanners: Option<Arc<ScannerTokens>>,
     /// How long a request may take to arrive.
     request_timeout: Duration,
     message_bytes_max: usize,
@@ -94,6 +96,7 @@ impl Gate {
             verifier,
             key,
             sessions: None,
+            scanners: None,
             request_timeout: config.request_timeout,
             message_bytes_max: config.max_message_bytes,
             in_flight_max: config.requests_in_flight_max,
@@ -108,8 +111,18 @@ impl Gate {
         }
     }
 
-    pub(crate) fn with_sessions(self, sessions: Arc<BrowserSessions>) -> Self {
-        Self { sessions: Some(sessions), ..self }
+    /// Also accepts the tokens that nodes sign themselves.
+    pub(crate) fn with_own_tokens(
+        self,
+        sessions: Arc<BrowserSessions>,
+        scanners: Arc<ScannerTokens>,
+    ) -> Self {
+        Self { sessions: Some(sessions), scanners: Some(scanners), ..self }
+    }
+
+    /// See [`Caller::find_scanner`].
+    pub(crate) fn find_scanner(&self, request: &Request<Body>) -> Result<Option<Caller>, Status> {
+        self.scanners.as_ref().map_or(Ok(None), |tokens| Caller::find_scanner(tokens, request))
     }
 
     /// The number of calls without a response.
@@ -290,8 +303,8 @@ impl Gate {
         access: Access,
         is_forwarded: bool,
     ) -> Result<(Caller, IpAddr), Status> {
-        let identified = match known_caller {
-            Some(caller) => caller.require_access(access).map(|()| caller),
+        let identified = match known_caller.map(Ok).or_else(|| self.find_scanner(request).transpose()) {
+            Some(known) => known.and_then(|caller| caller.require_access(access).map(|()| caller)),
             None => self.identify_caller(&connection.failed_checks, request.headers(), is_forwarded, access),
         };
         let address = forwarded_address(request.headers()).filter(|_| is_forwarded);
@@ -377,7 +390,9 @@ fn decompress_body(request: &mut Request<Body>, message_bytes_max: usize) {
 fn trust_in(caller: &Caller) -> Trust {
     match caller.subject() {
         None => Trust::Stranger,
-        Some(_) if caller.buyer().is_some() || caller.organiser().is_some() => Trust::Customer,
+        Some(_) if caller.buyer().is_some() || caller.organiser().is_some() || caller.scanner().is_some() => {
+            Trust::Customer
+        }
         Some(_) => Trust::House,
     }
 }

@@ -1,4 +1,4 @@
-//! Lets in the calls of pages that have a session, to the methods that are for browsers.
+//! Lets in the calls of pages that have a session, to the methods that are for browsers, and the calls of scanners.
 
 use std::convert::Infallible;
 use std::future::{Ready, ready};
@@ -26,6 +26,10 @@ pub(super) struct Entrance {
 impl Entrance {
     /// Puts the caller into the extensions of a call, where the gate finds it.
     fn admit_page(&self, request: &mut Request<Body>) -> Result<(), Status> {
+        if let Some(scanner) = self.calls.gate.find_scanner(request)? {
+            request.extensions_mut().insert(scanner);
+            return Ok(());
+        }
         if find_method(request.uri().path()).is_none_or(|method| !method.is_for_browsers) {
             return Err(Problem::new(Reason::PermissionDenied, "browsers cannot call this method").into());
         }
