@@ -133,6 +133,8 @@ async function main(plans) {
   console.log(`The shop is open: ${house.url}`);
   console.log(`Watch its sales:  ${house.console}`);
   if (!plans.length) console.log((await describeCodes(house.api)).join("\n"));
+  console.log("To check tickets in, open a performance in the console, select “Door”, then “Pair a scanner”.");
+  console.log("Open the pairing link in a browser on this machine, and show its camera a ticket: printed, or photographed with your phone.");
   console.log(`To build your own page, use ${house.browsers} from the browser and ${house.node} from your backend.`);
   console.log("The prices are examples, with the first category as the most expensive. You can change them in the console.");
   console.log(`${plans.length ? "A" : "In the arena and the club, a"} released seat goes back on sale after a resale delay of up to two minutes. Until then it is shown as on hold.`);
