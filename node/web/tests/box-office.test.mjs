@@ -36,7 +36,7 @@ async function open({ language = "en", ...options } = {}) {
   page = await openPage(browser, `http://${address}/?language=${language}#/${PERFORMANCE}`, options);
   await page.locator(".strips").waitFor();
   await photograph(page, `console-${language}`);
-  await page.locator("a.door").click();
+  await page.locator("a[href$=box-office]").click();
   await page.locator("[name=allotment]").waitFor();
 }
 

@@ -10,6 +10,7 @@ const { formatTime } = await load("element/describe.ts");
 const { WORDS } = await load("element/words.ts");
 const { WORDS: CONSOLE } = await load("console/words.ts");
 const { COUNTER_WORDS } = await load("console/counter-words.ts");
+const { DOOR_WORDS } = await load("console/door-words.ts");
 const API = new URL("../../../proto/earlybird/v1/", import.meta.url);
 /** The outcome is unknown, or the page itself is at fault: all that one can say is that it did not work. */
 const WORDLESS = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "INVALID_ARGUMENT"];
@@ -101,4 +102,5 @@ test("the console has the same words in each language", () => {
   const list = words => Object.entries(words).flatMap(([name, text]) => (typeof text === "object" ? Object.keys(text).map(key => `${name}.${key}`) : name));
   for (const words of Object.values(CONSOLE)) assert.deepEqual(list(words), list(CONSOLE.en));
   assert.deepEqual(list(COUNTER_WORDS.ko), list(COUNTER_WORDS.en));
+  assert.deepEqual(list(DOOR_WORDS.ko), list(DOOR_WORDS.en));
 });

@@ -7,12 +7,14 @@ import { Allotments } from "../../api/earlybird/v1/allotments_pb.js";
 import { BoxOffice } from "../../api/earlybird/v1/box_office_pb.js";
 import { Catalog } from "../../api/earlybird/v1/catalog_pb.js";
 import { Changes } from "../../api/earlybird/v1/changes_pb.js";
+import { CheckIns } from "../../api/earlybird/v1/check_ins_pb.js";
 import { Cluster } from "../../api/earlybird/v1/cluster_pb.js";
 import { Coupons } from "../../api/earlybird/v1/coupons_pb.js";
 import { Jobs } from "../../api/earlybird/v1/jobs_pb.js";
 import { Orders } from "../../api/earlybird/v1/orders_pb.js";
 import { Payments } from "../../api/earlybird/v1/payments_pb.js";
 import { Seating } from "../../api/earlybird/v1/seating_pb.js";
+import { Tickets } from "../../api/earlybird/v1/tickets_pb.js";
 import { Waitlist } from "../../api/earlybird/v1/waitlist_pb.js";
 import { connect, createTransport, type Api } from "../element/api";
 
@@ -27,12 +29,14 @@ export interface ConsoleApi {
   boxOffice: Client<typeof BoxOffice>;
   catalog: Client<typeof Catalog>;
   changes: Client<typeof Changes>;
+  checkIns: Client<typeof CheckIns>;
   cluster: Client<typeof Cluster>;
   coupons: Client<typeof Coupons>;
   jobs: Client<typeof Jobs>;
   orders: Client<typeof Orders>;
   payments: Client<typeof Payments>;
   seating: Client<typeof Seating>;
+  tickets: Client<typeof Tickets>;
   waitlist: Client<typeof Waitlist>;
 }
 
@@ -44,5 +48,6 @@ export function connectConsole(askForToken: () => void): ConsoleApi {
     buyers: connect(transport),
     admin: client(Admin), catalog: client(Catalog), changes: client(Changes), cluster: client(Cluster), jobs: client(Jobs), orders: client(Orders), payments: client(Payments),
     seating: client(Seating), waitlist: client(Waitlist), allotments: client(Allotments), boxOffice: client(BoxOffice), coupons: client(Coupons),
+    checkIns: client(CheckIns), tickets: client(Tickets),
   };
 }

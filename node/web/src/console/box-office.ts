@@ -14,7 +14,7 @@ import { AllotmentList } from "./allotment-list";
 import type { ConsoleApi } from "./api";
 import { Counter } from "./counter";
 import { Desk } from "./desk";
-import { count, counterWords as text, day, explainFailure, money, setTimeZone, words } from "./format";
+import { count, counterWords as text, day, doorWords, explainFailure, money, setTimeZone, words } from "./format";
 import { brand, type Page } from "./sales";
 import { Takings } from "./takings";
 
@@ -87,7 +87,8 @@ export async function openBoxOffice(api: ConsoleApi, name: string, { head, main 
   });
   const allotmentList: AllotmentList = new AllotmentList(api, sale, () => allotments.read());
 
-  update(head, [brand(), h("h1", {}, `${text.title}: ${performance.displayName}`, h("span", {}, day(performance.startTime))), desk.search, desk.ordersButton, h("a", { class: "door", href: `#/${name}` }, text.liveSale)]);
+  update(head, [brand(), h("h1", {}, `${text.title}: ${performance.displayName}`, h("span", {}, day(performance.startTime))), desk.search, desk.ordersButton,
+    h("a", { class: "door", href: `#/${name}/door` }, doorWords.title), h("a", { class: "door", href: `#/${name}` }, text.liveSale)]);
   update(main, [h("div", { class: "left", "data-key": "left" }, h("div", { class: "tools" }, whole), host), h("section", { "data-key": "side" }, desk.element, counter.element, allotmentList.element, takingsPart)]);
   whole.addEventListener("click", () => map.showHall());
   dark.addEventListener("change", () => repaint(null), { signal });

@@ -6,7 +6,7 @@ import type { Hold } from "../../api/earlybird/v1/seating_pb.js";
 import { h } from "../element/dom";
 import type { Sale } from "../element/sale";
 import { button } from "./controls";
-import { clock, count, counterWords as text, money, nameChannel, shorten, words } from "./format";
+import { clock, count, counterWords as text, doorWords, money, nameChannel, shorten, words } from "./format";
 import type { SeatNames } from "./seat-names";
 import type { Till, Wanted } from "./till";
 
@@ -172,6 +172,6 @@ function describeResult(state: CounterState, step: Step & { is: "done" }): Part[
   return [
     h("h2", {}, nameResult(step)), h("p", { class: "hint" }, `${order.buyerId} · ${nameChannel(order.channel)}`),
     h("ul", { class: "lines" }, lines), !isExchange && describeTotal(state, order.amountMinor),
-    acts(button("next", text.nextCustomer, { class: "main" })),
+    acts(button("print", doorWords.printTickets), button("next", text.nextCustomer, { class: "main" })),
   ];
 }

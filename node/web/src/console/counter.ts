@@ -13,6 +13,7 @@ import type { ConsoleApi } from "./api";
 import { describeCounter, ORDER_SEATS_MAX, type CounterState, type Step } from "./counter-view";
 import { counterWords as text, explainFailure, words } from "./format";
 import { SeatNames } from "./seat-names";
+import { printOrder } from "./ticket-sheet";
 import { Till, type TillRequest, type Wanted } from "./till";
 
 const HOLD_GONE = ["HOLD_EXPIRED", "HOLD_NOT_FOUND"];
@@ -135,6 +136,7 @@ export class Counter {
       quote: () => step.is === "pay" && this.quote(step),
       release: () => step.is === "pay" && this.release(step.hold),
       exchange: () => this.exchange(),
+      print: () => step.is === "done" && printOrder(this.api, this.sale, step.order.name),
       back: () => (state.step = { is: "choose" }),
       next: () => this.startOver(),
       retry: () => till.canRetry && this.finish(),

@@ -9,11 +9,12 @@ import { isStanding } from "../hall/standing";
 import { SeatState } from "../seat-state";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
-import { clock, count, counterWords, explainFailure, money, nameChannel, shorten, STATES, words } from "./format";
+import { clock, count, counterWords, doorWords, explainFailure, money, nameChannel, shorten, STATES, words } from "./format";
 import { findBuyer, findBuyers, findOrder, findOrderOfSeat, findSimilarBuyers, NOTHING, type Found } from "./found";
 import { History, type Subject } from "./history";
 import { findOwedRefund, nameOrderState, needsRefundAccount, OrderList } from "./order-list";
 import { SeatNames } from "./seat-names";
+import { printOrder } from "./ticket-sheet";
 
 const REFRESH_MS = 2_000;
 const REFUNDABLE = [Order_State.PAID, Order_State.PARTIALLY_REFUNDED];
@@ -51,7 +52,7 @@ export class Desk {
   private readonly history: History;
   private readonly orderList: OrderList;
 
-  /** With `onExchange`, a paid order has a button that calls it. */
+  /** With `onExchange`, a paid order has a button that calls it, and one that prints its tickets. */
   constructor(private readonly api: ConsoleApi, private readonly sale: Sale, signal: AbortSignal, private readonly onSeats: (seats: number[]) => void, private readonly onExchange?: (order: Order) => void) {
     this.history = new History(api, sale.performance.currencyCode);
     this.orderList = new OrderList(api, sale.performance.name, sale.performance.currencyCode);
@@ -185,7 +186,7 @@ export class Desk {
     const { api, sale: { performance, states }, seats } = this;
     const { do: does = "", order = "" } = button.dataset;
     // Whoever reads a history still waits for what is being looked for.
-    const turn = does === "history" || does === "later" ? this.turn : ++this.turn;
+    const turn = ["history", "later", "print"].includes(does) ? this.turn : ++this.turn;
     const change = { performance: performance.name, seats: seats.filter(seat => states[seat] === (does === "block" ? SeatState.FREE : SeatState.BLOCKED)) };
     const steps: Record<string, () => Promise<unknown>> = {
       close: async () => this.look([], ""),
@@ -209,6 +210,7 @@ export class Desk {
         this.look([], "");
         this.onExchange?.(found);
       },
+      print: () => printOrder(api, this.sale, order),
       history: () => this.openHistory(order),
       later: () => this.history.readOn(this.seatNames),
       "open-order": () => this.openOrder(shorten(order)),
@@ -304,6 +306,7 @@ export class Desk {
         : h("div", { class: "acts", "data-key": "acts" },
           button("history", words.historyOf.order, { "data-order": name }),
           state === Order_State.AWAITING_DEPOSIT && button("ask-deposit", words.cancelDeposit, { "data-order": name, class: "bad" }),
+          this.onExchange && REFUNDABLE.includes(state) && button("print", doorWords.printTickets, { "data-order": name }),
           this.onExchange && REFUNDABLE.includes(state) && button("exchange", counterWords.exchange, { "data-order": name }),
           needsAccount && button("account", words.nameAccount, { "data-order": name }),
           !needsAccount && REFUNDABLE.includes(state) && button("ask", this.seats.length ? words.refundSeat : words.refundOrder, { "data-order": name, class: "bad" })));

@@ -8,12 +8,14 @@ import { formatMoney } from "../money.mjs";
 import { SeatState } from "../seat-state";
 import { toMs } from "../time";
 import { COUNTER_WORDS } from "./counter-words";
+import { DOOR_WORDS } from "./door-words";
 import { WORDS } from "./words";
 
 /** As the address says, or else the browser. */
 export const language: Language = (new URLSearchParams(location.search).get("language") ?? navigator.language).startsWith("ko") ? "ko" : "en";
 export const words = WORDS[language];
 export const counterWords = COUNTER_WORDS[language];
+export const doorWords = DOOR_WORDS[language];
 const locale = language === "en" ? "en-GB" : language;
 
 /** In the order in which a seat travels. */

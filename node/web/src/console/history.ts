@@ -5,6 +5,7 @@ import { h, update } from "../element/dom";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
 import { clock, count, instant, money, shorten, words } from "./format";
+import { explainScan, nameOutcome, nameSource } from "./scan-text";
 import type { SeatNames } from "./seat-names";
 
 /** The largest page: for each one the node reads the journal from its beginning. */
@@ -16,6 +17,7 @@ const NAMED_MAX = 10;
 const COLORS: { [type in Change_Type]?: string } = {
   [Change_Type.HELD]: "held", [Change_Type.OFFERED]: "held", [Change_Type.EXTENDED]: "held", [Change_Type.PAYING]: "paying", [Change_Type.AWAITING_DEPOSIT]: "paying",
   [Change_Type.PAID]: "sold", [Change_Type.DECLINED]: "danger", [Change_Type.REFUND_FAILED]: "danger", [Change_Type.CANCELLED]: "danger", [Change_Type.BLOCKED]: "taken",
+  [Change_Type.TICKET_REISSUED]: "sold", [Change_Type.CHECKED_IN]: "good", [Change_Type.SCAN_REFUSED]: "taken", [Change_Type.SCAN_CONFLICT]: "danger",
 };
 
 /** Whose history it is: of the order `parent`, or of a seat or a buyer of the performance `parent`. */
@@ -60,7 +62,7 @@ export class History {
     update(this.element, []);
   }
 
-  private describe({ id, type, changeTime, causedBy, buyerId, order, seats, oldSeats, allotment, amountMinor, expireTime, reason }: Change, seatNames: SeatNames) {
+  private describe({ id, type, changeTime, causedBy, buyerId, order, seats, oldSeats, allotment, amountMinor, expireTime, reason, scan }: Change, seatNames: SeatNames) {
     const name = (all: number[]) => (all.length > NAMED_MAX ? words.countSeats(count(all.length)) : all.map(seat => seatNames.name(seat)).join(", "));
     const facts = [
       buyerId,
@@ -70,6 +72,9 @@ export class History {
       amountMinor > 0n && money(amountMinor, this.currency),
       expireTime && words.until(clock(expireTime)),
       reason,
+      scan && nameSource(scan, []),
+      scan && ![Change_Type.CHECKED_IN, Change_Type.CHECKED_OUT].includes(type) && nameOutcome(scan),
+      scan && explainScan(scan, []),
       // Others than the buyer and the server have a role and a name.
       causedBy.includes(":") && words.by(causedBy),
     ];

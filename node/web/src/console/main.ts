@@ -4,11 +4,13 @@
 //   #/nodes                   nodes.ts     who sells what, and how it is moved
 //   #/performances/carmen     show.ts      its hall and its numbers
 //   #/performances/carmen/box-office    box-office.ts    its counter
+//   #/performances/carmen/door          door.ts          its check-in
 
 import { FONT, THEMES, themeRules } from "../tokens";
 import { h, update } from "../element/dom";
 import { connectConsole, TOKEN_KEY } from "./api";
 import { openBoxOffice } from "./box-office";
+import { openDoor } from "./door";
 import { language, setTimeZone, words } from "./format";
 import { openNodes } from "./nodes";
 import { openSales } from "./sales";
@@ -49,9 +51,11 @@ function open() {
   const api = connectConsole(askForToken);
   const name = location.hash.replace("#/", "");
   const isShow = name.startsWith("performances/");
-  page.main.className = isShow ? "show" : name === "nodes" ? "nodes" : "sales";
+  const [, doorOf] = /^(performances\/[^/]+)\/door$/.exec(name) ?? [];
+  page.main.className = doorOf ? "entrance" : isShow ? "show" : name === "nodes" ? "nodes" : "sales";
   const [, counterOf] = /^(performances\/[^/]+)\/box-office$/.exec(name) ?? [];
   if (counterOf) void openBoxOffice(api, counterOf, page, stop.signal);
+  else if (doorOf) void openDoor(api, doorOf, page, stop.signal);
   else if (isShow) void openShow(api, name, page, stop.signal);
   else void (name === "nodes" ? openNodes : openSales)(api, page, stop.signal);
 }

@@ -12,7 +12,7 @@ import type { ConsoleApi } from "./api";
 import { Cancellation } from "./cancellation";
 import { Demand } from "./demand";
 import { Desk } from "./desk";
-import { count, counterWords, day, duration, money, reason, setTimeZone, shorten, STATES, words } from "./format";
+import { count, counterWords, day, doorWords, duration, money, reason, setTimeZone, shorten, STATES, words } from "./format";
 import { createSkin, lookOf, LOOKS, type Look } from "./looks";
 import { followRates, type Rates } from "./meters";
 import { Pause } from "./pause";
@@ -55,7 +55,8 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   /** Its name and times may change. */
   const showPerformance = () => {
     const { displayName, startTime, phases } = sale.performance;
-    update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, desk.ordersButton, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title), pause.door]);
+    update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, desk.ordersButton, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title),
+      h("a", { class: "door", href: `#/${name}/door` }, doorWords.title), pause.door]);
     strips.openings = phases.map(phase => ({ at: toMs(phase.openTime), name: phase.grades.length ? words.members : words.everyone }));
   };
   showPerformance();

@@ -59,6 +59,7 @@ const en = {
     PAID: "Paid", DECLINED: "Payment declined", REFUNDING: "Refund started", REFUND_ACCOUNT_GIVEN: "Refund account entered", REFUNDED: "Refunded", REFUND_FAILED: "Refund failed",
     WAITING: "Joined the waitlist", LEFT: "Left the waitlist", BLOCKED: "Blocked", UNBLOCKED: "Unblocked", CANCELLED: "Performance cancelled",
     CANCELLING_DEPOSIT: "Order cancellation started", RESTING: "Resale delay started", FREED: "Available again", EXCHANGED: "Seats exchanged", ALLOTMENT_RELEASED: "Allotment released",
+    TICKET_REISSUED: "Ticket reissued", CHECKED_IN: "Checked in", CHECKED_OUT: "Checked out", SCAN_REFUSED: "Scan refused", CHECK_IN_UNDONE: "Scan undone", SCAN_CONFLICT: "Scan conflict",
   } as Named,
 
   // How a sale is changed.
@@ -116,6 +117,8 @@ const en = {
     ALLOTMENT_NOT_FOUND: "Allotment not found", ALLOTMENT_CLOSED: "Allotment closed", ACCESS_CODE_INVALID: "Invalid access code", ACCESS_CODE_USED: "Access code already used",
     EXCHANGE_NOT_ALLOWED: "Exchange not allowed", TICKET_TYPE_RESTRICTED: "Ticket type restricted", HOLD_EXPIRED: "Hold expired", HOLD_NOT_FOUND: "Hold not found",
     PAYMENT_IN_PROGRESS: "Payment in progress", AMOUNT_MISMATCH: "Price has changed",
+    TICKET_NOT_FOUND: "No valid ticket for this seat", TICKET_USED: "Ticket already used", SCAN_NOT_FOUND: "Scan not found", SCAN_NOT_UNDOABLE: "Only the last entry or exit of a ticket can be undone",
+    SCANNER_NOT_FOUND: "Scanner not found", SCANNER_REVOKED: "Scanner revoked or expired",
     CAMPAIGN_NOT_FOUND: "Campaign not found", COUPON_NOT_FOUND: "Coupon not found", COUPON_NOT_OWNER: "Coupon of another buyer", COUPON_USED: "Coupon already used", COUPON_RESERVED: "Coupon in another payment",
     COUPON_EXPIRED: "Coupon expired", COUPON_NOT_YET_VALID: "Coupon not yet valid", COUPON_NOT_APPLICABLE: "Coupon not applicable", MINIMUM_SPEND: "Minimum spend not reached",
   } as Named,
@@ -168,6 +171,7 @@ const ko: Words = {
     PAID: "결제 완료", DECLINED: "결제 실패", REFUNDING: "환불 접수", REFUND_ACCOUNT_GIVEN: "환불 계좌 입력", REFUNDED: "환불 완료", REFUND_FAILED: "환불 실패",
     WAITING: "예매 대기 신청", LEFT: "예매 대기 종료", BLOCKED: "판매 보류", UNBLOCKED: "보류 해제", CANCELLED: "공연 취소",
     CANCELLING_DEPOSIT: "주문 취소 접수", RESTING: "재판매 대기", FREED: "재판매 시작", EXCHANGED: "좌석 변경", ALLOTMENT_RELEASED: "할당 좌석 일반 전환",
+    TICKET_REISSUED: "티켓 재발급", CHECKED_IN: "입장", CHECKED_OUT: "퇴장", SCAN_REFUSED: "검표 거부", CHECK_IN_UNDONE: "검표 취소", SCAN_CONFLICT: "판정 불일치",
   },
 
   pause: "판매 일시 중지", resume: "판매 재개", pauseNow: "지금 중지", holdsWait: "판매 재개까지 선점 시간 정지", pausedFor: time => `${time}째 일시 중지 중`,
@@ -217,6 +221,8 @@ const ko: Words = {
     ALLOTMENT_NOT_FOUND: "할당분을 찾을 수 없음", ALLOTMENT_CLOSED: "이용할 수 없는 할당분", ACCESS_CODE_INVALID: "잘못된 인증 코드", ACCESS_CODE_USED: "이미 사용된 인증 코드",
     EXCHANGE_NOT_ALLOWED: "좌석 변경 불가", TICKET_TYPE_RESTRICTED: "판매가 제한된 권종", HOLD_EXPIRED: "선점 시간 만료", HOLD_NOT_FOUND: "선점 내역을 찾을 수 없음",
     PAYMENT_IN_PROGRESS: "결제 진행 중", AMOUNT_MISMATCH: "금액이 변경됨",
+    TICKET_NOT_FOUND: "유효한 티켓이 없는 좌석", TICKET_USED: "이미 사용된 티켓", SCAN_NOT_FOUND: "검표 내역을 찾을 수 없음", SCAN_NOT_UNDOABLE: "티켓의 마지막 입장 또는 퇴장만 취소 가능",
+    SCANNER_NOT_FOUND: "스캐너를 찾을 수 없음", SCANNER_REVOKED: "해제되었거나 만료된 스캐너",
     CAMPAIGN_NOT_FOUND: "캠페인을 찾을 수 없음", COUPON_NOT_FOUND: "쿠폰을 찾을 수 없음", COUPON_NOT_OWNER: "다른 구매자의 쿠폰", COUPON_USED: "이미 사용된 쿠폰", COUPON_RESERVED: "다른 결제에 사용 중인 쿠폰",
     COUPON_EXPIRED: "만료된 쿠폰", COUPON_NOT_YET_VALID: "사용 기간 전인 쿠폰", COUPON_NOT_APPLICABLE: "적용할 수 없는 쿠폰", MINIMUM_SPEND: "최소 결제 금액 미달",
   },

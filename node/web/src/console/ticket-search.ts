@@ -1,0 +1,66 @@
+// Finds valid tickets by seat, order number, buyer id or reference.
+
+import type { IssuedTicket } from "../../api/earlybird/v1/tickets_pb.js";
+import { explain } from "../element/api";
+import type { DoorContext } from "./door-context";
+import { CALL } from "./sender";
+
+/** The largest page of `ListTickets`. */
+export const TICKETS_PAGE = 5_000;
+const TICKETS_MAX = 100;
+const ORDERS_MAX = 20;
+
+export interface Matches {
+  /** Without codes. */
+  tickets: IssuedTicket[];
+  hasMore: boolean;
+}
+
+/** Prefers exact matches. Without one, the text may be a part of a buyer id or reference, in any case. */
+export async function findTickets(door: DoorContext, typed: string): Promise<Matches> {
+  const parent = door.sale.performance.name;
+  const [, word, number] = /^(order[s ]*\/?|주문|#)? *([1-9]\d{0,8})$/i.exec(typed.normalize("NFKC")) ?? [];
+  const all = (tickets: IssuedTicket[]): Matches => ({ tickets, hasMore: false });
+  // A number may be an order, a buyer id and a reference at once.
+  const exact = merge(await Promise.all([
+    findOfSeats(door, door.names.find(typed)).then(all),
+    number ? readOrder(door, `${parent}/orders/${number}`).then(all) : all([]),
+    door.api.tickets.listTickets({ parent, buyerId: typed, withoutCodes: true }, CALL).then(({ tickets }) => all(tickets)),
+    findOfOrders(door, { reference: typed }),
+  ]));
+  return exact.tickets.length || word ? exact : merge([await findOfOrders(door, { text: typed })]);
+}
+
+/** The valid tickets of an order, without codes. None if there is no such order. */
+export async function readOrder({ api }: DoorContext, order: string): Promise<IssuedTicket[]> {
+  try {
+    return (await api.tickets.listTickets({ parent: order, withoutCodes: true }, CALL)).tickets;
+  } catch (error) {
+    if (explain(error).reason === "ORDER_NOT_FOUND") return [];
+    throw error;
+  }
+}
+
+function merge(parts: Matches[]): Matches {
+  const tickets = [...new Map(parts.flatMap(part => part.tickets).map(ticket => [ticket.seat, ticket])).values()];
+  return { tickets: tickets.slice(0, TICKETS_MAX), hasMore: tickets.length > TICKETS_MAX || parts.some(part => part.hasMore) };
+}
+
+async function findOfOrders(door: DoorContext, filter: { reference: string } | { text: string }): Promise<Matches> {
+  const { orders, nextPageToken } = await door.api.orders.listOrders({ parent: door.sale.performance.name, pageSize: ORDERS_MAX, ...filter }, CALL);
+  return { tickets: (await Promise.all(orders.map(({ name }) => readOrder(door, name)))).flat(), hasMore: nextPageToken !== "" };
+}
+
+/** `ListTickets` is sorted by seat, so reading stops after the last wanted one. */
+async function findOfSeats({ api, sale }: DoorContext, seats: number[]): Promise<IssuedTicket[]> {
+  const wanted = new Set(seats);
+  const last = seats.reduce((a, b) => Math.max(a, b), -1);
+  const found: IssuedTicket[] = [];
+  for (let pageToken = "", isDone = !seats.length; !isDone; ) {
+    const { tickets, nextPageToken } = await api.tickets.listTickets({ parent: sale.performance.name, pageSize: TICKETS_PAGE, pageToken, withoutCodes: true }, CALL);
+    found.push(...tickets.filter(({ seat }) => wanted.has(seat)));
+    pageToken = nextPageToken;
+    isDone = !pageToken || found.length > TICKETS_MAX || (tickets.at(-1)?.seat ?? -1) >= last;
+  }
+  return found;
+}

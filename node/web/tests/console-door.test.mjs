@@ -1,0 +1,306 @@
+// The console's door in a real browser: check-in by hand, scanners, conflicts, the door list and printed tickets.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { after, afterEach, before, test } from "node:test";
+import { createCanvas, loadImage } from "@napi-rs/canvas";
+import jsQR from "jsqr";
+import Papa from "papaparse";
+import { extractText } from "unpdf";
+import { BoxOffice } from "../api/earlybird/v1/box_office_pb.js";
+import { CheckIns, Scan_Direction, Scan_Verdict } from "../api/earlybird/v1/check_ins_pb.js";
+import { Tickets } from "../api/earlybird/v1/tickets_pb.js";
+import { openBrowser, openPage } from "./browser.mjs";
+import { checkPage, findFreePort, openHouse } from "./house.mjs";
+import { FLOOR, PERFORMANCE as performance, photograph, sellInventory } from "./inventory.mjs";
+
+const CASH = 1;
+const { VALID, VOID } = Scan_Verdict;
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
+
+let browser;
+let house;
+let page;
+
+before(async () => {
+  browser = await openBrowser();
+});
+after(() => browser?.close());
+afterEach(async () => {
+  await page?.context().close();
+  await house?.close();
+});
+
+/** Order 1 has Stalls A 1 and A 2, order 2 has Stalls B 1, and order 3 has Floor 1. */
+async function open({ language = "en", path = "door", ...options } = {}) {
+  const address = `127.0.0.1:${await findFreePort()}`;
+  house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address } });
+  await sellInventory(house);
+  await sell("<b>Kim</b>", [0, 1], "R-100");
+  await sell("김하은", [10]);
+  await sell("Zoë", [FLOOR]);
+  page = await openPage(browser, `http://${address}/?language=${language}#/${performance}`, options);
+  await page.locator(`a[href$=${path}]`).waitFor();
+  await photograph(page, `door-link-${language}`);
+  await page.locator(`a[href$=${path}]`).click();
+  await page.locator(".counts b, .counter").waitFor();
+}
+
+async function sell(buyerId, seats, reference = "") {
+  const hold = await house.seating.holdSeats({ performance, buyerId, seats, boxOffice: true, requestId: randomUUID() });
+  const amountMinor = BigInt(seats.reduce((sum, seat) => sum + (seat < FLOOR ? 50_000 : 40_000), 0));
+  await house.client(BoxOffice).sellHold({ hold: hold.name, buyerId, amountMinor, channel: CASH, reference, requestId: randomUUID() });
+}
+
+const part = key => page.locator(`section[data-key=${key}]`);
+const press = name => page.getByRole("button", { name, exact: true }).click();
+const shows = (text, within = page.locator("main")) => within.getByText(text).first().waitFor();
+const listScans = async () => (await house.client(CheckIns).listCheckIns({ parent: performance })).scans;
+const readStatus = () => house.client(CheckIns).getDoorStatus({ performance });
+const readCode = async seat => (await house.client(Tickets).listTickets({ parent: performance })).tickets.find(ticket => ticket.seat === seat).code;
+const createScanner = displayName => house.client(CheckIns).createScanner({ performance, scanner: { displayName }, requestId: randomUUID() });
+const as = token => ({ headers: token ? { authorization: `Bearer ${token}` } : {} });
+
+async function scan(code, { token, ...fields } = {}) {
+  const { scans } = await house.client(CheckIns).checkIn({ performance, scans: [{ id: randomUUID(), ticket: { case: "code", value: code }, ...fields }] }, as(token));
+  return scans[0];
+}
+
+/** Returns the names of the seats that are found. */
+async function find(text) {
+  await page.getByRole("searchbox").fill(text);
+  await page.keyboard.press("Enter");
+  await page.locator(".seat").or(page.getByText("No valid ticket matches")).first().waitFor();
+  return page.locator(".seat").allTextContents();
+}
+
+/** Reads a QR code from the screen. */
+async function decode(locator) {
+  const image = await loadImage(await locator.screenshot());
+  const pen = createCanvas(image.width, image.height).getContext("2d");
+  pen.drawImage(image, 0, 0);
+  return jsQR(pen.getImageData(0, 0, image.width, image.height).data, image.width, image.height)?.data;
+}
+
+/** The node gets each call of the method, but the page gets no reply to the first `count`. */
+const loseReplies = (method, count) => page.route(`**/${method}`, async route => {
+  await route.fetch();
+  await route.abort();
+}, { times: count });
+
+test("tickets are found by buyer id, order, reference or seat", async () => {
+  await open();
+  const ofKim = ["Stalls A 1", "Stalls A 2"];
+  for (const [typed, seats] of [
+    ["<b>Kim</b>", ofKim], ["r-100", ofKim], ["R-100", ofKim], ["Stalls A", ofKim], ["a 2", ["Stalls A 2"]], ["2", ["Stalls B 1"]], ["＃２", ["Stalls B 1"]],
+    ["하은", ["Stalls B 1"]], [" ZOE ", ["Floor 1"]], ["Floor 1", ["Floor 1"]], ["order 99", []], ["A 9", []], ["9".repeat(30), []], ["Lee", []],
+  ]) {
+    assert.deepEqual(await find(typed), seats, typed);
+  }
+  await find("kim");
+  await shows("<b>Kim</b> · Order 1 · R-100");
+  assert.deepEqual(page.faults, []);
+});
+
+test("a buyer is checked in once despite a double click, checked out, and both are undone", async () => {
+  await open();
+  await shows("0 inside, of 4 tickets");
+  await find("R-100");
+  await page.getByRole("button", { name: "Check in: Stalls A 1" }).dblclick({ delay: 150 });
+  await shows("1 inside, of 4 tickets");
+  await press("Check out: Stalls A 1");
+  await shows("Checked out 1");
+  assert.deepEqual((await listScans()).map(({ seat, direction, byHand }) => [seat, direction, byHand]), [[0, Scan_Direction.EXIT, true], [0, Scan_Direction.ENTRY, true]]);
+  assert.equal(await part("latest").getByRole("button", { name: /^Undo/ }).count(), 1, "only the last passage can be undone");
+  await press("Undo: Stalls A 1 · Checked out");
+  await checkPage(page);
+  await press("Undo scan");
+  await shows("1 inside, of 4 tickets");
+  await press("Scans: Stalls A 1");
+  await part("desk").getByRole("button", { name: "Undo: Stalls A 1 · Checked in" }).click();
+  await photograph(page, "door-undo");
+  await press("Undo scan");
+  await shows("0 inside, of 4 tickets");
+  await page.getByRole("button", { name: "Check in: Stalls A 1" }).waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("lost replies do not scan twice, and a ticket that entered meanwhile is refused", async () => {
+  await open();
+  await find("R-100");
+  await loseReplies("CheckIn", 6);
+  await press("Check in: Stalls A 1");
+  await shows("the result is unknown");
+  assert.ok(await page.getByRole("button", { name: "Check in: Stalls A 2" }).isDisabled());
+  await press("Try again");
+  await shows("Stalls A 1 · Checked in", part("desk"));
+  assert.equal((await listScans()).length, 1);
+
+  await scan(await readCode(1), await createScanner("North door").then(({ token }) => ({ token })));
+  await shows("North door", part("latest"));
+  await press("Check in: Stalls A 2");
+  await shows(/Refused: already inside\. Entered .* at North door/, part("desk"));
+});
+
+test("a scanner is paired once by its QR code, shows its contact, and is revoked", async () => {
+  await open({ colorScheme: "dark" });
+  await press("Pair a scanner");
+  await page.getByLabel("Name").fill("<i>North</i> door");
+  await page.getByLabel("Floor").check();
+  await page.getByLabel("Online only").check();
+  await page.getByLabel("Valid for").selectOption("3 days");
+  await checkPage(page);
+  await photograph(page, "door-pair");
+  await loseReplies("CreateScanner", 1);
+  await page.getByRole("button", { name: "Show pairing code" }).dblclick();
+  const link = await page.getByLabel("Pairing link").inputValue();
+  assert.equal(await decode(page.getByRole("img", { name: "Pairing QR code" })), link);
+  await shows("only over HTTPS");
+  const { scanners, serverTime } = await readStatus();
+  assert.deepEqual(scanners.map(({ displayName, zones, onlineOnly }) => [displayName, zones, onlineOnly]), [["<i>North</i> door", ["Floor"], true]]);
+  assert.equal(Math.round(Number(scanners[0].expireTime.seconds - serverTime.seconds) / 86_400), 3);
+
+  await shows("No contact yet");
+  const token = new URLSearchParams(new URL(link).hash.slice(1)).get("token");
+  await house.client(CheckIns).getScannerTable({ performance }, as(token));
+  await shows("The scanner is connected.");
+  await checkPage(page);
+  await photograph(page, "door-paired");
+  await press("Done");
+  await shows(/Last contact \d+ seconds ago/);
+  await page.getByRole("button", { name: "Revoke: <i>North</i> door" }).dblclick();
+  assert.equal((await readStatus()).scanners[0].revoked, false);
+  await press("Revoke scanner");
+  await shows("Revoked");
+  await assert.rejects(house.client(CheckIns).getScannerTable({ performance }, as(token)), { code: 7 });
+});
+
+test("conflicts are explained, also on a phone and in Korean, and the history has each step", async () => {
+  await open();
+  const [north, south] = [await createScanner("North door"), await createScanner("South door")];
+  const offline = { token: south.token, offlineVerdict: VALID };
+  const [first, second] = [await readCode(0), await readCode(1)];
+  await scan(first, { token: north.token });
+  await scan(first, offline);
+  await scan(first, { token: north.token });
+  const { id } = await scan(first, { token: north.token, direction: Scan_Direction.EXIT });
+  await house.client(CheckIns).undoCheckIn({ performance, scanId: id });
+  await house.client(Tickets).reissueTicket({ performance, seat: 1, requestId: randomUUID() });
+  await scan(second, offline);
+  await scan(await readCode(10), { ...offline, offlineVerdict: VOID });
+  await scan("https://example.org", { token: north.token });
+  await house.client(CheckIns).revokeScanner({ performance, scanner: south.number });
+  await scan(await readCode(FLOOR), offline);
+  await shows("Conflicts (4)");
+  for (const text of [
+    /Stalls A 1 · Entered twice.*Entered .* at North door.*South door · offline/, /Stalls A 2 · Let through by mistake.*void ticket/,
+    /Stalls B 1 · Refused by mistake.*showed “void ticket”/, /Floor 1 · Revoked scanner/,
+  ]) {
+    await shows(text, part("conflicts"));
+  }
+  await shows("Refused: not a ticket", part("latest"));
+  await checkPage(page);
+  await photograph(page, "door-conflicts");
+  const address = page.url();
+
+  await page.getByRole("link", { name: "Live sale" }).click();
+  await page.getByLabel("Search by seat").fill("#1");
+  await page.keyboard.press("Enter");
+  await press("Order history");
+  for (const text of ["Checked in", "Scan conflict", "Entered twice", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
+  await photograph(page, "door-history");
+
+  await page.context().close();
+  page = await openPage(browser, address.replace("language=en", "language=ko"), PHONE);
+  await shows("Stalls A 1 · 중복 입장");
+  await find("하은");
+  await press("입장 처리: Stalls B 1");
+  await shows("2 명 입장 중");
+  await checkPage(page);
+  await photograph(page, "door-phone");
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 390), "the page is as wide as the phone");
+});
+
+test("a reissue happens once despite a lost reply, voids the old code and shows the new one", async () => {
+  await open(PHONE);
+  const old = await readCode(FLOOR);
+  await find("Zoë");
+  await press("Reissue: Floor 1");
+  await photograph(page, "door-reissue");
+  let between;
+  await page.route("**/ReissueTicket", async route => {
+    await route.fetch();
+    between = await readCode(FLOOR);
+    await route.abort();
+  }, { times: 1 });
+  await press("Void and reissue");
+  const shown = await decode(page.getByRole("img", { name: "QR code of Floor 1" }));
+  assert.equal(shown, between);
+  await checkPage(page);
+  await photograph(page, "door-ticket");
+  await press("Close");
+  await shows("Floor 1 has a new code.");
+  assert.deepEqual([(await scan(old)).verdict, (await scan(shown)).verdict], [VOID, VALID]);
+  await press("Show ticket: Floor 1");
+  assert.equal(await decode(page.locator(".ticket .qr")), shown);
+});
+
+test("the door list has a byte order mark, no codes and no formulas", async () => {
+  await open();
+  await sell("=1+1", [2], '@SUM(1,"2")');
+  await sell("+82 10", [3], "-5");
+  await scan(await readCode(10));
+  const [download] = await Promise.all([page.waitForEvent("download"), press("Door list (CSV)")]);
+  assert.equal(download.suggestedFilename(), "door-list-matinee.csv");
+  const bytes = await readFile(await download.path());
+  assert.deepEqual([...bytes.subarray(0, 3)], [0xef, 0xbb, 0xbf]);
+  assert.deepEqual(Papa.parse(bytes.subarray(3).toString(), { skipEmptyLines: true }).data, [
+    ["Zone", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status"],
+    ["Stalls", "A", "1", "", "", "<b>Kim</b>", "1", "R-100", "Not arrived"],
+    ["Stalls", "A", "2", "", "", "<b>Kim</b>", "1", "R-100", "Not arrived"],
+    ["Stalls", "A", "3", "", "", "'=1+1", "4", `'@SUM(1,"2")`, "Not arrived"],
+    ["Stalls", "A", "4", "", "", "'+82 10", "5", "'-5", "Not arrived"],
+    ["Stalls", "B", "1", "", "", "김하은", "2", "", "Inside"],
+    ["Floor", "", "", "1", "", "Zoë", "3", "", "Not arrived"],
+  ]);
+  assert.deepEqual(page.faults, []);
+});
+
+test("the page says when its figures are stale, and recovers", async () => {
+  await open();
+  await page.route("**/GetDoorStatus", route => route.abort());
+  await shows("not up to date");
+  await scan(await readCode(0));
+  await page.unrouteAll();
+  await shows("1 inside");
+  await page.getByText("not up to date").waitFor({ state: "hidden" });
+});
+
+test("the box office prints the tickets of a sale and of an order, and nothing else", async () => {
+  await open({ path: "box-office", colorScheme: "dark" });
+  await page.evaluate(() => addEventListener("beforeprint", () => (window.prints = (window.prints ?? 0) + 1)));
+  await page.getByLabel("Add seats by name").fill("A 3-10");
+  await page.keyboard.press("Enter");
+  await press("Hold 8 seats");
+  await shows("₩400,000");
+  await press("Paid in cash");
+  await page.getByRole("button", { name: "Print tickets" }).dblclick();
+  assert.equal(await decode(page.getByRole("img", { name: "QR code of Stalls A 10" })), await readCode(9));
+  assert.equal(await page.evaluate(() => window.prints), 1);
+  const { text: pages } = await extractText(new Uint8Array(await page.pdf({ format: "A4", path: process.env.SCREENSHOTS && `${process.env.SCREENSHOTS}/tickets.pdf` })));
+  const countAll = pattern => pages.map(text => text.match(pattern)?.length ?? 0);
+  assert.equal(countAll(/Order 4/g).reduce((a, b) => a + b), 8);
+  assert.deepEqual(countAll(/Neon Tide/g), countAll(/Order 4/g), "no ticket is split between pages");
+  assert.doesNotMatch(pages.join(), /Box office|Close/);
+  await page.keyboard.press("Escape");
+  await press("Next customer");
+
+  await page.getByRole("searchbox").fill("#1");
+  await page.keyboard.press("Enter");
+  await press("Print tickets");
+  assert.equal(await decode(page.locator(".ticket .qr").last()), await readCode(1));
+  assert.equal(await page.locator(".ticket").count(), 2);
+  await photograph(page, "counter-tickets");
+  assert.deepEqual(page.faults, []);
+});
