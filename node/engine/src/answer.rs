@@ -51,4 +51,6 @@ pub enum Answer {
     Done,
     /// A hold lives longer. From format 9 on, the answer has all that the reply needs, so a retry does not depend on the state.
     ExtendedUntil { hold: HoldId, seats: Seats, expires_at: Timestamp, is_offer: bool },
+    /// A scanner was added.
+    ScannerCreated { number: u32 },
 }

@@ -2,6 +2,7 @@
 
 mod allotments;
 mod claims;
+mod door;
 mod exchanges;
 mod indexes;
 mod money;
@@ -18,7 +19,7 @@ pub struct Violation {
     pub what: String,
 }
 
-/// Checks I1, I3, I10, I11 and I15, the structure that I6 and I7 rest on, and that all indexes agree. Reads the whole state.
+/// Checks I1, I3, I10, I11, I15 and I19, the structure that I6 and I7 rest on, and that all indexes agree. Reads the whole state.
 ///
 /// # Errors
 /// All violations that were found.
@@ -30,6 +31,7 @@ pub fn check_invariants(state: &State) -> Result<(), Vec<Violation>> {
     indexes::check(state, &mut findings);
     money::check(state, &mut findings);
     exchanges::check(state, &mut findings);
+    door::check(state, &mut findings);
     if findings.0.is_empty() { Ok(()) } else { Err(findings.0) }
 }
 

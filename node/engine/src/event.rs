@@ -7,8 +7,8 @@ use self::v2::EntryV2;
 use self::v3::EntryV3;
 use self::v4::EntryV4;
 use crate::{
-    BuyerId, EntryExtension, Form, HoldId, OrderId, RefundId, RequestStamp, SeatIndex, Sequence, Settings,
-    Terms, Timestamp,
+    BuyerId, EntryExtension, Form, HoldId, OrderId, RefundId, RequestStamp, Scan, Scanner, SeatIndex,
+    Sequence, Settings, Terms, Timestamp,
 };
 
 pub(crate) mod v1;
@@ -252,6 +252,18 @@ pub enum Event {
         /// False if the buyer asked for it.
         is_box_office: bool,
     },
+    /// The ticket of a seat has a later issue time, and is outside. From format 9 on, as are the events below.
+    TicketReissued { order: OrderId, seat: SeatIndex, issued_at: Timestamp },
+    /// A scan with a new id was decided.
+    Scanned { scan: Box<Scan> },
+    /// A scan that was decided online has gained an offline verdict. The event has the scan as it is now.
+    ScanAmended { scan: Box<Scan> },
+    /// The last passage of a ticket does not count any more. The event has the scan as it is now.
+    ScanUndone { scan: Box<Scan> },
+    /// A scanner was added.
+    ScannerCreated { scanner: Box<Scanner> },
+    /// The later scans of a scanner change no ticket.
+    ScannerRevoked { number: u32 },
 }
 
 /// How it came that a waiter was drawn.
@@ -385,6 +397,12 @@ impl Event {
             Self::DepositCancelled { .. } => "deposit_cancelled",
             Self::AllotmentReleased { .. } => "allotment_released",
             Self::SeatsExchanged { .. } => "seats_exchanged",
+            Self::TicketReissued { .. } => "ticket_reissued",
+            Self::Scanned { .. } => "scanned",
+            Self::ScanAmended { .. } => "scan_amended",
+            Self::ScanUndone { .. } => "scan_undone",
+            Self::ScannerCreated { .. } => "scanner_created",
+            Self::ScannerRevoked { .. } => "scanner_revoked",
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Facts into state. Nothing is judged here: what was decided has happened.
 
 mod box_office;
+mod door;
 mod money;
 mod track;
 
@@ -169,6 +170,12 @@ impl Application<'_> {
                 Answer::Done
             }
             Event::TermsChanged { terms } => self.terms_changed(terms),
+            Event::TicketReissued { seat, issued_at, .. } => self.reissue_ticket(*seat, *issued_at),
+            Event::Scanned { scan } => self.record_scan(scan),
+            Event::ScanAmended { scan } => self.amend_scan(scan),
+            Event::ScanUndone { scan } => self.undo_scan(scan),
+            Event::ScannerCreated { scanner } => self.create_scanner(scanner),
+            Event::ScannerRevoked { number } => self.revoke_scanner(*number),
             Event::AllotmentReleased { id } => {
                 self.state.released_allotments.insert(id.to_string(), self.at.0);
                 self.state.update_tags(self.changed);

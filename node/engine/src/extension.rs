@@ -60,6 +60,12 @@ pub struct SnapshotExtension {
     /// Origins and exchanges, by order.
     #[prost(btree_map = "uint64, message", tag = "10")]
     pub order_extras: BTreeMap<u64, OrderExtras>,
+    /// All scanners and then all scans, as two lists in the postcard encoding of their events. Empty if there are none.
+    #[prost(bytes = "vec", tag = "25")]
+    pub door: Vec<u8>,
+    /// Lower bounds for the issue times of tickets, by seat.
+    #[prost(btree_map = "uint32, uint64", tag = "26")]
+    pub earliest_issue_ms: BTreeMap<u32, u64>,
 }
 
 /// Fields of [`crate::Settings`], in every record that stores them.

@@ -60,6 +60,9 @@ impl State {
             return Err(Rejection::SeatNotInOrder(foreign));
         }
         let seats = if seats.is_empty() { order.seats_left.clone() } else { Seats::from_slice(seats) };
+        if let RefundBy::Buyer(_) = by {
+            self.require_unused_tickets(&seats)?;
+        }
         let paid_minor = self.paid_for(order, &seats)?;
         let (fee_minor, reason) = self.fee_and_reason(now, by, (id, order), &seats, paid_minor)?;
         Ok(RefundQuote { seats, paid_minor, fee_minor, amount_minor: paid_minor - fee_minor, reason })

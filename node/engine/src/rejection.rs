@@ -205,6 +205,24 @@ pub enum Rejection {
     /// The rules of exchanges forbid this one.
     #[error("{0}")]
     ExchangeNotAllowed(ExchangeRefusal),
+    /// The tickets of these of the named seats have entered, so their buyer cannot give them back.
+    #[error("tickets were used at the door")]
+    TicketUsed(SeatList),
+    #[error("seat {0} has no valid ticket")]
+    TicketNotFound(SeatIndex),
+    /// The id is unknown, or the scan is of another scanner.
+    #[error("no such scan")]
+    ScanNotFound,
+    #[error("the scan is not the last entry or exit of a ticket")]
+    ScanNotUndoable,
+    #[error("no such scanner")]
+    ScannerNotFound,
+    /// The calling scanner was revoked, has expired, or was lost with a restored backup.
+    #[error("the scanner is revoked, expired or unknown")]
+    ScannerRevoked,
+    /// A new scanner names a zone that the layout does not have.
+    #[error("the venue has no zone {0:?}")]
+    ZoneNotFound(Box<str>),
     /// The buyer waits for the seat already.
     #[error("already waiting for the seat")]
     AlreadyWaiting,
@@ -249,6 +267,10 @@ impl Rejection {
             | Self::OrderState(_)
             | Self::SeatNotInOrder(_)
             | Self::ExchangeNotAllowed(_)
+            | Self::TicketUsed(_)
+            | Self::TicketNotFound(_)
+            | Self::ScanNotUndoable
+            | Self::ScannerRevoked
             | Self::AlreadyWaiting
             | Self::NotWaiting
             | Self::AlreadyHolder
@@ -286,6 +308,9 @@ impl Rejection {
             | Self::InvalidFee { .. }
             | Self::OrderNotFound
             | Self::RefundNotFound
+            | Self::ScanNotFound
+            | Self::ScannerNotFound
+            | Self::ZoneNotFound(_)
             | Self::SeatFree
             | Self::SeatNotFree(_)
             | Self::SeatNotBlocked(_)
@@ -344,6 +369,12 @@ pub enum LimitKind {
     OrdersPerBuyer,
     /// [`crate::Limits::payment_attempts_max`], of refunds
     RefundAttempts,
+    /// [`crate::scans_max`]
+    Scans,
+    /// [`crate::SCANS_PER_BATCH_MAX`]
+    ScansPerBatch,
+    /// [`crate::SCANNERS_MAX`]
+    Scanners,
 }
 
 /// Which limit of a buyer over time was reached.

@@ -1,5 +1,6 @@
 //! The canonical form of a state: equal states have the same one, also if their slots and the seeds of their hashes differ.
 
+mod door;
 pub(crate) mod v1;
 pub(crate) mod v2;
 pub(crate) mod v3;
@@ -202,6 +203,8 @@ impl State {
             cancelled_deposits: cancelled.map(|(id, _)| id.0).collect(),
             references: references.collect(),
             order_extras: extras.collect(),
+            door: door::encode(self),
+            earliest_issue_ms: (*self.door.earliest_issue_ms).clone(),
         };
         (extension != SnapshotExtension::default()).then(|| Box::new(extension))
     }
@@ -359,7 +362,8 @@ impl Restoration {
             ensure(self.state.orders.find(OrderId(id)).is_some(), "a reference has no order")?;
             self.state.orders.get_mut(OrderId(id)).reference = Some(reference.as_str().into());
         }
-        Ok(())
+        self.state.door.earliest_issue_ms.get_mut().clone_from(&extension.earliest_issue_ms);
+        door::restore(&mut self.state, &extension.door).map_err(|fault| CorruptSnapshot(fault.into()))
     }
 
     /// Comes after the holds.

@@ -2,6 +2,7 @@
 
 mod allotments;
 pub(crate) mod buyers;
+mod door;
 pub(crate) mod free_map;
 pub(crate) mod holds;
 mod key_index;
@@ -24,6 +25,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use buyers::Buyers;
+use door::Door;
 use holds::Holds;
 use orders::Orders;
 use requests::Requests;
@@ -72,6 +74,8 @@ pub struct State {
     pub(crate) has_withheld_offers: bool,
     /// When allotments of the terms were released, in milliseconds, by id. From format 9 on.
     pub(crate) released_allotments: BTreeMap<String, u64>,
+    /// From format 9 on.
+    pub(crate) door: Door,
 }
 
 /// An interruption of the sale: nobody can hold seats or join a waitlist.
@@ -176,6 +180,7 @@ impl State {
         self.waitlists.share();
         self.requests.share();
         self.track_records.share();
+        self.door.share();
         self.clone()
     }
 
@@ -260,6 +265,7 @@ impl State {
             terms: None,
             has_withheld_offers: false,
             released_allotments: BTreeMap::new(),
+            door: Door::new(seed),
             layout,
             terms_in_force: TermsInForce { settings, past: Arc::default() },
         }

@@ -368,14 +368,19 @@ impl State {
         self.orders.pending_refunds().iter().filter_map(|&id| self.refund(id))
     }
 
-    /// Records in the state, which is how large its snapshot is: requests that are remembered, holds, orders, waiters, and what buyers
+    /// Records in the state, which is how large its snapshot is: requests that are remembered, holds, orders, waiters, scans, and what buyers
     /// did lately.
     #[must_use]
     pub fn records(&self) -> usize {
         let (requests, _) = self.requests.lengths();
         let (holds, _) = self.holds.lengths();
         let track_records = self.track_records.len();
-        requests + holds + self.orders.len() + self.waitlists.waiters() as usize + track_records
+        requests
+            + holds
+            + self.orders.len()
+            + self.waitlists.waiters() as usize
+            + track_records
+            + self.door.count_scans()
     }
 
     /// The buyer's place in the waitlist of a seat, counted from 1. One machine word is read for every 64 waiters.

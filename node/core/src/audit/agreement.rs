@@ -6,13 +6,14 @@ use super::findings::Findings;
 use super::ledger::{HoldRecord, Ledger, OrderRecord, RefundProgress, RefundRecord, SeatOwner};
 use super::rule::Rule;
 
-/// Compares all seats, holds, orders, refunds and waitlists, the pause of the sale, and its terms.
+/// Compares all seats, holds, orders, refunds, waitlists, tickets and scans, the pause of the sale, and its terms.
 pub(super) fn compare_with_engine(ledger: &Ledger, engine: &State, findings: &mut Findings) {
     compare_seats(ledger, engine, findings);
     compare_holds(ledger, engine, findings);
     compare_orders(ledger, engine, findings);
     compare_refunds(ledger, engine, findings);
     compare_waiters(ledger, engine, findings);
+    compare_door(ledger, engine, findings);
     findings.require(Rule::Agreement, ledger.pause() == engine.pause(), || {
         format!("the pause is {:?} by the ledger, {:?} by the engine", ledger.pause(), engine.pause())
     });
@@ -43,6 +44,27 @@ fn compare_seats(ledger: &Ledger, engine: &State, findings: &mut Findings) {
             format!("seat {seat} is {owner} by the ledger, and {status:?} for {claim:?} by the engine")
         });
     }
+}
+
+fn compare_door(ledger: &Ledger, engine: &State, findings: &mut Findings) {
+    for (seat, _) in ledger.owners() {
+        let known = ledger.ticket(seat);
+        let live = engine.ticket(seat).map(|ticket| (ticket.order, ticket.issued_at, ticket.presence));
+        findings.require(Rule::Tickets, known == live, || {
+            format!("the ticket of seat {seat} is {known:?} by the ledger, {live:?} by the engine")
+        });
+    }
+    for (_, scan) in engine.scans_before(u32::MAX) {
+        let known = ledger.scan(scan.id);
+        findings.require(Rule::CheckIns, known == Some(scan), || {
+            format!("a scan is {known:?} by the ledger, {scan:?} by the engine")
+        });
+    }
+    let (known, live) =
+        ((ledger.door_counts(), ledger.scanners()), (engine.door_counts(), engine.scanners()));
+    findings.require(Rule::CheckIns, known == live, || {
+        format!("the door is {known:?} by the ledger, {live:?} by the engine")
+    });
 }
 
 fn compare_holds(ledger: &Ledger, engine: &State, findings: &mut Findings) {

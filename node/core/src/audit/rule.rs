@@ -25,11 +25,13 @@ pub(super) enum Rule {
     Limits,
     Allotments,
     Exchanges,
+    Tickets,
+    CheckIns,
 }
 
 impl Rule {
     /// All rules, in the order in which they are reported.
-    pub(super) const ALL: [Self; 22] = [
+    pub(super) const ALL: [Self; 24] = [
         Self::OneClaim,
         Self::StaysSold,
         Self::Money,
@@ -52,6 +54,8 @@ impl Rule {
         Self::Limits,
         Self::Allotments,
         Self::Exchanges,
+        Self::Tickets,
+        Self::CheckIns,
     ];
 
     /// The id of the invariant, and a description of the check.
@@ -115,6 +119,14 @@ impl Rule {
                 "I17",
                 "an exchange replaces seats of a paid order one for one; a buyer's keeps to price and limit",
             ),
+            Self::Tickets => (
+                "I18",
+                "a seat has one valid ticket at most, only while it is sold, and each is later than the last",
+            ),
+            Self::CheckIns => (
+                "I19",
+                "a ticket enters once, and once more after each exit; every other uploaded entry is a conflict",
+            ),
             Self::Limits => ("I13", "no buyer, hold or waitlist exceeds the limits of the performance"),
         }
     }
@@ -133,6 +145,8 @@ impl Rule {
             "I14" => Self::Coupons,
             "I15" => Self::Allotments,
             "I17" => Self::Exchanges,
+            "I18" => Self::Tickets,
+            "I19" => Self::CheckIns,
             _ => Self::Journal,
         }
     }

@@ -12,6 +12,8 @@ use earlybird_proto::v1::change::{Charge, Type};
 use earlybird_proto::{names, time};
 use prost::Message as _;
 
+use super::scan::{describe_scan, type_of_scan};
+
 /// How the ids begin of what happens to members and coupons.
 const PEOPLE_CHANGES: &str = "people/changes/";
 
@@ -166,6 +168,7 @@ pub fn parse_place(text: &str) -> Option<ChangePlace> {
 }
 
 /// `holds_waited` is how long the time of holds had stood still: the deadlines of events do not include it.
+#[expect(clippy::too_many_lines, reason = "one arm for each event")]
 fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Option<Change> {
     let of_type = |kind: Type| Change { r#type: kind.into(), ..Change::default() };
     let of_hold = |kind, hold: &HoldId| Change { hold: names::of_hold(performance, hold), ..of_type(kind) };
@@ -248,6 +251,15 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::AllotmentReleased { id } => {
             Change { allotment: id.to_string(), ..of_type(Type::AllotmentReleased) }
         }
+        Event::TicketReissued { order, seat, .. } => {
+            Change { seats: vec![seat.0], ..of_order(Type::TicketReissued, order) }
+        }
+        Event::Scanned { scan } => describe_scan(performance, type_of_scan(scan), scan),
+        Event::ScanAmended { scan } => {
+            scan.conflict.map(|_| describe_scan(performance, Type::ScanConflict, scan))?
+        }
+        Event::ScanUndone { scan } => describe_scan(performance, Type::CheckInUndone, scan),
+        Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } => return None,
         Event::TermsChanged { .. } => of_type(Type::Updated),
         Event::PerformanceDeleted => of_type(Type::Deleted),
         // An order that waits for this has been told as PAYING.

@@ -152,16 +152,30 @@ impl HistorySearch {
                 let is_among = matches!(&self.subject, HistorySubject::Seat(seat) if seats.contains(seat));
                 return is_among.then(Owner::default);
             }
+            Event::TicketReissued { order, seat, .. } => return self.find_ticket_owner(*seat, Some(*order)),
+            Event::Scanned { scan } | Event::ScanAmended { scan } | Event::ScanUndone { scan } => {
+                return self.find_ticket_owner(scan.reading.seat()?, scan.ticket.map(|ticket| ticket.order));
+            }
             Event::PerformanceCancelled => return Some(Owner::default()),
             Event::RequestsForgotten
             | Event::OrdersForgotten { .. }
             | Event::SalePaused { .. }
             | Event::SaleResumed
+            | Event::ScannerCreated { .. }
+            | Event::ScannerRevoked { .. }
             | Event::TermsChanged { .. }
             | Event::AllotmentReleased { .. }
             | Event::PerformanceDeleted => return None,
         };
         self.claims.get(&claim).cloned()
+    }
+
+    /// The scan of a void code has no order, so it belongs only to the history of its seat.
+    fn find_ticket_owner(&self, seat: SeatIndex, order: Option<OrderId>) -> Option<Owner> {
+        match self.subject {
+            HistorySubject::Seat(wanted) => (wanted == seat).then(Owner::default),
+            _ => self.claims.get(&Claim::Order(order?)).cloned(),
+        }
     }
 
     /// Whether the history is that of this buyer, or of one of these seats.

@@ -21,6 +21,7 @@ mod order_fields;
 mod page;
 mod reader;
 mod recent;
+mod scan;
 mod stall;
 
 use std::sync::Arc;
@@ -33,6 +34,7 @@ pub use filter::ChangeFilter;
 pub use history::HistorySubject;
 pub(crate) use reader::ChangeBatch;
 pub use reader::ChangeReader;
+pub use scan::{label_scan, wire_scan};
 pub(crate) use stall::measure_stalls;
 
 use crate::catalog::Catalog;

@@ -1,4 +1,4 @@
-//! Adds the buyer, seats and amount to `PAID` and `REFUNDED` changes, and the buyer and seat labels to `EXCHANGED`.
+//! Adds the buyer, seats and amount to `PAID` and `REFUNDED` changes, and the buyer and seat labels to `EXCHANGED` and the changes of the door.
 //!
 //! Their events name only an order and a refund, and a reader's cursor may lie after the earlier events of that order. So the fields come from
 //! the `orders` table, which is written in the same transaction as the event. They never change there, except that an erasure replaces the buyer.
@@ -12,6 +12,7 @@ use earlybird_proto::v1::Change;
 use earlybird_proto::v1::change::Type;
 
 use super::change::{ChangeRow, EncodedChange};
+use super::scan::label_scan;
 use super::{ChangeFilter, Changes};
 use crate::catalog::StoredVenue;
 
@@ -19,7 +20,12 @@ use crate::catalog::StoredVenue;
 const ORDERS_AT_ONCE_MAX: usize = 500;
 
 fn has_order_fields(kind: Type) -> bool {
-    matches!(kind, Type::Paid | Type::Refunded | Type::Exchanged)
+    matches!(kind, Type::Paid | Type::Refunded | Type::Exchanged) || is_of_door(kind)
+}
+
+fn is_of_door(kind: Type) -> bool {
+    use Type::{CheckInUndone, CheckedIn, CheckedOut, ScanConflict, ScanRefused, TicketReissued};
+    matches!(kind, TicketReissued | CheckedIn | CheckedOut | ScanRefused | CheckInUndone | ScanConflict)
 }
 
 impl Changes {
@@ -48,18 +54,25 @@ impl Changes {
                 batch.iter().filter_map(|change| parse_order_name(&change.order)).collect();
             let orders = self.store.order_summaries(&keys).await?;
             let mut venues = BTreeMap::new();
-            for (performance, _) in &keys {
-                if !venues.contains_key(performance) {
-                    venues.insert(performance, self.find_venue(performance).await?);
-                }
-            }
             for change in batch {
-                let key = parse_order_name(&change.order);
-                let Some(((performance, _), order)) = key.and_then(|key| orders.get_key_value(&key)) else {
+                if !venues.contains_key(&change.performance) {
+                    let performance = change.performance.trim_start_matches("performances/").into();
+                    venues.insert(change.performance.clone(), self.find_venue(&performance).await?);
+                }
+                let venue = venues.get(&change.performance).and_then(Option::as_deref);
+                if let Some((scan, venue)) = change.scan.as_mut().zip(venue) {
+                    label_scan(scan, &venue.venue);
+                }
+                // The scan of a void code has a seat and no order.
+                if change.order.is_empty() {
+                    change.seat_labels = label_seats(&change.seats, venue);
+                    continue;
+                }
+                let Some(order) = parse_order_name(&change.order).and_then(|key| orders.get(&key)) else {
                     tracing::warn!(order = change.order, "the order of a change is missing or damaged");
                     continue;
                 };
-                copy_order_fields(change, order, venues.get(performance).and_then(Option::as_deref));
+                copy_order_fields(change, order, venue);
             }
         }
         Ok(())
@@ -124,7 +137,13 @@ fn copy_order_fields(change: &mut Change, order: &OrderSummary, venue: Option<&S
     if !has_order_fields(change.r#type()) {
         return;
     }
-    change.currency_code = order.currency.to_string();
+    if !is_of_door(change.r#type()) {
+        change.currency_code = order.currency.to_string();
+    }
+    change.seat_labels = label_seats(&change.seats, venue);
+}
+
+fn label_seats(seats: &[u32], venue: Option<&StoredVenue>) -> Vec<String> {
     let label = |seat: &u32| Some(venue?.venue.seat(SeatIndex(*seat))?.full_label());
-    change.seat_labels = change.seats.iter().map(label).collect::<Option<_>>().unwrap_or_default();
+    seats.iter().map(label).collect::<Option<_>>().unwrap_or_default()
 }

@@ -40,6 +40,7 @@ pub(super) fn decide(
     let order = find_paid_order(state, swap, &old_seats)?;
     let owner = state.buyers.get(order.buyer);
     if swap.buyer.is_some() {
+        state.require_unused_tickets(&old_seats)?;
         require_exchange_left(state, order)?;
         require_open_sale(state, true_time, swap)?;
         require_available(state, &new_seats, |seat| may_buyer_have(state, swap, seat))?;

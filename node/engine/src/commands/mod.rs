@@ -10,6 +10,7 @@ mod cancel_deposit;
 mod cancel_performance;
 mod capture_late;
 mod change_terms;
+mod check_in;
 mod complete_refund;
 mod confirm_payment;
 mod decline_payment;
@@ -29,19 +30,24 @@ mod leave_waitlist;
 mod over_time;
 mod pause_sale;
 mod refund_account;
+mod reissue_ticket;
 mod release_allotment;
 mod release_hold;
 mod renew_offer;
 mod resume_sale;
 mod revert_deposit;
 mod sale_end;
+mod scanners;
 mod sell_hold;
 pub(crate) mod shape;
 mod unblock;
+mod undo_check_in;
 
+pub use check_in::{ScanBatch, ScanInput};
 pub use exchange_seats::SeatSwap;
 pub use forget_orders::OldOrders;
 pub use issue_complimentary::Complimentary;
+pub use scanners::NewScanner;
 pub use sell_hold::CounterSale;
 
 pub use hold::find_taken_seats;
@@ -58,7 +64,8 @@ use crate::{
     OrderId, Receipt, RefundId, ReservedCoupon,
 };
 use crate::{
-    Rejection, RequestStamp, SeatIndex, Seats, Sequence, State, Terms, TicketChoice, Timestamp, ZoneIndex,
+    Rejection, RequestId, RequestStamp, ScannerId, SeatIndex, Seats, Sequence, State, Terms, TicketChoice,
+    Timestamp, ZoneIndex,
 };
 
 /// Finds out what `command` would change at `now`, and changes nothing.
@@ -269,6 +276,11 @@ fn decide_events(
         Action::PauseSale { reason, holds_wait } => pause_sale::decide(state, reason, *holds_wait),
         Action::ResumeSale => resume_sale::decide(state),
         Action::ChangeTerms { terms } => change_terms::decide(state, now, terms),
+        Action::ReissueTicket { seat } => reissue_ticket::decide(state, now, *seat),
+        Action::CheckIn(batch) => check_in::decide(state, now, batch),
+        Action::UndoCheckIn { scanner, scan } => undo_check_in::decide(state, now, *scanner, *scan),
+        Action::CreateScanner(scanner) => scanners::create(state, now, scanner),
+        Action::RevokeScanner { number } => scanners::revoke(state, *number),
     }
 }
 
@@ -478,6 +490,20 @@ pub enum Action {
         /// All of them, with the revision that follows the one that they were made from.
         terms: Box<Terms>,
     },
+    /// Void the code of a seat's ticket, and issue a new one. Needs format 9, as do the actions below.
+    ReissueTicket { seat: SeatIndex },
+    /// Decide and record scans. Their ids make a retry harmless, so the command needs no request.
+    CheckIn(Box<ScanBatch>),
+    /// Undo the last entry or exit of a ticket.
+    UndoCheckIn {
+        /// None for a cashier or an administrator.
+        scanner: Option<ScannerId>,
+        scan: RequestId,
+    },
+    /// Add a scanner.
+    CreateScanner(Box<NewScanner>),
+    /// Stop trusting a scanner.
+    RevokeScanner { number: u32 },
 }
 
 /// The buyer of an action, borrowed or owned as the action is.
@@ -542,6 +568,11 @@ impl Action {
             | Action::DeletePerformance
             | Action::ChangeTerms { .. }
             | Action::ReleaseAllotment { .. }
+            | Action::ReissueTicket { .. }
+            | Action::CheckIn(_)
+            | Action::UndoCheckIn { .. }
+            | Action::CreateScanner(_)
+            | Action::RevokeScanner { .. }
             | Action::Unblock { .. } => Urgency::Urgent,
             Action::Hold { .. }
             | Action::HoldBestAvailable { .. }
@@ -564,7 +595,7 @@ pub enum Urgency {
     /// or the queue is full, since a lost outcome would leave an order unsettled. Their number is limited by the payments under
     /// way.
     Internal,
-    /// Pays, gives seats back, or is an administrator's who interrupts the sale or puts it off.
+    /// Pays, gives seats back, comes from the door, or is an administrator's who interrupts the sale or puts it off.
     Urgent,
     /// Wants seats.
     Normal,

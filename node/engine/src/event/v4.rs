@@ -179,7 +179,9 @@ macro_rules! convert_events {
             fn from(event: Event) -> Self {
                 match event {
                     $(Event::$same { $($field),* } => Self::$same { $($field),* },)*
-                    Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } | Event::AllotmentReleased { .. } | Event::SeatsExchanged { .. } => {
+                    Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } | Event::AllotmentReleased { .. } | Event::SeatsExchanged { .. }
+                    | Event::TicketReissued { .. } | Event::Scanned { .. } | Event::ScanAmended { .. } | Event::ScanUndone { .. }
+                    | Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } => {
                         unreachable!("that is not decided in form 4")
                     }
                     Event::TermsChanged { terms } => {

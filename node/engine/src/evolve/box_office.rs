@@ -30,6 +30,7 @@ impl Application<'_> {
         is_box_office: bool,
     ) -> Answer {
         assert_eq!(old_seats.len(), new_seats.len(), "I17: each old seat has a new one");
+        self.end_tickets(old_seats);
         self.claim_all(new_seats, Claim::Free, Claim::Sold(id.into()));
         self.claim_all(old_seats, Claim::Sold(id.into()), Claim::Free);
         let (at, request) = (self.at, *self.request);

@@ -166,6 +166,7 @@ impl Application<'_> {
         let refund = self.state.orders.settle_refund(id, self.at, RefundState::Completed);
         let (seats, amount_minor, fee_minor) = (refund.seats.clone(), refund.amount_minor, refund.fee_minor);
         let gives_back = refund.reason == RefundReason::Buyer && self.state.form >= Form::V4;
+        self.end_tickets(&seats);
         let order = self.change_order(order_id);
         order.refunded_minor += amount_minor;
         order.fees_minor += fee_minor;

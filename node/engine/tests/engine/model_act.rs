@@ -95,6 +95,11 @@ impl Model {
             Action::HoldWithAccess { .. } | Action::ReleaseAllotment { .. } => {
                 unreachable!("allotments.rs has their model")
             }
+            Action::ReissueTicket { .. }
+            | Action::CheckIn(_)
+            | Action::UndoCheckIn { .. }
+            | Action::CreateScanner(_)
+            | Action::RevokeScanner { .. } => unreachable!("door.rs has their model"),
             // The model remembers few. These commands have tests of their own.
             Action::ForgetRequests | Action::ForgetOrders { .. } => Err(Rejection::NotDue),
             Action::PauseSale { .. } | Action::ChangeTerms { .. } | Action::DeletePerformance

@@ -85,6 +85,13 @@ impl Problem {
                     .with_fact("ticket_type", ticket_type)
             }
             Rejection::ExchangeNotAllowed(refusal) => exchange_not_allowed(refusal),
+            door @ (Rejection::TicketUsed(_)
+            | Rejection::TicketNotFound(_)
+            | Rejection::ScanNotFound
+            | Rejection::ScanNotUndoable
+            | Rejection::ScannerNotFound
+            | Rejection::ScannerRevoked
+            | Rejection::ZoneNotFound(_)) => about_door(door),
             money @ (Rejection::AmountMismatch { .. }
             | Rejection::InvalidDiscount { .. }
             | Rejection::RefundDeadlinePassed { .. }
@@ -144,6 +151,25 @@ fn about_money(rejection: Rejection) -> Problem {
             let message = "the order awaits its deposit, so there is nothing to refund: call CancelDeposit to cancel it";
             Problem::new(Reason::OrderState, message).with_fact("state", state_text(OrderStateName::Paying))
         }
+        other => without_facts(&other),
+    }
+}
+
+fn about_door(rejection: Rejection) -> Problem {
+    let message = rejection.to_string();
+    match rejection {
+        Rejection::TicketUsed(seats) => {
+            Problem::new(Reason::TicketUsed, "a buyer cannot give back a ticket that was used at the door")
+                .with_seats(seats)
+        }
+        Rejection::TicketNotFound(seat) => {
+            Problem::new(Reason::TicketNotFound, message).with_seats(smallvec![seat])
+        }
+        Rejection::ScanNotFound => Problem::new(Reason::ScanNotFound, message),
+        Rejection::ScanNotUndoable => Problem::new(Reason::ScanNotUndoable, message),
+        Rejection::ScannerNotFound => Problem::new(Reason::ScannerNotFound, message),
+        Rejection::ScannerRevoked => Problem::new(Reason::ScannerRevoked, message + "; pair it again"),
+        Rejection::ZoneNotFound(_) => Problem::invalid_field("scanner.zones", message),
         other => without_facts(&other),
     }
 }
@@ -263,6 +289,10 @@ fn limit_reached(limit: LimitKind, max: u64) -> Problem {
         LimitKind::PaymentAttempts => ("payment_attempts_max", "payments of one hold"),
         LimitKind::OrdersPerBuyer => ("payment_attempts_max", "orders of one buyer, declined ones included"),
         LimitKind::RefundAttempts => ("payment_attempts_max", "refused refunds of one order"),
+        // These are fixed.
+        LimitKind::Scans => ("scans", "scans of this performance"),
+        LimitKind::ScansPerBatch => ("scans", "scans in one request"),
+        LimitKind::Scanners => ("scanners", "scanners of one performance"),
     };
     Problem::limit_reached(subject, format!("at most {max} {what}")).with_fact("max", max.to_string())
 }

@@ -34,6 +34,7 @@ static COUNTERS: &[(&str, &str)] = &[
         "earlybird_spans_lost_total",
         "spans that the receiver of traces has not taken: see traces.otlp_endpoint",
     ),
+    ("earlybird_scan_conflicts_total", "scans that an offline scanner decided otherwise than the node"),
     ("earlybird_snapshots_total", "snapshots written"),
     ("earlybird_snapshots_failed_total", "snapshots that could not be made"),
     ("earlybird_audits_total", "audits of performances on sale"),
@@ -181,6 +182,12 @@ fn register_labelled() {
         "violations that audits of performances on sale found, by invariant",
         "invariant",
         audit::invariants(),
+    );
+    register_counters(
+        "earlybird_scans_total",
+        "recorded scans, by the node's verdict",
+        "verdict",
+        ["valid", "refused"],
     );
     describe_gauge!("earlybird_seats", Unit::Count, "seats of the performances in memory, by state");
     for state in SEAT_STATES {

@@ -7,6 +7,7 @@
 //!       ├──► orders     payments and refunds            I2 I3 I4
 //!       ├──► coupons    which order uses which          I14
 //!       ├──► exchanges  seats that replace others       I2 I17
+//!       ├──► door       tickets, scans, scanners        I18 I19
 //!       ├──► waitlists  joins, offers, who is eligible  I6 I7
 //!       ├──► returns    rests and draws of freed seats  I5 I6 I7
 //!       ├──► requests   what had its effect             I8
@@ -19,6 +20,7 @@
 mod allotments;
 mod buyers;
 mod coupons;
+mod door;
 mod exchanges;
 mod holds;
 mod money;
@@ -45,6 +47,7 @@ use super::rule::Rule;
 use allotments::AllotmentBook;
 use buyers::{BuyerBook, BuyerNumber};
 use coupons::CouponBook;
+use door::DoorBook;
 use holds::Hold;
 use orders::{Order, Refund};
 use payments::BegunPayment;
@@ -71,6 +74,7 @@ pub(super) struct Ledger {
     /// By number.
     refunds: Vec<Refund>,
     coupons: CouponBook,
+    door: DoorBook,
     cancelled: bool,
     pause: Option<SalePause>,
     /// When the performance begins, if its terms were changed.
@@ -113,6 +117,7 @@ impl Ledger {
             orders: Vec::new(),
             refunds: Vec::new(),
             coupons: CouponBook::default(),
+            door: DoorBook::default(),
             cancelled: false,
             pause: None,
             begins_at: None,
@@ -261,7 +266,18 @@ impl Ledger {
                 self.reconsider_waiters();
             }
             Event::AllotmentReleased { id } => self.release_allotment(id, findings),
-            money => self.apply_money_event(money, findings),
+            Event::TicketReissued { order, seat, issued_at } => {
+                self.reissue_ticket((*order, *seat), *issued_at, findings)
+            }
+            Event::Scanned { scan } => self.record_scan(scan, findings),
+            Event::ScanAmended { scan } => self.amend_scan(scan, findings),
+            Event::ScanUndone { scan } => self.undo_scan(scan, findings),
+            Event::ScannerCreated { scanner } => self.add_scanner(scanner),
+            Event::ScannerRevoked { number } => self.revoke_scanner(*number, findings),
+            money => {
+                self.apply_money_event(money, findings);
+                self.follow_tickets(money, findings);
+            }
         }
     }
 

@@ -6,6 +6,7 @@ mod long_commands;
 mod offers;
 mod releases;
 mod rest;
+mod scan_metrics;
 mod timers;
 
 use std::cell::Cell;
@@ -342,6 +343,9 @@ impl ActorState {
             self.release_at = state.next_release().map(|(release_at, _)| release_at);
         }
         self.timers.arm_for_entry(state, entry);
+        if let Some(Event::Scanned { .. } | Event::ScanAmended { .. }) = entry.events.first() {
+            scan_metrics::count_scans(&entry.events);
+        }
         let performance = &self.shard.performance;
         let row = store::JournalRow {
             performance: performance.id.clone(),

@@ -26,6 +26,7 @@ mod preview;
 pub(crate) mod projection;
 mod rate;
 mod sale_changes;
+mod scanner_contacts;
 mod seat_map;
 mod shard_clock;
 mod snapshot_request;
@@ -33,6 +34,7 @@ mod state_lock;
 mod suspension;
 mod watcher_groups;
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -114,6 +116,7 @@ pub struct Shard {
     rate: Mutex<CommandRate>,
     figures: SaleFigures,
     snapshots: SnapshotPace,
+    scanner_contacts: Mutex<BTreeMap<u32, Timestamp>>,
 }
 
 impl Shard {
@@ -140,6 +143,7 @@ impl Shard {
             durable: watch::Sender::new(durable),
             offers: OfferFeed::new(),
             late_offers: Mutex::default(),
+            scanner_contacts: Mutex::default(),
             actor: OnceLock::new(),
             due_ms: AtomicU64::new(0),
             used_ms: AtomicU64::new(0),

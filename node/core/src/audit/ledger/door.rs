@@ -1,0 +1,238 @@
+//! Tickets (I18) and their scans (I19).
+
+use earlybird_engine::{
+    Conflict, Direction, DoorCounts, Event, Form, Millis, OrderId, Presence, Reading, RefundId, RefundReason,
+    RequestId, Scan, Scanner, SeatIndex, Timestamp, Verdict,
+};
+use hashbrown::HashMap;
+
+use super::{Ledger, SeatOwner};
+use crate::audit::findings::Findings;
+use crate::audit::rule::Rule;
+
+#[derive(Debug, Default)]
+pub(super) struct DoorBook {
+    /// One for each sold seat.
+    tickets: HashMap<SeatIndex, SoldTicket>,
+    /// The issue time of the last ticket that a seat has lost, from format 9 on.
+    ended: HashMap<SeatIndex, Timestamp>,
+    scans: HashMap<RequestId, Scan>,
+    scanners: Vec<Scanner>,
+}
+
+#[derive(Debug)]
+struct SoldTicket {
+    order: OrderId,
+    issued_at: Timestamp,
+    is_refunding: bool,
+    /// The scans that let it pass and were not undone. They are entries and exits in turns.
+    passages: Vec<RequestId>,
+}
+
+impl SoldTicket {
+    fn presence(&self) -> Presence {
+        match self.passages.len() {
+            0 => Presence::NotEntered,
+            count if count.is_multiple_of(2) => Presence::Exited,
+            _ => Presence::Inside,
+        }
+    }
+}
+
+impl Ledger {
+    /// Follows an event that the other books have applied.
+    pub(super) fn follow_tickets(&mut self, event: &Event, findings: &mut Findings) {
+        match event {
+            Event::PaymentConfirmed { order, .. } | Event::LateSold { order, .. } => {
+                let seats = self.order(*order).map(|order| order.seats_left.clone()).unwrap_or_default();
+                self.issue_tickets(*order, &seats, findings);
+            }
+            Event::SeatsExchanged { order, old_seats, new_seats, is_box_office } => {
+                if !is_box_office {
+                    self.require_unused(old_seats, findings);
+                }
+                self.end_tickets(old_seats);
+                self.issue_tickets(*order, new_seats, findings);
+            }
+            Event::RefundBegun { refund, seats, reason, .. } => {
+                if *reason == RefundReason::Buyer {
+                    self.require_unused(seats, findings);
+                }
+                self.mark_refund(*refund, true);
+            }
+            Event::RefundFailed { refund, .. } => self.mark_refund(*refund, false),
+            Event::Refunded { refund, .. } => {
+                let seats = self.refund_mut(*refund).map(|refund| refund.seats.clone()).unwrap_or_default();
+                self.end_tickets(&seats);
+            }
+            _ => {}
+        }
+    }
+
+    fn issue_tickets(&mut self, order: OrderId, seats: &[SeatIndex], findings: &mut Findings) {
+        for &seat in seats {
+            let issued_at =
+                self.door.ended.get(&seat).map_or(self.at, |last| self.at.max(last.plus(Millis(1))));
+            let ticket = SoldTicket { order, issued_at, is_refunding: false, passages: Vec::new() };
+            let is_only = self.door.tickets.insert(seat, ticket).is_none();
+            let is_sold = self.seats.owner(seat) == Some(SeatOwner::Order(order));
+            findings.require(Rule::Tickets, is_only && is_sold, || {
+                format!("order {order} gets a ticket for seat {seat}, which has one or is not sold to it")
+            });
+        }
+    }
+
+    fn end_tickets(&mut self, seats: &[SeatIndex]) {
+        for seat in seats {
+            if let Some(ticket) = self.door.tickets.remove(seat).filter(|_| self.form >= Form::V9) {
+                self.door.ended.insert(*seat, ticket.issued_at);
+            }
+        }
+    }
+
+    fn mark_refund(&mut self, refund: RefundId, is_refunding: bool) {
+        for seat in self.refund_mut(refund).map(|refund| refund.seats.clone()).unwrap_or_default() {
+            self.door.tickets.entry(seat).and_modify(|ticket| ticket.is_refunding = is_refunding);
+        }
+    }
+
+    fn require_unused(&self, seats: &[SeatIndex], findings: &mut Findings) {
+        let is_unused =
+            |seat: &SeatIndex| self.door.tickets.get(seat).is_none_or(|ticket| ticket.passages.is_empty());
+        findings.require(Rule::CheckIns, seats.iter().all(is_unused), || {
+            format!("a buyer gives back {seats:?}, with a ticket that has entered")
+        });
+    }
+
+    pub(super) fn reissue_ticket(
+        &mut self,
+        (order, seat): (OrderId, SeatIndex),
+        issued_at: Timestamp,
+        findings: &mut Findings,
+    ) {
+        let is_later =
+            |old: &SoldTicket| old.order == order && issued_at > old.issued_at && issued_at >= self.at;
+        if findings.require(Rule::Tickets, self.valid_ticket(seat).is_some_and(is_later), || {
+            format!("seat {seat} is reissued, and has no earlier valid ticket of order {order}")
+        }) {
+            let ticket = SoldTicket { order, issued_at, is_refunding: false, passages: Vec::new() };
+            self.door.tickets.insert(seat, ticket);
+        }
+    }
+
+    pub(super) fn record_scan(&mut self, scan: &Scan, findings: &mut Findings) {
+        let is_new = self.door.scans.insert(scan.id, *scan).is_none();
+        findings.require(Rule::CheckIns, is_new, || format!("{scan:?} is recorded twice"));
+        let scanner = self.door.scanners.iter().find(|scanner| scanner.number == scan.scanner);
+        let is_revoked = scanner.is_some_and(|scanner| scanner.is_revoked);
+        let is_active =
+            scanner.map_or(scan.scanner == 0, |scanner| !is_revoked && self.at < scanner.expires_at);
+        findings.require(Rule::CheckIns, is_active || scan.offline_verdict.is_some(), || {
+            format!("scanner {} gets a verdict, and is not active", scan.scanner)
+        });
+        let verdict = self.expect_verdict(scan, scanner);
+        let conflict = match scan.offline_verdict {
+            Some(Verdict::Valid) if is_revoked => Some(Conflict::RevokedScanner),
+            shown => expect_conflict(verdict, shown),
+        };
+        let has_passed = verdict == Verdict::Valid && conflict.is_none();
+        let is_right = (scan.verdict, scan.conflict, scan.has_passed) == (verdict, conflict, has_passed);
+        findings.require(Rule::CheckIns, is_right && !scan.is_undone, || {
+            format!("{scan:?} should be {verdict:?}, with the conflict {conflict:?}")
+        });
+        if let Some(scanner) = self.door.scanners.iter_mut().find(|scanner| scanner.number == scan.scanner) {
+            scanner.scans = scanner.scans.saturating_add(1);
+        }
+        if let Some(seat) = scan.reading.seat().filter(|_| has_passed) {
+            self.door.tickets.entry(seat).and_modify(|ticket| ticket.passages.push(scan.id));
+        }
+    }
+
+    fn expect_verdict(&self, scan: &Scan, scanner: Option<&Scanner>) -> Verdict {
+        let (seat, issued_at) = match scan.reading {
+            Reading::NotATicket => return Verdict::NotATicket,
+            Reading::OtherPerformance => return Verdict::OtherPerformance,
+            Reading::Code { seat, issued_at } => (seat, Some(issued_at)),
+            Reading::ByHand { seat } => (seat, None),
+        };
+        let ticket =
+            self.valid_ticket(seat).filter(|ticket| issued_at.is_none_or(|at| at == ticket.issued_at));
+        let Some(ticket) = ticket else { return Verdict::Void };
+        let zone =
+            self.layout.seats.get(seat.as_usize()).map(|place| self.layout.rows[place.row.0 as usize].zone);
+        let zones = scanner.map_or(&[][..], |scanner| &scanner.zones);
+        let is_served = zones.is_empty() || zone.is_some_and(|zone| zones.contains(&zone));
+        match (scan.direction, ticket.presence() == Presence::Inside) {
+            (Direction::Entry, _) if !is_served => Verdict::OtherZone,
+            (Direction::Entry, true) => Verdict::AlreadyInside,
+            (Direction::Exit, false) => Verdict::NotInside,
+            (Direction::Entry, false) | (Direction::Exit, true) => Verdict::Valid,
+        }
+    }
+
+    pub(super) fn amend_scan(&mut self, scan: &Scan, findings: &mut Findings) {
+        let before = self.door.scans.insert(scan.id, *scan);
+        let is_right = before == Some(Scan { offline_verdict: None, conflict: None, ..*scan })
+            && scan.conflict == expect_conflict(scan.verdict, scan.offline_verdict);
+        findings.require(Rule::CheckIns, is_right, || format!("{before:?} is amended to {scan:?}"));
+    }
+
+    pub(super) fn undo_scan(&mut self, scan: &Scan, findings: &mut Findings) {
+        let before = self.door.scans.insert(scan.id, *scan);
+        let ticket = scan.reading.seat().and_then(|seat| self.door.tickets.get_mut(&seat));
+        let was_last = ticket.and_then(|ticket| ticket.passages.pop_if(|last| *last == scan.id)).is_some();
+        let is_right = was_last && scan.is_undone && before == Some(Scan { is_undone: false, ..*scan });
+        findings.require(Rule::CheckIns, is_right, || {
+            format!("{scan:?} is undone, and is not the last passage of its ticket")
+        });
+    }
+
+    pub(super) fn add_scanner(&mut self, scanner: &Scanner) {
+        self.door.scanners.push(scanner.clone());
+    }
+
+    pub(super) fn revoke_scanner(&mut self, number: u32, findings: &mut Findings) {
+        let scanner = self.door.scanners.iter_mut().find(|scanner| scanner.number == number);
+        let is_known = scanner.map(|scanner| scanner.is_revoked = true).is_some();
+        findings
+            .require(Rule::CheckIns, is_known, || format!("scanner {number} is revoked, and does not exist"));
+    }
+
+    fn valid_ticket(&self, seat: SeatIndex) -> Option<&SoldTicket> {
+        self.door.tickets.get(&seat).filter(|ticket| !ticket.is_refunding && !self.cancelled)
+    }
+
+    /// The order, issue time and presence of a seat's valid ticket.
+    pub(in crate::audit) fn ticket(&self, seat: SeatIndex) -> Option<(OrderId, Timestamp, Presence)> {
+        self.valid_ticket(seat).map(|ticket| (ticket.order, ticket.issued_at, ticket.presence()))
+    }
+
+    pub(in crate::audit) fn scan(&self, id: RequestId) -> Option<&Scan> {
+        self.door.scans.get(&id)
+    }
+
+    pub(in crate::audit) fn scanners(&self) -> &[Scanner] {
+        &self.door.scanners
+    }
+
+    pub(in crate::audit) fn door_counts(&self) -> DoorCounts {
+        let valid = || self.door.tickets.keys().filter_map(|&seat| self.valid_ticket(seat));
+        let count = |presence| valid().filter(|ticket| ticket.presence() == presence).count() as u32;
+        DoorCounts {
+            tickets: valid().count() as u32,
+            inside: count(Presence::Inside),
+            exited: count(Presence::Exited),
+            scans: self.door.scans.len() as u32,
+            conflicts: self.door.scans.values().filter(|scan| scan.conflict.is_some()).count() as u32,
+        }
+    }
+}
+
+fn expect_conflict(verdict: Verdict, shown: Option<Verdict>) -> Option<Conflict> {
+    let was_admitted = shown? == Verdict::Valid;
+    (was_admitted != (verdict == Verdict::Valid)).then_some(match verdict {
+        Verdict::Valid => Conflict::WronglyRefused,
+        Verdict::AlreadyInside => Conflict::DoubleEntry,
+        _ => Conflict::WronglyAdmitted,
+    })
+}

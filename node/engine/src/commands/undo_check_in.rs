@@ -1,0 +1,27 @@
+//! Undo the last entry or exit of a ticket. The scan stays recorded.
+
+use smallvec::smallvec;
+
+use crate::event::Events;
+use crate::{Event, Form, Rejection, RequestId, Scan, ScannerId, State, Timestamp};
+
+/// Gives no event if the scan is undone already. A scanner finds only its own scans.
+pub(super) fn decide(
+    state: &State,
+    now: Timestamp,
+    scanner: Option<ScannerId>,
+    id: RequestId,
+) -> Result<Events, Rejection> {
+    state.require_form(Form::V9)?;
+    let scanner = scanner.map(|id| state.require_active_scanner(id, now)).transpose()?;
+    let is_own = |scan: &&Scan| scanner.is_none_or(|scanner| scanner.number == scan.scanner);
+    let scan = state.scan(id).filter(is_own).ok_or(Rejection::ScanNotFound)?;
+    if scan.is_undone {
+        return Ok(Events::new());
+    }
+    let last = scan.reading.seat().and_then(|seat| state.door.last_passage(seat));
+    if last.is_none_or(|last| last.id != id) {
+        return Err(Rejection::ScanNotUndoable);
+    }
+    Ok(smallvec![Event::ScanUndone { scan: Box::new(Scan { is_undone: true, ..*scan }) }])
+}

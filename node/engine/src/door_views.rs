@@ -1,0 +1,146 @@
+//! Reading tickets, scans and scanners. A ticket is not stored: it is a sold seat with an issue time.
+
+use crate::state::orders::Order;
+use crate::state::seats::Claim;
+use crate::{
+    BuyerId, OrderId, OrderStateName, Presence, RefundState, Rejection, RequestId, Scan, Scanner, ScannerId,
+    SeatIndex, SeatList, State, Timestamp, last_exchange_time,
+};
+
+/// A valid ticket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TicketView<'s> {
+    pub seat: SeatIndex,
+    pub order: OrderId,
+    pub buyer: &'s BuyerId,
+    /// When the seat was paid, exchanged or reissued. It is later than that of the seat's previous ticket (I18), and so may be a
+    /// few milliseconds ahead of its entry.
+    pub issued_at: Timestamp,
+    /// Empty for an ordinary ticket.
+    pub ticket_type: &'s str,
+    pub presence: Presence,
+    /// The shop's own reference for the order.
+    pub reference: Option<&'s str>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct DoorCounts {
+    /// Valid tickets.
+    pub tickets: u32,
+    /// Valid tickets that are inside.
+    pub inside: u32,
+    /// Valid tickets that have left and not entered again.
+    pub exited: u32,
+    pub scans: u32,
+    pub conflicts: u32,
+}
+
+impl State {
+    /// The valid ticket of a seat. None unless the seat is sold, and none during its refund or after a cancellation.
+    #[must_use]
+    pub fn ticket(&self, seat: SeatIndex) -> Option<TicketView<'_>> {
+        let (id, order) = self.sale_of(seat).filter(|_| self.cancelled_at.is_none())?;
+        let is_refunding = |refund| {
+            let refund = self.orders.find_refund(refund);
+            refund.is_some_and(|refund| refund.state == RefundState::Pending && refund.seats.contains(&seat))
+        };
+        // An order has one pending refund at most, and that is its last.
+        if order.state == OrderStateName::Refunding && order.refunds.last().copied().is_some_and(is_refunding)
+        {
+            return None;
+        }
+        let charge = order.seats.iter().zip(&order.charges).find(|(other, _)| **other == seat);
+        Some(TicketView {
+            seat,
+            order: id,
+            buyer: &self.buyers.get(order.buyer).name,
+            issued_at: self.issue_time_in(order, seat),
+            ticket_type: charge.map_or("", |(_, charge)| &charge.ticket_type),
+            presence: self.door.presence(seat),
+            reference: order.reference.as_deref(),
+        })
+    }
+
+    /// The issue time of a sold seat, also if its ticket is void.
+    pub(crate) fn issue_time(&self, seat: SeatIndex) -> Option<Timestamp> {
+        self.sale_of(seat).map(|(_, order)| self.issue_time_in(order, seat))
+    }
+
+    fn sale_of(&self, seat: SeatIndex) -> Option<(OrderId, &Order)> {
+        let Claim::Sold(order) = self.seats.find(seat)? else { return None };
+        Some((order.into(), self.orders.find(order.into())?))
+    }
+
+    fn issue_time_in(&self, order: &Order, seat: SeatIndex) -> Timestamp {
+        let sold_at = last_exchange_time(seat, order.exchanges()).or(order.paid_at).unwrap_or(order.began_at);
+        self.door.earliest_issue_ms.get(&seat.0).map_or(sold_at, |&earliest| sold_at.max(Timestamp(earliest)))
+    }
+
+    /// Rejects a buyer's refund or exchange of valid tickets that have entered.
+    pub(crate) fn require_unused_tickets(&self, seats: &[SeatIndex]) -> Result<(), Rejection> {
+        let is_used = |seat: &SeatIndex| {
+            self.door.presence(*seat) != Presence::NotEntered && self.ticket(*seat).is_some()
+        };
+        let used: SeatList = seats.iter().copied().filter(is_used).collect();
+        if used.is_empty() { Ok(()) } else { Err(Rejection::TicketUsed(used)) }
+    }
+
+    /// A scanner, also a revoked or expired one.
+    #[must_use]
+    pub fn scanner(&self, number: u32) -> Option<&Scanner> {
+        self.door.scanner(number)
+    }
+
+    /// The scanner that a token names. None if a restored backup has lost it.
+    #[must_use]
+    pub fn find_scanner(&self, id: ScannerId) -> Option<&Scanner> {
+        self.scanner(id.number).filter(|scanner| scanner.id() == id)
+    }
+
+    /// The scanner that a token names.
+    ///
+    /// # Errors
+    /// [`Rejection::ScannerRevoked`] if it is revoked, expired or unknown.
+    pub fn require_active_scanner(&self, id: ScannerId, now: Timestamp) -> Result<&Scanner, Rejection> {
+        self.find_scanner(id).filter(|scanner| scanner.is_active(now)).ok_or(Rejection::ScannerRevoked)
+    }
+
+    /// All scanners, by number.
+    #[must_use]
+    pub fn scanners(&self) -> &[Scanner] {
+        &self.door.scanners
+    }
+
+    #[must_use]
+    pub fn scan(&self, id: RequestId) -> Option<&Scan> {
+        self.door.find_scan(id)
+    }
+
+    /// The scans before a position, the latest first, each with its position. Positions count from 0 and never change.
+    pub fn scans_before(&self, end: u32) -> impl Iterator<Item = (u32, &Scan)> {
+        let positions = (0..end.min(self.door.count_scans() as u32)).rev();
+        positions.filter_map(|position| Some((position, self.door.scan_at(position)?)))
+    }
+
+    /// Reads only the seats of pending refunds.
+    #[must_use]
+    pub fn door_counts(&self) -> DoorCounts {
+        let door = &self.door;
+        let scans = DoorCounts {
+            scans: door.count_scans() as u32,
+            conflicts: door.conflicts,
+            ..DoorCounts::default()
+        };
+        if self.cancelled_at.is_some() {
+            return scans;
+        }
+        let mut counts =
+            DoorCounts { tickets: self.counts().sold, inside: door.inside, exited: door.exited, ..scans };
+        for &seat in self.pending_refunds().flat_map(|refund| refund.seats) {
+            counts.tickets -= 1;
+            counts.inside -= u32::from(door.presence(seat) == Presence::Inside);
+            counts.exited -= u32::from(door.presence(seat) == Presence::Exited);
+        }
+        counts
+    }
+}
