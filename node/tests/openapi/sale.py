@@ -50,6 +50,7 @@ class Sale:
             "phases": [{"kind": "GENERAL", "openTime": in_days(-1), "closeTime": in_days(29), "waitlistOpen": True}],
             "refundPolicy": {"closeTime": in_days(28)},
             "depositTtl": "3600s",
+            "exchangesMax": 1,
         }
 
     def describe_campaign(self):
@@ -160,7 +161,7 @@ class Sale:
             case "IssueComplimentary":
                 return {"seats": [FREE], "note": "press"}
             case "ExchangeSeats":
-                return {"buyerId": "", "oldSeats": [SOLD], "newSeats": [FREE]}
+                return {"oldSeats": [SOLD], "newSeats": [FREE]}
             case "SettlePayment":
                 return {"name": self.pay("Orders/BeginPayment", PAYING), "outcome": "MOVED"}
             case "SettleRefund":
