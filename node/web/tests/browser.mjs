@@ -5,7 +5,7 @@ import { chromium } from "playwright-core";
 const PROGRAM = process.env.CHROMIUM ?? "/usr/bin/chromium";
 
 /** Opens a browser for as long as a test file runs. */
-export const openBrowser = () => chromium.launch({ executablePath: PROGRAM });
+export const openBrowser = (args = []) => chromium.launch({ executablePath: PROGRAM, args });
 
 /** Opens a page, and fails the test on what the browser finds wrong with it, such as a violation of its policy. */
 export async function openPage(browser, url, options = {}) {

@@ -1,0 +1,351 @@
+// The scanner page with a keyboard-type scanner, a real node, and a network that fails.
+
+import assert from "node:assert/strict";
+import { after, afterEach, before, beforeEach, test } from "node:test";
+import { RecordedScan_Conflict as Conflict, Scan_Verdict as Verdict } from "@earlybird/sdk";
+import { openBrowser, openPage } from "./browser.mjs";
+import { checkPage, eventually } from "./house.mjs";
+import { BALCONY_E1, FLOOR_3, openNetwork, openScanner, openVenue, PHONE, readVerdict, scan, sendKeys, STALLS_A1, waitForConnection, waitForUpload } from "./scanner.mjs";
+
+/** A name for this machine that is not a secure context. */
+const PLAIN_HOST = "door.test";
+
+let browser;
+let venue;
+let network;
+let show;
+
+before(async () => {
+  browser = await openBrowser([`--host-resolver-rules=MAP ${PLAIN_HOST} 127.0.0.1`, "--no-proxy-server"]);
+  venue = await openVenue();
+});
+beforeEach(async () => {
+  network = await openNetwork(venue.port);
+  show = await venue.addPerformance();
+});
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close();
+  network.close();
+});
+after(async () => {
+  await browser?.close();
+  await venue?.close();
+});
+
+const pair = async (scanner, options) => openScanner(browser, network.link(await show.addScanner(scanner)), options);
+const press = (page, name) => page.getByRole("button", { name, exact: typeof name === "string" }).click();
+const undo = page => readVerdict(page, () => press(page, /^Undo /));
+const listVerdicts = async () => (await show.scans()).map(each => each.verdict);
+
+async function goOffline(...pages) {
+  network.state = "down";
+  for (const page of pages) await waitForConnection(page, "offline");
+}
+
+async function goOnline(...pages) {
+  network.state = "up";
+  for (const page of pages) await waitForUpload(page);
+}
+
+/** Opens another pairing link in the same tab, which loads the page again. */
+async function pairAgain(page, scanner) {
+  await Promise.all([page.waitForEvent("load"), page.evaluate(link => location.assign(link), network.link(scanner))]);
+  await page.locator(".connection").waitFor();
+}
+
+for (const where of ["online", "offline"]) {
+  test(`each kind of code gets its verdict ${where}, with a shape for each meaning`, async () => {
+    const [valid, leaked, balcony, standing] = await show.issue(STALLS_A1, STALLS_A1 + 1, BALCONY_E1, FLOOR_3);
+    await venue.api.tickets.reissueTicket({ performance: show.performance, seat: STALLS_A1 + 1 });
+    const [foreign] = await (await venue.addPerformance()).issue(STALLS_A1);
+    const page = await pair({ zones: ["Stalls", "Floor"], onlineOnly: where === "online" });
+    await page.getByText("Only Stalls, Floor").waitFor();
+    assert.doesNotMatch(page.url(), /#|token/);
+    if (where === "offline") await goOffline(page);
+    const cases = [
+      [valid, Verdict.VALID, "tick", /^Admit Zone Stalls Row A Seat 1 Standard/],
+      [valid.toLowerCase(), Verdict.ALREADY_INSIDE, "triangle", /^Already inside .* Entered .*at this scanner/],
+      [standing, Verdict.VALID, "tick", /^Admit Zone Floor Entry number 3 /],
+      [leaked, Verdict.VOID, "cross", /^Void ticket Zone Stalls Row A Seat 2 It was refunded/],
+      [balcony, Verdict.OTHER_ZONE, "triangle", /^Wrong door Zone Balcony/],
+      [foreign, Verdict.OTHER_PERFORMANCE, "cross", /^Wrong performance/],
+      [`${valid.slice(0, 60)}${valid[60] === "A" ? "B" : "A"}${valid.slice(61)}`, Verdict.NOT_A_TICKET, "cross", /^Not a ticket/],
+      ["<b>hello</b> world", Verdict.NOT_A_TICKET, "cross", /^Not a ticket/],
+    ];
+    const shapes = new Set();
+    for (const [code, , shape, text] of cases) {
+      assert.match(await scan(page, code), text);
+      assert.equal(await page.locator(".shape").getAttribute("data-key"), shape);
+      if (!shapes.has(shape)) await checkPage(page, shape);
+      shapes.add(shape);
+    }
+    // Too long for a request, and cut in the middle of a surrogate pair.
+    await page.getByLabel("Ticket code").fill(`x${"🎫".repeat(3000)}`);
+    assert.match(await readVerdict(page, () => press(page, "Check")), /^Not a ticket/);
+    await goOnline(page);
+    assert.deepEqual(await listVerdicts(), [...cases.map(([, verdict]) => verdict), Verdict.NOT_A_TICKET]);
+    assert.equal((await show.status()).conflicts, 0);
+    if (where === "online") assert.deepEqual(page.faults, []);
+  });
+
+  test(`a ticket exits and enters again, and a scan is undone, ${where}`, async () => {
+    const [code] = await show.issue(STALLS_A1);
+    const page = await pair();
+    if (where === "offline") await goOffline(page);
+    assert.match(await scan(page, code), /^Admit/);
+    assert.match(await undo(page), /^Undone Zone Stalls Row A Seat 1/);
+    assert.ok(await page.getByRole("button", { name: "Undo last scan" }).isDisabled());
+    assert.match(await scan(page, code), /^Admit/);
+    await press(page, "Exit");
+    assert.match(await scan(page, code), /^Checked out/);
+    assert.match(await scan(page, code), /^Not inside/);
+    await press(page, "Entry");
+    assert.match(await scan(page, code), /^Admit/);
+    await goOnline(page);
+    const { VALID, NOT_INSIDE } = Verdict;
+    assert.deepEqual((await show.scans()).map(each => [each.verdict, each.undone]), [[VALID, true], [VALID, false], [VALID, false], [NOT_INSIDE, false], [VALID, false]]);
+    const { inside, conflicts } = await show.status();
+    assert.deepEqual({ inside, conflicts }, { inside: 1, conflicts: 0 });
+  });
+}
+
+test("a keyboard-type scanner works with any layout, input method, focus and suffix", async () => {
+  const codes = await show.issue(0, 1, 2, 3, 4, 5, 6);
+  const page = await pair();
+  const azerty = key => {
+    const typed = { A: "Q", Q: "A", W: "Z", Z: "W", M: "?", 2: "é", 3: '"', 4: "'", 5: "(", 6: "-", 7: "è" }[key] ?? key;
+    return { key: typed, text: typed };
+  };
+  const scannerForQwertz = key => ({ Y: { code: "KeyZ" }, Z: { code: "KeyY" } })[key];
+  const korean = key => (/\d/.test(key) ? {} : { key: "Process", text: undefined, windowsVirtualKeyCode: 229 });
+  assert.match(await scan(page, codes[0], azerty), /^Admit .* Seat 1 /);
+  assert.match(await scan(page, codes[1], scannerForQwertz, ["Tab"]), /^Admit .* Seat 2 /);
+  assert.match(await scan(page, codes[2], undefined, []), /^Admit .* Seat 3 /);
+  await page.getByLabel("Ticket code").focus();
+  assert.match(await scan(page, codes[3], korean), /^Admit .* Seat 4 /);
+  assert.match(await scan(page, codes[4], azerty), /^Admit .* Seat 5 /);
+  assert.equal(await page.getByLabel("Ticket code").inputValue(), "");
+  // The scanner's Enter must not press the button.
+  await page.getByRole("button", { name: /^Undo / }).focus();
+  assert.match(await scan(page, codes[5], undefined, ["Enter", "Enter"]), /^Admit .* Seat 6 /);
+  await page.getByLabel("Ticket code").fill(` ${codes[6]} `);
+  assert.match(await readVerdict(page, () => press(page, "Check")), /^Admit .* Seat 7 /);
+  await waitForUpload(page);
+  assert.deepEqual((await show.scans()).map(each => [each.verdict, each.undone]), codes.map(() => [Verdict.VALID, false]));
+});
+
+test("a scan whose answer is lost is decided offline, and stays one scan", async () => {
+  const [code] = await show.issue(STALLS_A1);
+  const page = await pair();
+  network.state = "mute";
+  assert.match(await scan(page, code), /^Admit .* Checked offline/);
+  await page.getByText("1 waiting to upload").waitFor();
+  await goOnline(page);
+  assert.deepEqual((await show.scans()).map(each => [each.verdict, each.offlineVerdict, each.conflict]), [[Verdict.VALID, Verdict.VALID, 0]]);
+});
+
+test("a scanner that is online only admits nobody without an answer, and its second try is the same scan", async () => {
+  const [code] = await show.issue(STALLS_A1);
+  const page = await pair({ onlineOnly: true });
+  network.state = "mute";
+  assert.match(await scan(page, code), /^Not checked The server did not answer/);
+  await goOffline(page);
+  await page.getByText("This scanner may not check tickets offline.").waitFor();
+  assert.match(await scan(page, code), /^Not checked/);
+  network.state = "up";
+  assert.match(await scan(page, code), /^Admit/);
+  assert.deepEqual(await listVerdicts(), [Verdict.VALID]);
+});
+
+test("a reload while offline keeps the page, the table and the scans", async () => {
+  const [first, second] = await show.issue(0, 1);
+  const page = await pair();
+  await page.evaluate(() => navigator.serviceWorker.ready);
+  await goOffline(page);
+  assert.match(await scan(page, first), /^Admit/);
+  await page.reload();
+  await page.getByText("1 waiting to upload").waitFor();
+  assert.match(await scan(page, first), /^Already inside/);
+  assert.match(await scan(page, second), /^Admit .* Seat 2 /);
+  await goOnline(page);
+  assert.deepEqual(await listVerdicts(), [Verdict.VALID, Verdict.ALREADY_INSIDE, Verdict.VALID]);
+});
+
+for (const year of [2001, 2099]) {
+  test(`a scanner whose clock shows ${year} gives the same verdicts`, async () => {
+    const [old, leaked] = await show.issue(0, 1);
+    await venue.api.tickets.reissueTicket({ performance: show.performance, seat: 1 });
+    const page = await openPage(browser, "about:blank", PHONE);
+    await page.addInitScript(shiftMs => {
+      const now = Date.now;
+      Date.now = () => now() + shiftMs;
+    }, Date.UTC(year, 5) - Date.now());
+    await page.goto(network.link(await show.addScanner()));
+    await page.getByText("Tickets updated just now").waitFor();
+    await goOffline(page);
+    const [soldMeanwhile] = await show.issue(2);
+    assert.match(await scan(page, old), /^Admit/);
+    assert.match(await scan(page, leaked), /^Void/);
+    assert.match(await scan(page, soldMeanwhile), /^Admit .* Seat 3 /);
+    assert.match(await scan(page, soldMeanwhile), /^Already inside/);
+    await goOnline(page);
+    const scans = (await show.scans()).map(each => [new Date(Number(each.scanTime.seconds) * 1000).getUTCFullYear(), each.conflict]);
+    assert.deepEqual(scans, Array(4).fill([year, 0]));
+  });
+}
+
+test("two offline scanners admit the same ticket, and the second upload is a conflict", async () => {
+  const [code] = await show.issue(STALLS_A1);
+  const pages = [await pair(), await pair()];
+  await goOffline(...pages);
+  for (const page of pages) assert.match(await scan(page, code), /^Admit/);
+  await goOnline(...pages);
+  assert.deepEqual((await show.scans()).map(each => each.conflict), [0, Conflict.DOUBLE_ENTRY]);
+  assert.equal((await show.status()).inside, 1);
+  await pages[(await show.scans())[1].scanner - 1].getByText("1 conflict").waitFor();
+});
+
+test("an entry at another door reaches the table", async () => {
+  const [code] = await show.issue(STALLS_A1);
+  const page = await pair();
+  await venue.api.checkIns.checkIn({ performance: show.performance, scans: [{ id: crypto.randomUUID(), ticket: { case: "code", value: code } }] });
+  // The first poll may have begun before the entry, and the third begins after the second was applied.
+  for (const _ of [1, 2, 3]) await page.waitForRequest(/GetScannerTable/);
+  await goOffline(page);
+  assert.match(await scan(page, code), /^Already inside .* This ticket has already entered/);
+});
+
+test("a revoked scanner uploads its scans and stops, also after a reload offline, until it is paired again", async () => {
+  const [first, second] = await show.issue(0, 1);
+  const page = await pair();
+  await page.evaluate(() => navigator.serviceWorker.ready);
+  await goOffline(page);
+  assert.match(await scan(page, first), /^Admit/);
+  await venue.api.checkIns.revokeScanner({ performance: show.performance, scanner: 1 });
+  await goOnline(page);
+  await page.getByText("This scanner was revoked or has expired.").waitFor();
+  await checkPage(page);
+  network.state = "down";
+  await page.reload();
+  await page.getByText("This scanner was revoked or has expired.").waitFor();
+  await sendKeys(page, second);
+  network.state = "up";
+  await pairAgain(page, await show.addScanner({ displayName: "South door" }));
+  await page.getByText("South door").waitFor();
+  assert.match(await scan(page, second), /^Admit/);
+  await waitForUpload(page);
+  assert.deepEqual((await show.scans()).map(each => [each.scanner, each.conflict]), [[1, Conflict.REVOKED_SCANNER], [2, 0]]);
+});
+
+test("an expired scanner, a wrong token and a missing pairing each have a message", async () => {
+  const expired = await openPage(browser, network.link(await show.addScanner({}, { seconds: 1n })), PHONE);
+  await expired.getByText("This scanner was revoked or has expired.").waitFor();
+  const link = network.link(await show.addScanner());
+  const wrong = await openPage(browser, link.slice(0, -10), PHONE);
+  await wrong.getByText("The server does not accept this pairing.").waitFor();
+  const unpaired = await openPage(browser, link.split("#")[0], PHONE);
+  await unpaired.getByRole("heading", { name: "Not paired" }).waitFor();
+});
+
+test("waiting scans survive pairing again, for the same performance and for another", async () => {
+  const [first, second] = await show.issue(0, 1);
+  const page = await pair();
+  await page.evaluate(() => navigator.serviceWorker.ready);
+  await goOffline(page);
+  assert.match(await scan(page, first), /^Admit/);
+  await venue.api.checkIns.revokeScanner({ performance: show.performance, scanner: 1 });
+  await pairAgain(page, await show.addScanner());
+  await page.getByText("until it has loaded the ticket list").waitFor();
+  await goOnline(page);
+  await goOffline(page);
+  assert.match(await scan(page, second), /^Admit/);
+  await pairAgain(page, await (await venue.addPerformance()).addScanner());
+  await page.getByText("1 waiting to upload").waitFor();
+  await goOnline(page);
+  assert.deepEqual((await show.scans()).map(each => [each.scanner, each.verdict, each.conflict]), Array(2).fill([2, Verdict.VALID, 0]));
+});
+
+test("after a restored backup the scanner uploads its scans and undos again", async () => {
+  const codes = await show.issue(0, 1, 2);
+  const page = await pair();
+  assert.match(await scan(page, codes[0]), /^Admit/);
+  await waitForUpload(page);
+  await venue.backUp();
+  for (const code of codes.slice(1)) assert.match(await scan(page, code), /^Admit/);
+  await undo(page);
+  await waitForUpload(page);
+  const summarise = async () => (await show.scans()).map(({ id, verdict, undone, conflict }) => ({ id, verdict, undone, conflict }));
+  const before = await summarise();
+  await venue.restore();
+  await page.getByText("The server was restored from a backup").waitFor();
+  await waitForUpload(page);
+  assert.deepEqual(await summarise(), before);
+  assert.match(await scan(page, codes[1]), /^Already inside/);
+});
+
+test("a scanner that a restored backup lacks uploads its scans after it is paired again", async () => {
+  const [code] = await show.issue(STALLS_A1);
+  await venue.backUp();
+  const page = await pair();
+  assert.match(await scan(page, code), /^Admit/);
+  await waitForUpload(page);
+  await venue.restore();
+  await page.getByRole("heading", { name: "Scanner stopped" }).waitFor();
+  await pairAgain(page, await show.addScanner());
+  await eventually("entry", async () => (await show.status()).inside === 1);
+  assert.deepEqual(await listVerdicts(), [Verdict.VALID]);
+});
+
+test("a ticket with a rotated key is admitted offline, if the scanner has learned the key", async () => {
+  const [old] = await show.issue(0);
+  const unaware = await pair();
+  await unaware.context().setOffline(true);
+  const { startTime } = await venue.api.tickets.rotateTicketKey({ startAfter: { seconds: 10n } });
+  const page = await pair();
+  await goOffline(page);
+  await eventually("start of the key", () => Date.now() / 1000 > Number(startTime.seconds) + 1);
+  const [fresh] = await show.issue(1);
+  for (const code of [old, fresh]) assert.match(await scan(page, code), /^Admit/);
+  assert.match(await scan(unaware, fresh), /^Not a ticket This code may have a newer signing key/);
+});
+
+test("without HTTPS the page explains the missing camera, and still verifies codes offline", async () => {
+  const [code] = await show.issue(STALLS_A1);
+  const page = await openScanner(browser, network.link(await show.addScanner(), PLAIN_HOST));
+  await page.getByText("The camera needs HTTPS.").waitFor();
+  await goOffline(page);
+  assert.match(await scan(page, code), /^Admit .* Checked offline/);
+  await goOnline(page);
+  assert.deepEqual(await listVerdicts(), [Verdict.VALID]);
+});
+
+test("a scan that cannot be stored admits nobody offline", async () => {
+  const [code] = await show.issue(STALLS_A1);
+  const page = await pair();
+  await goOffline(page);
+  await page.evaluate(() => {
+    IDBObjectStore.prototype.put = () => {
+      throw new DOMException("The disk is full.", "QuotaExceededError");
+    };
+  });
+  assert.match(await scan(page, code), /^Not checked This device could not store the scan/);
+});
+
+test("a second tab takes over from the first", async () => {
+  const first = await pair();
+  const second = await first.context().newPage();
+  await second.goto(first.url());
+  await waitForConnection(second, "online");
+  await first.getByRole("heading", { name: "Open in another tab" }).waitFor();
+});
+
+test("the page speaks Korean, and fits a small phone in the dark", async () => {
+  const [code] = await show.issue(FLOOR_3);
+  const page = await pair({ displayName: "<i>북문</i>".repeat(15) }, { locale: "ko-KR", colorScheme: "dark", viewport: { width: 320, height: 640 } });
+  await page.getByText(/카메라를 찾을 수 없습니다|카메라 접근이 차단되었습니다/).waitFor();
+  assert.match(await scan(page, code), /^입장 가능 구역 Floor 입장 번호 3 일반/);
+  await checkPage(page);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
+  await press(page, "English");
+  await page.getByRole("heading", { name: "Admit" }).waitFor();
+});
