@@ -57,7 +57,7 @@ export class Camera {
       this.readFrame();
     } catch (error) {
       const { name } = error as Error;
-      if (this.state !== "off") this.stop(name === "NotAllowedError" ? "denied" : name === "NotFoundError" ? "missing" : "failed");
+      if (this.state !== "off") this.stop(name === "NotAllowedError" ? "denied" : ["NotFoundError", "NotSupportedError"].includes(name) ? "missing" : "failed");
     }
   }
 
