@@ -49,5 +49,6 @@ export * from "./generated/earlybird/v1/waitlist_pb.js";
 export * from "./generated/earlybird/v1/webhooks_pb.js";
 export type { Items, ServiceClient } from "./service.js";
 export type { Session } from "./session.js";
+export { type TicketRefusal, type TicketVerification, verifyTicket } from "./tickets.js";
 export type { TokenSource } from "./tokens.js";
 export { verifyWebhook, type WebhookEvent, WebhookVerificationError } from "./webhooks.js";

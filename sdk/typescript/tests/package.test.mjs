@@ -42,6 +42,6 @@ test("the installed package buys seats, and the page's examples compile and run"
   const [first, ...lines] = (await run(process.execPath, ["buy.mjs"])).split("\n");
   const order = JSON.parse(first);
   assert.deepEqual([order.state, order.seats, order.amountMinor], ["PAID", [20, 21], String(2n * PRICE)]);
-  for (const line of ["taken: [ 21 ]", `paid: ${order.name}`]) assert.ok(lines.includes(line), `${line} in ${lines}`);
+  for (const line of ["taken: [ 21 ]", "genuine: 21", `paid: ${order.name}`]) assert.ok(lines.includes(line), `${line} in ${lines}`);
   assert.deepEqual((await node.readPayments()).map(payment => payment.captured_amount), [2 * Number(PRICE)]);
 });

@@ -12,6 +12,9 @@ from earlybird._async.client import AsyncSession as AsyncSession
 from earlybird._error import EarlybirdError as EarlybirdError
 from earlybird._sync.client import Client as Client
 from earlybird._sync.client import Session as Session
+from earlybird._tickets import GenuineTicket as GenuineTicket
+from earlybird._tickets import RefusedCode as RefusedCode
+from earlybird._tickets import verify_ticket as verify_ticket
 from earlybird._webhooks import WebhookEvent as WebhookEvent
 from earlybird._webhooks import verify_webhook as verify_webhook
 from earlybird.generated.reasons import *  # noqa: F403
