@@ -3,6 +3,8 @@
 mod box_office;
 mod codes;
 mod counter;
+mod door;
+mod tickets;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -20,6 +22,8 @@ pub(crate) use self::codes::{CodeTerms, CodesCommand};
 pub(crate) use self::counter::{
     AllotmentsCommand, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
 };
+pub(crate) use self::door::{AtDoor, DoorCommand, PairingTerms, ScanChoice, ScanFilter, TicketChoice};
+pub(crate) use self::tickets::TicketsCommand;
 use crate::failure::EXIT_CODES;
 use crate::help::group_commands;
 use crate::kafka::{AccessFlags, Partitioner};
@@ -122,6 +126,12 @@ pub(crate) enum Command {
     /// Generates, imports, exports and revokes access codes
     #[command(subcommand)]
     Codes(CodesCommand),
+    /// Pairs scanners, checks tickets in, and shows attendance and conflicts
+    #[command(subcommand)]
+    Door(DoorCommand),
+    /// Lists and reissues tickets, and rotates their signing key
+    #[command(subcommand)]
+    Tickets(TicketsCommand),
     /// Lists and searches orders, newest first
     Orders(OrderFilter),
     /// Refunds an order or some of its seats; shows the amount first
@@ -358,8 +368,12 @@ impl Command {
             | Self::Kafka { choice: ChangeChoice { performances: names, .. }, .. }
             | Self::Coupons(CouponsCommand::Create(CampaignTerms { targets: names, .. })) => names.clone(),
             Self::Counter(command) => vec![command.subject().to_owned()],
+            Self::Door(command) => vec![command.performance().to_owned()],
             Self::Allotments(
                 AllotmentsCommand::List { target: name } | AllotmentsCommand::Release { target: name, .. },
+            )
+            | Self::Tickets(
+                TicketsCommand::List { parent: name, .. } | TicketsCommand::Reissue { performance: name, .. },
             )
             | Self::Pause { target: name, .. }
             | Self::Resume { target: name }

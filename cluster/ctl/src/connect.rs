@@ -9,6 +9,7 @@ use earlybird_proto::v1::allotments_client::AllotmentsClient;
 use earlybird_proto::v1::box_office_client::BoxOfficeClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::changes_client::ChangesClient;
+use earlybird_proto::v1::check_ins_client::CheckInsClient;
 use earlybird_proto::v1::cluster_client::ClusterClient;
 use earlybird_proto::v1::coupons_client::CouponsClient;
 use earlybird_proto::v1::jobs_client::JobsClient;
@@ -17,6 +18,7 @@ use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
+use earlybird_proto::v1::tickets_client::TicketsClient;
 use tonic::Request;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
@@ -126,6 +128,16 @@ impl Node {
     /// The service of access codes. Each code lists its performances, so a page can exceed the default limit of a response.
     pub(crate) fn access_codes(&self) -> AccessCodesClient<Channel> {
         AccessCodesClient::new(self.channel.clone()).max_decoding_message_size(usize::MAX)
+    }
+
+    /// The service of tickets.
+    pub(crate) fn tickets(&self) -> TicketsClient<Channel> {
+        TicketsClient::new(self.channel.clone())
+    }
+
+    /// The service of the door.
+    pub(crate) fn check_ins(&self) -> CheckInsClient<Channel> {
+        CheckInsClient::new(self.channel.clone())
     }
 
     /// A request that is answered soon or never.

@@ -3,9 +3,10 @@
 use clap::Command;
 
 /// Headings and their commands. A command that is missing here is listed under the last heading.
-const GROUPS: [(&str, &[&str]); 8] = [
+const GROUPS: [(&str, &[&str]); 9] = [
     ("Selling", &["list", "pause", "resume", "block", "unblock", "allotments", "cancel"]),
     ("Box office", &["sell", "comp", "exchange", "refund"]),
+    ("Door", &["door", "tickets"]),
     ("Orders and buyers", &["orders", "find", "history", "members", "coupons", "codes"]),
     ("Setting up a sale", &["init", "check-plan", "apply"]),
     ("Reports and checks", &["report", "differences", "audit", "calls", "jobs"]),

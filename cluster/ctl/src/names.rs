@@ -110,6 +110,11 @@ pub(crate) fn performance_of_order(name: &str) -> &str {
     name.rsplit_once("/orders/").map_or(name, |(performance, _)| performance)
 }
 
+/// `already inside` for `ALREADY_INSIDE`.
+pub(crate) fn in_words(name: &str) -> String {
+    name.to_lowercase().replace('_', " ")
+}
+
 /// `spring` for `campaigns/spring`.
 pub(crate) fn id_of(name: &str) -> String {
     name.split_once('/').map_or(name, |(_, id)| id).to_owned()

@@ -16,6 +16,7 @@ mod ctl;
 mod ctl_apply;
 mod ctl_box_office;
 mod ctl_counter;
+mod ctl_door;
 mod ctl_sale;
 mod door_rush;
 mod drain;

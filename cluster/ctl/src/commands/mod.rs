@@ -11,6 +11,7 @@ mod comp;
 mod counter;
 mod coupons;
 mod differences;
+mod door;
 mod exchange;
 mod find;
 mod history;
@@ -28,10 +29,12 @@ mod refund;
 mod report;
 mod retry;
 mod sale;
+mod scans;
 mod seats;
 mod sell;
 mod suggestions;
 mod target;
+mod tickets;
 mod transfer;
 mod watch;
 
@@ -42,7 +45,7 @@ use earlybird_proto::v1::ReadChangesRequest;
 
 use crate::cli::{
     AllotmentsCommand, Cli, CodesCommand, Command, CounterCommand, CouponsCommand, DifferencesCommand,
-    JobsCommand, Manner, MembersCommand, Rebalance, RefundTerms,
+    DoorCommand, JobsCommand, Manner, MembersCommand, Rebalance, RefundTerms, TicketsCommand,
 };
 use crate::confirm::can_ask;
 use crate::connect::Node;
@@ -95,6 +98,8 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Counter(CounterCommand::Exchange(terms)) => exchange::exchange(on, manner, terms).await,
         Command::Allotments(command) => allotments::allotments(on, manner, command).await,
         Command::Codes(command) => codes::codes(on, manner, command).await,
+        Command::Door(command) => door::door(on, manner, command).await,
+        Command::Tickets(command) => tickets::tickets(on, manner, command).await,
         Command::Orders(filter) => orders::orders(on, manner.output, filter).await,
         Command::Refund(terms) => refund::refund(on, manner, terms).await,
         Command::Coupons(command) => coupons::coupons(on, manner, command).await,
@@ -168,6 +173,8 @@ fn disrupts(command: &Command) -> bool {
             | Command::Counter(_)
             | Command::Allotments(AllotmentsCommand::Release { .. })
             | Command::Codes(CodesCommand::Import { .. } | CodesCommand::Revoke { .. })
+            | Command::Door(DoorCommand::Revoke(_) | DoorCommand::Undo(_))
+            | Command::Tickets(TicketsCommand::Reissue { .. } | TicketsCommand::RotateKey { .. })
             | Command::Drain { .. }
             | Command::Pin { node: Some(_), .. }
             | Command::Move { .. }

@@ -4,10 +4,12 @@ use std::collections::HashMap;
 
 use earlybird_proto::v1::change::Type;
 use earlybird_proto::v1::{Change, PerformanceCancellation, Seat};
+use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::label_seats;
-use crate::names::short;
+use super::scans::ScanRow;
+use crate::names::{in_words, short};
 use crate::output::{Row, Shown, table};
 
 /// Changes, the oldest first.
@@ -36,6 +38,8 @@ struct HistoryRow {
     old_seats: Vec<u32>,
     old_labels: Vec<String>,
     allotment: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scan: Option<ScanRow>,
 }
 
 impl History {
@@ -67,6 +71,7 @@ impl History {
                 allotment: change.allotment,
                 amount_minor: change.amount_minor,
                 reason: change.reason,
+                scan: change.scan.map(|scan| ScanRow::new(scan, &[], &TimeZone::UTC)),
             };
             if let (Type::Cancelled, Some(cancellation)) = (kind, cancellation) {
                 row.reason.clone_from(&cancellation.reason);
@@ -91,12 +96,12 @@ impl Row for HistoryRow {
             if self.old_labels.is_empty() { String::new() } else { self.old_labels.join("; ") + " → " };
         vec![
             self.change_time.clone(),
-            self.r#type.to_lowercase().replace('_', " "),
+            in_words(self.r#type),
             self.buyer_id.clone(),
             short(about),
             old + &self.labels.join("; "),
             self.caused_by.clone(),
-            self.reason.clone(),
+            self.scan.as_ref().map_or_else(|| self.reason.clone(), ScanRow::summarise),
         ]
     }
 }

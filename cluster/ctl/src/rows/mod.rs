@@ -9,6 +9,7 @@ mod changes;
 mod codes;
 mod coupons;
 mod differences;
+mod door;
 mod history;
 mod jobs;
 mod labelled_orders;
@@ -22,7 +23,9 @@ mod receipts;
 mod refunds;
 mod report;
 mod sale;
+mod scans;
 mod seats;
+mod tickets;
 mod times;
 mod transfers;
 
@@ -33,6 +36,7 @@ pub(crate) use changes::Changes;
 pub(crate) use codes::{CodeImport, CodeRow, write_codes_csv};
 pub(crate) use coupons::{CampaignRow, CouponRow};
 pub(crate) use differences::Differences;
+pub(crate) use door::{DoorSummary, PairedScanner, ScannerLine};
 pub(crate) use history::History;
 pub(crate) use jobs::{JobRow, describe_progress};
 pub(crate) use labelled_orders::LabelledOrder;
@@ -48,7 +52,9 @@ pub(crate) use receipts::{Receipt, list_charges};
 pub(crate) use refunds::RefundSummary;
 pub(crate) use report::{CsvLines, Report, Units};
 pub(crate) use sale::{Cancellation, Sale};
+pub(crate) use scans::ScanRow;
 pub(crate) use seats::{ChosenSeats, label_ranges, label_seats, pick_seats};
+pub(crate) use tickets::{TicketKeyRow, TicketRow, TicketTable, write_door_list};
 pub(crate) use transfers::{MoveRow, Plan, Transfer};
 
 /// Milliseconds of a duration of the API; what is not given is none.

@@ -200,7 +200,7 @@ fn help_begins_with_selling_and_lists_each_command_once() {
     let help = String::from_utf8(run(&["--help"]).stdout).expect("text");
     let headings: Vec<&str> =
         help.lines().filter(|line| !line.starts_with(' ') && line.ends_with(':')).collect();
-    assert_eq!(headings[..2], ["Selling:", "Orders and buyers:"], "{help}");
+    assert_eq!(headings[..4], ["Selling:", "Box office:", "Door:", "Orders and buyers:"], "{help}");
     let script = String::from_utf8(run(&["completions", "fish"]).stdout).expect("text");
     let commands =
         script.lines().filter_map(|line| line.split_once("needs_command\" -f -a \"")?.1.split_once('"'));
