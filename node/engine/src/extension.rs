@@ -82,4 +82,7 @@ pub struct TermsExtension {
     /// The rules of ticket types, by name. A type with the default rules is left out.
     #[prost(btree_map = "string, message", tag = "15")]
     pub ticket_rules: BTreeMap<String, TicketRules>,
+    /// How long before the start buyers get the codes of their tickets; none for at once.
+    #[prost(uint64, optional, tag = "30")]
+    pub reveal_before_start_ms: Option<u64>,
 }

@@ -111,6 +111,12 @@ impl Settings {
         self.extension.as_ref().map_or(0, |extension| extension.exchanges_max)
     }
 
+    /// How long before the start buyers get the codes of their tickets; none for at once.
+    #[must_use]
+    pub fn reveal_before_start(&self) -> Option<Millis> {
+        self.extension.as_ref()?.reveal_before_start_ms.map(Millis)
+    }
+
     /// What one buyer may do over time. Who gives a seat back leaves it to others for as long as it may rest, and then for the usual pause. How
     /// long it really rests would tell them when to come.
     pub(crate) fn limits_over_time(&self) -> LimitsOverTime {

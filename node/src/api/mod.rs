@@ -24,6 +24,7 @@ pub mod errors;
 mod forwarding;
 mod grade;
 pub(crate) mod grpc_server;
+mod issued_tickets;
 pub(crate) mod listener;
 pub mod metrics;
 mod mutation;

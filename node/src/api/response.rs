@@ -4,7 +4,7 @@ use earlybird_core::catalog::PerformanceInfo;
 use earlybird_core::changes::seat_numbers;
 use earlybird_core::sale::shard::{FreeSeats, SeatMapSnapshot, Shard};
 use earlybird_engine::{
-    Answer, Audience, BuyerId, HoldId, HoldView, Layout, SalePause, SalePhase, SeatIndex, Settings,
+    Answer, Audience, BuyerId, HoldId, HoldView, Layout, SalePause, SalePhase, Scanner, SeatIndex, Settings,
     TermsInForce, TicketRules, TicketType, Timestamp,
 };
 use earlybird_proto::v1;
@@ -173,6 +173,21 @@ pub(crate) fn wire_ticket_types(settings: &Settings, categories: &[impl AsRef<st
         }
     };
     settings.ticket_types.iter().map(wire).collect()
+}
+
+/// The message of a scanner, without its token. `contact` is its last call.
+pub(crate) fn wire_scanner(layout: &Layout, scanner: &Scanner, contact: Option<Timestamp>) -> v1::Scanner {
+    v1::Scanner {
+        number: scanner.number,
+        display_name: scanner.display_name.to_string(),
+        zones: scanner.zones.iter().map(|zone| layout.zones[usize::from(zone.0)].to_string()).collect(),
+        online_only: scanner.is_online_only,
+        expire_time: Some(wire_time(scanner.expires_at)),
+        revoked: scanner.is_revoked,
+        scans: scanner.scans,
+        contact_time: contact.map(wire_time),
+        ..Default::default()
+    }
 }
 
 pub(crate) fn wire_pause(pause: &SalePause) -> v1::SalePause {

@@ -61,6 +61,7 @@ fn the_example_names_every_key_with_its_default() {
     config.auth.jwks_url = Some("x".into());
     config.auth.role_names = [("admin".to_owned(), "x".into())].into();
     config.browsers.listen = Some(config.grpc.listen);
+    config.browsers.public_url = Some("x".into());
     config.console.listen = Some(config.grpc.listen);
     config.cluster.key_file = Some("x".into());
     config.tls.cert_file = Some("x".into());
@@ -371,4 +372,13 @@ fn the_shown_configuration_reads_back() {
     let config = Config::default();
     let file = file(&config.to_toml().unwrap());
     assert_eq!(load(&sources(&file, &[])).unwrap(), config);
+}
+
+#[test]
+fn public_url_of_the_browser_port_has_no_path() {
+    for wrong in ["seats.example", "https://seats.example/door", "ftp://seats.example", ""] {
+        let file = file(&format!("[browsers]\npublic_url = \"{wrong}\""));
+        let faults = load(&sources(&file, &[])).unwrap_err().faults;
+        assert!(faults[0].to_string().starts_with("browsers.public_url: "), "{wrong}");
+    }
 }

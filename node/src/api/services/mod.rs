@@ -19,6 +19,7 @@ mod outside_payments;
 mod payments;
 mod read_changes;
 mod report_journals;
+mod scanner_table;
 pub(crate) mod seating;
 mod waitlist;
 mod webhooks;

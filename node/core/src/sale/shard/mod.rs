@@ -27,6 +27,7 @@ pub(crate) mod projection;
 mod rate;
 mod sale_changes;
 mod scanner_contacts;
+mod scanner_table;
 mod seat_map;
 mod shard_clock;
 mod snapshot_request;
@@ -61,6 +62,8 @@ pub(crate) use projection::Projection;
 pub use projection::{order_state_name, read_order_state};
 use rate::CommandRate;
 use sale_changes::SaleChanges;
+use scanner_table::ScannerTable;
+pub use scanner_table::{SEATS_PER_LOCK, TableTicket, TableUpdate};
 use seat_map::SeatMapFeed;
 pub use seat_map::{SeatMapDelta, SeatMapSnapshot, SeatMapUpdate, SeatMapWatch};
 pub(crate) use shard_clock::ShardClock;
@@ -116,6 +119,7 @@ pub struct Shard {
     rate: Mutex<CommandRate>,
     figures: SaleFigures,
     snapshots: SnapshotPace,
+    scanner_table: Arc<tokio::sync::Mutex<ScannerTable>>,
     scanner_contacts: Mutex<BTreeMap<u32, Timestamp>>,
 }
 
@@ -143,6 +147,7 @@ impl Shard {
             durable: watch::Sender::new(durable),
             offers: OfferFeed::new(),
             late_offers: Mutex::default(),
+            scanner_table: Arc::default(),
             scanner_contacts: Mutex::default(),
             actor: OnceLock::new(),
             due_ms: AtomicU64::new(0),

@@ -4,7 +4,7 @@ use earlybird_core::catalog::{PerformanceChanges, PerformanceSpec};
 use earlybird_core::payments::order_reference_prefix;
 use earlybird_core::payments::refunds::performance_cancellation;
 use earlybird_core::runtime::time::from_store;
-use earlybird_engine::{Layout, Settings, TermsExtension, Timestamp};
+use earlybird_engine::{Layout, Millis, Settings, TermsExtension, Timestamp};
 use earlybird_persistence::CancellationRow;
 use earlybird_proto::v1;
 
@@ -17,12 +17,13 @@ use super::returns::{check_return_policy, wire_return_policy};
 use super::seat_prices::{check_seat_prices, wire_seat_prices};
 use crate::api::response::{wire_pause, wire_phase, wire_ticket_types};
 use crate::api::wire::names;
-use crate::api::wire::time::{parse_time, wire_time};
+use crate::api::wire::time::{parse_span, parse_time, wire_span, wire_time};
 use crate::api::wire::validate;
 use crate::api::wire::violations::Violations;
 
 /// The highest value of `exchanges_max`. An order keeps each of its exchanges.
 const EXCHANGES_MAX: u32 = 100;
+const REVEAL_BEFORE_START_MAX: Millis = Millis(365 * 86_400_000);
 
 /// Checks every field of a performance at a venue with this layout. The result may be used only if `wrong` stays empty.
 pub(super) fn check_spec(
@@ -58,6 +59,7 @@ pub(super) fn check_spec(
         companion_release_ms: companion_release
             .and_then(|time| Some(wrong.check_value("performance.companion_release_time", time)?.0)),
         exchanges_max: wire.exchanges_max,
+        reveal_before_start_ms: check_reveal_before_start(wire, wrong).map(|span| span.0),
         ..TermsExtension::default()
     };
     let mut spec = PerformanceSpec {
@@ -84,6 +86,15 @@ pub(super) fn check_spec(
     };
     add_ticket_rules(&wire.ticket_types, &mut spec.settings, wrong);
     spec
+}
+
+fn check_reveal_before_start(wire: &v1::Performance, wrong: &mut Violations) -> Option<Millis> {
+    let span = wire.reveal_before_start.as_ref()?;
+    let parsed = match wire.start_time {
+        Some(_) => parse_span(span, Millis(0), REVEAL_BEFORE_START_MAX, "0 to 365 days"),
+        None => Err("needs performance.start_time".to_owned()),
+    };
+    wrong.check_value("performance.reveal_before_start", parsed)
 }
 
 /// A performance as it was created.
@@ -138,6 +149,7 @@ fn show_terms(
     shown.allotments = settings.allotments().iter().map(wire_allotment).collect();
     shown.companion_release_time = settings.companion_release_time().map(wire_time);
     shown.exchanges_max = settings.exchanges_max();
+    shown.reveal_before_start = settings.reveal_before_start().map(wire_span);
 }
 
 /// How a performance was cancelled, on the wire.

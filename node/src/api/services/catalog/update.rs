@@ -23,7 +23,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 14] = [
+pub(super) const FIELDS: [&str; 15] = [
     "display_name",
     "start_time",
     "prices",
@@ -38,6 +38,7 @@ pub(super) const FIELDS: [&str; 14] = [
     "allotments",
     "companion_release_time",
     "exchanges_max",
+    "reveal_before_start",
 ];
 
 impl Api {
@@ -120,6 +121,7 @@ pub(super) fn change_terms(
             "allotments" => changed.allotments.clone_from(&wanted.allotments),
             "companion_release_time" => changed.companion_release_time = wanted.companion_release_time,
             "exchanges_max" => changed.exchanges_max = wanted.exchanges_max,
+            "reveal_before_start" => changed.reveal_before_start = wanted.reveal_before_start,
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }

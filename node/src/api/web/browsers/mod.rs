@@ -5,11 +5,13 @@
 //!                    │                        the session, and what
 //!                    │                        browsers may call
 //!                    └─ GET ───► resources.rs: seat maps and venues ──┘
+//!                                scanner_page.rs
 //! ```
 
 mod entrance;
 mod places;
 mod resources;
+mod scanner_page;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -34,6 +36,7 @@ use crate::api::pipeline::Pipeline;
 use crate::tls::Tls;
 use entrance::Entrance;
 use resources::Resources;
+use scanner_page::find_scanner_file;
 
 /// How long a browser remembers what it may send. Chromium does so for two hours at most.
 const PREFLIGHT_MAX_AGE: Duration = Duration::from_secs(7200);
@@ -81,7 +84,12 @@ impl BrowserServer {
                 // Who waits for what another reads makes no call. If there is no place for it, it is closed as strangers are.
                 reader.admit(Visitor::Client);
                 let (resources, calls) = (Arc::clone(&resources), calls.clone());
-                async move { resources.find_resource(&request, calls).await }
+                async move {
+                    match find_scanner_file(&request) {
+                        Some(file) => file,
+                        None => resources.find_resource(&request, calls).await,
+                    }
+                }
             };
             self.cors.layer(serve_pages(connection, entrance, read))
         };

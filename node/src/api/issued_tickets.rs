@@ -1,0 +1,124 @@
+//! Turns valid tickets into messages with labels and signed codes.
+
+use std::sync::Arc;
+
+use earlybird_core::catalog::{PerformanceInfo, StoredVenue};
+use earlybird_core::sale::shard::Shard;
+use earlybird_core::tickets::{PerformanceHash, PublicTicketKey, TicketClaims};
+use earlybird_engine::{Presence, SeatIndex, TicketView, Timestamp};
+use earlybird_proto::v1;
+
+use super::Api;
+use super::errors::{Problem, Reason};
+use super::wire::names;
+use super::wire::time::wire_time;
+
+/// More tickets take longer to sign than an async thread should be busy.
+const SIGNED_HERE_MAX: usize = 16;
+
+/// A ticket as it is copied under the lock of the state.
+pub(super) struct UnsignedTicket {
+    pub(super) seat: SeatIndex,
+    issued_at: Timestamp,
+    message: v1::IssuedTicket,
+}
+
+/// The callers that get the codes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CodeRelease {
+    Never,
+    AfterRevealTime,
+    AtOnce,
+}
+
+impl UnsignedTicket {
+    pub(super) fn new(info: &PerformanceInfo, ticket: &TicketView<'_>) -> Self {
+        let presence = match ticket.presence {
+            Presence::NotEntered => v1::issued_ticket::Presence::NotEntered,
+            Presence::Inside => v1::issued_ticket::Presence::Inside,
+            Presence::Exited => v1::issued_ticket::Presence::Exited,
+        };
+        let message = v1::IssuedTicket {
+            order: names::of_order(info.id.as_str(), ticket.order),
+            buyer_id: ticket.buyer.0.to_string(),
+            seat: ticket.seat.0,
+            entry_number: info.layout.entry_number(ticket.seat).unwrap_or(0),
+            ticket_type: ticket.ticket_type.to_owned(),
+            issue_time: Some(wire_time(ticket.issued_at)),
+            presence: presence.into(),
+            reference: ticket.reference.unwrap_or_default().to_owned(),
+            ..Default::default()
+        };
+        Self { seat: ticket.seat, issued_at: ticket.issued_at, message }
+    }
+}
+
+impl Api {
+    /// Completes the messages of tickets. It returns only once they are durable, because a crash could give their seats to other buyers.
+    pub(super) async fn sign_tickets(
+        &self,
+        shard: &Shard,
+        tickets: Vec<UnsignedTicket>,
+        release: CodeRelease,
+    ) -> Result<Vec<v1::IssuedTicket>, Problem> {
+        let info = shard.performance();
+        let reveal_time = self.read_durably(shard, |state| {
+            let start = state.terms().map_or(info.spec.start_time, |terms| terms.start_time)?;
+            Some(Timestamp(start.0.saturating_sub(state.settings().reveal_before_start()?.0)))
+        });
+        let reveal_time = reveal_time.await?.filter(|reveal_time| self.node.clock.now() < *reveal_time);
+        let has_codes = release == CodeRelease::AtOnce
+            || (release == CodeRelease::AfterRevealTime && reveal_time.is_none());
+        let ring = match tickets.iter().map(|ticket| ticket.issued_at).max() {
+            Some(latest) if has_codes => Some(self.node.ticket_keys.ring_covering(latest).await?),
+            _ => None,
+        };
+        let (venue, performance) = (self.find_venue_of(info).await?, PerformanceHash::of(info.id.as_str()));
+        let is_long = tickets.len() > SIGNED_HERE_MAX;
+        let complete = move |UnsignedTicket { seat, issued_at, message }| v1::IssuedTicket {
+            seat_label: venue.venue.seat(seat).map(|seat| seat.full_label()).unwrap_or_default(),
+            code: ring
+                .as_ref()
+                .map(|ring| ring.sign(TicketClaims { performance, seat, issued_at }))
+                .unwrap_or_default(),
+            reveal_time: reveal_time.map(wire_time),
+            ..message
+        };
+        let sign_all = move || tickets.into_iter().map(complete).collect();
+        if !is_long {
+            return Ok(sign_all());
+        }
+        tokio::task::spawn_blocking(sign_all)
+            .await
+            .map_err(|_| Problem::new(Reason::Internal, "cannot sign the tickets"))
+    }
+
+    /// The valid ticket of a seat, with its code.
+    pub(super) async fn read_issued_ticket(
+        &self,
+        shard: &Shard,
+        seat: SeatIndex,
+    ) -> Result<v1::IssuedTicket, Problem> {
+        let ticket =
+            shard.read_state(|state| Some(UnsignedTicket::new(shard.performance(), &state.ticket(seat)?)));
+        let signed = self.sign_tickets(shard, Vec::from_iter(ticket), CodeRelease::AtOnce).await?.pop();
+        signed.ok_or_else(|| Problem::new(Reason::TicketNotFound, format!("seat {seat} has no valid ticket")))
+    }
+
+    pub(super) async fn find_venue_of(&self, info: &PerformanceInfo) -> Result<Arc<StoredVenue>, Problem> {
+        let venue = self.node.catalog.venue(&info.venue).await?;
+        venue.ok_or_else(|| Problem::new(Reason::VenueNotFound, "the venue of the performance was deleted"))
+    }
+
+    pub(super) async fn list_ticket_keys(&self) -> Result<Vec<v1::TicketKey>, Problem> {
+        Ok(self.node.ticket_keys.current_ring().await?.public_keys().map(wire_ticket_key).collect())
+    }
+}
+
+pub(super) fn wire_ticket_key(key: &PublicTicketKey) -> v1::TicketKey {
+    v1::TicketKey {
+        number: key.number.into(),
+        public_key: key.bytes.clone(),
+        start_time: Some(wire_time(key.start)),
+    }
+}
