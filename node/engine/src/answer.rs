@@ -53,4 +53,6 @@ pub enum Answer {
     ExtendedUntil { hold: HoldId, seats: Seats, expires_at: Timestamp, is_offer: bool },
     /// A scanner was added.
     ScannerCreated { number: u32 },
+    /// The ticket of a seat has a new code.
+    TicketReissued { seat: SeatIndex },
 }

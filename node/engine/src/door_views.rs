@@ -116,9 +116,14 @@ impl State {
         self.door.find_scan(id)
     }
 
+    #[must_use]
+    pub fn count_scans(&self) -> u32 {
+        self.door.count_scans() as u32
+    }
+
     /// The scans before a position, the latest first, each with its position. Positions count from 0 and never change.
     pub fn scans_before(&self, end: u32) -> impl Iterator<Item = (u32, &Scan)> {
-        let positions = (0..end.min(self.door.count_scans() as u32)).rev();
+        let positions = (0..end.min(self.count_scans())).rev();
         positions.filter_map(|position| Some((position, self.door.scan_at(position)?)))
     }
 
@@ -126,11 +131,8 @@ impl State {
     #[must_use]
     pub fn door_counts(&self) -> DoorCounts {
         let door = &self.door;
-        let scans = DoorCounts {
-            scans: door.count_scans() as u32,
-            conflicts: door.conflicts,
-            ..DoorCounts::default()
-        };
+        let scans =
+            DoorCounts { scans: self.count_scans(), conflicts: door.conflicts, ..DoorCounts::default() };
         if self.cancelled_at.is_some() {
             return scans;
         }

@@ -20,6 +20,7 @@ use earlybird_proto::v1::box_office_server::BoxOfficeServer;
 use earlybird_proto::v1::browsers_server::BrowsersServer;
 use earlybird_proto::v1::catalog_server::CatalogServer;
 use earlybird_proto::v1::changes_server::ChangesServer;
+use earlybird_proto::v1::check_ins_server::CheckInsServer;
 use earlybird_proto::v1::cluster_server::ClusterServer;
 use earlybird_proto::v1::coupons_server::CouponsServer;
 use earlybird_proto::v1::jobs_server::JobsServer;
@@ -116,6 +117,7 @@ impl GrpcServer {
         api.add(WaitlistServer::new(services.clone()).max_decoding_message_size(max));
         api.add(OrdersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(BoxOfficeServer::new(services.clone()).max_decoding_message_size(max));
+        api.add(CheckInsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(MembersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(AccessCodesServer::new(services.clone()).max_decoding_message_size(max));
         api.add(CouponsServer::new(services.clone()).max_decoding_message_size(max));

@@ -79,7 +79,7 @@ impl CheckedRequest {
     }
 
     /// Checks that the caller may make this request: buyers act for themselves, frontends for any buyer, and requests
-    /// without a buyer need an administrator, or a cashier for an exchange; all of them in performances that they may see. A member grade that the caller may not name is
+    /// without a buyer need an administrator, or a cashier for an exchange or a reissue; all of them in performances that they may see. A member grade that the caller may not name is
     /// removed, so that it is looked up.
     ///
     /// # Errors
@@ -108,8 +108,9 @@ impl CheckedRequest {
             Some(buyer) => caller.may_act_in(self.performance(), &buyer.0),
             None => {
                 caller.may_see(self.performance())?;
-                let is_exchange = matches!(self.action, Action::ExchangeSeats(_));
-                caller.require_role(if is_exchange { Role::Cashier } else { Role::Admin })
+                let is_for_cashiers =
+                    matches!(self.action, Action::ExchangeSeats(_) | Action::ReissueTicket { .. });
+                caller.require_role(if is_for_cashiers { Role::Cashier } else { Role::Admin })
             }
         }
     }

@@ -162,6 +162,20 @@ class Sale:
                 return {"seats": [FREE], "note": "press"}
             case "ExchangeSeats":
                 return {"oldSeats": [SOLD], "newSeats": [FREE]}
+            case "CheckIn":
+                assert self.order
+                return {"scans": [{"id": str(uuid4()), "seat": SOLD}]}
+            case "UndoCheckIn" | "ListCheckIns" | "GetDoorStatus":
+                assert self.order
+                scan = {"id": str(uuid4()), "seat": SOLD}
+                self.server.call("CheckIns/CheckIn", performance=self.performance, scans=[scan])
+                return {"scanId": scan["id"]} if method == "UndoCheckIn" else {}
+            case "CreateScanner":
+                return {"scanner": {"displayName": "North door", "zones": ["Floor"]}}
+            case "RevokeScanner":
+                scanner = {"displayName": "North door"}
+                created = self.change("CheckIns/CreateScanner", performance=self.performance, scanner=scanner)
+                return {"scanner": created["number"]}
             case "SettlePayment":
                 return {"name": self.pay("Orders/BeginPayment", PAYING), "outcome": "MOVED"}
             case "SettleRefund":

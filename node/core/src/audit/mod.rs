@@ -38,6 +38,8 @@ mod claims_tests;
 #[cfg(test)]
 mod damage_tests;
 #[cfg(test)]
+mod door_tests;
+#[cfg(test)]
 mod exchange_tests;
 #[cfg(any(test, feature = "testing"))]
 pub mod fixture_for_tests;

@@ -151,6 +151,56 @@ fn a_random_sale_with_draws_is_clean() {
     assert!(violations.is_empty(), "{violations:?}");
 }
 
+/// A command of the door. Some scans repeat an id, and some read the code that the seat had before.
+fn door_wish(random: &mut StdRng, state: &State) -> Action {
+    let seat = SeatIndex(random.random_range(0..state.capacity()));
+    let recent = state.count_scans().saturating_sub(random.random_range(0..5));
+    let id = RequestId(u128::from(recent + 3).to_be_bytes());
+    let number = random.random_range(0..=state.scanners().len() as u32);
+    let scanner = state.scanner(number).map(Scanner::id);
+    match random.random_range(0..100) {
+        0..2 => Action::CreateScanner(Box::new(NewScanner {
+            display_name: "North".into(),
+            zones: Vec::new(),
+            is_online_only: false,
+            ttl: Millis(200_000),
+        })),
+        2 => Action::RevokeScanner { number },
+        3..10 => Action::ReissueTicket { seat },
+        10..30 => Action::UndoCheckIn { scanner: None, scan: id },
+        _ => {
+            let issued_at =
+                state.ticket(seat).filter(|_| random.random_bool(0.9)).map(|ticket| ticket.issued_at);
+            let scan = ScanInput {
+                id,
+                reading: Reading::Code { seat, issued_at: issued_at.unwrap_or_default() },
+                direction: if random.random_bool(0.7) { Direction::Entry } else { Direction::Exit },
+                scanned_at: None,
+                offline_verdict: [None, None, Some(Verdict::Valid), Some(Verdict::Void)]
+                    [random.random_range(0..4)],
+            };
+            Action::CheckIn(Box::new(ScanBatch { scanner, scans: vec![scan] }))
+        }
+    }
+}
+
+#[test]
+fn a_random_sale_with_a_door_is_clean() {
+    let mut sale = Sale::new(5);
+    for _ in 0..COMMANDS / 4 {
+        sale.run(1);
+        let action = door_wish(&mut sale.random, &sale.state);
+        sale.act(&action.into());
+    }
+    let mut replay = Replay::new(&layout(40), &settings_with_tickets(), Millis(200), 1_000, u64::MAX);
+    assert!(sale.records.iter().all(|record| replay.replay_record(record).is_continue()));
+    for kind in ["ticket_reissued", "scanned", "scan_amended", "scan_undone", "scanner_revoked"] {
+        assert!(replay.events.contains_key(kind), "{kind}: {:?}", replay.events);
+    }
+    let violations = violations(finish_replay(replay, Some(sale.state)));
+    assert!(violations.is_empty(), "{violations:?}");
+}
+
 /// An engine that offers a freed seat to the second waiter replays its own journal without a fault.
 #[test]
 fn the_ledger_notices_what_the_engine_does_not() {

@@ -639,4 +639,6 @@ mod allotment_tests;
 #[cfg(test)]
 mod decide_tests;
 #[cfg(test)]
+mod door_tests;
+#[cfg(test)]
 mod standing_tests;

@@ -28,7 +28,7 @@ impl Application<'_> {
     pub(super) fn reissue_ticket(&mut self, seat: SeatIndex, issued_at: Timestamp) -> Answer {
         self.state.door.earliest_issue_ms.get_mut().insert(seat.0, issued_at.0);
         self.state.door.set_last_passage(seat, None);
-        Answer::Done
+        Answer::TicketReissued { seat }
     }
 
     /// Ends the tickets of seats that are about to leave their order. If the clock has not passed a ticket's issue time, the

@@ -99,7 +99,7 @@ impl Model {
             | Action::CheckIn(_)
             | Action::UndoCheckIn { .. }
             | Action::CreateScanner(_)
-            | Action::RevokeScanner { .. } => unreachable!("door.rs has their model"),
+            | Action::RevokeScanner { .. } => unreachable!("door_tests.rs has their model"),
             // The model remembers few. These commands have tests of their own.
             Action::ForgetRequests | Action::ForgetOrders { .. } => Err(Rejection::NotDue),
             Action::PauseSale { .. } | Action::ChangeTerms { .. } | Action::DeletePerformance

@@ -4,6 +4,7 @@
 mod begin_payment;
 mod block_seats;
 mod cancel_deposit;
+mod create_scanner;
 mod delete_performance;
 mod exchange_seats;
 mod extend_hold;
@@ -15,6 +16,7 @@ mod leave_waitlist;
 mod pause_sale;
 mod pay_hold;
 mod refund_order;
+mod reissue_ticket;
 mod release_allotment;
 mod release_hold;
 mod resume_sale;
@@ -60,7 +62,17 @@ pub(super) const MUTATIONS: &[(CommandKind, &str, Option<u32>)] = &[
     describe::<v1::SellHoldRequest>(),
     describe::<v1::IssueComplimentaryRequest>(),
     describe::<v1::ExchangeSeatsRequest>(),
+    describe::<v1::ReissueTicketRequest>(),
+    describe::<v1::CreateScannerRequest>(),
+    (CHECK_IN, "check_in", None),
+    (UNDO_CHECK_IN, "undo_check_in", None),
+    (REVOKE_SCANNER, "revoke_scanner", None),
 ];
+
+// The mutations without a `request_id`. `services/check_ins.rs` runs them.
+pub(super) const CHECK_IN: CommandKind = CommandKind(23);
+pub(super) const UNDO_CHECK_IN: CommandKind = CommandKind(24);
+pub(super) const REVOKE_SCANNER: CommandKind = CommandKind(25);
 
 const fn describe<M: Mutation>() -> (CommandKind, &'static str, Option<u32>) {
     (M::KIND, M::LABEL, M::SESSION_FIELD)

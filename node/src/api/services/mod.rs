@@ -8,6 +8,7 @@ mod box_office;
 pub(crate) mod browsers;
 pub mod catalog;
 mod changes;
+mod check_ins;
 mod cluster;
 mod coupons;
 mod jobs;

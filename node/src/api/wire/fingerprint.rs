@@ -353,6 +353,12 @@ mod tests {
             7_554_011_190_010_007_471,
             ExchangeSeatsRequest { name: order, buyer_id: "a", old_seats: [1], new_seats: [2] }
         );
+        check!(266_350_372_658_223_292, ReissueTicketRequest { performance: performance, seat: 7_u32 });
+        let scanner = v1::Scanner { display_name: "N".into(), scans: 3, ..Default::default() };
+        check!(
+            5_306_030_492_344_254_448,
+            CreateScannerRequest { performance: performance, scanner: scanner }
+        );
         let wanted = v1::Performance { name: performance.into(), ..Default::default() };
         let mask = prost_types::FieldMask { paths: vec!["phases".into()] };
         let update = request!(UpdatePerformanceRequest { performance: wanted, update_mask: mask });

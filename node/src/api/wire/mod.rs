@@ -4,6 +4,7 @@ pub(crate) mod deadline;
 pub(crate) mod fingerprint;
 pub mod names;
 pub(crate) mod page;
+pub(crate) mod scans;
 pub(crate) mod time;
 pub mod validate;
 pub(crate) mod violations;

@@ -8,6 +8,7 @@ mod box_office;
 mod cancellation;
 mod cancelled_deposits;
 mod changes;
+mod check_ins;
 mod coupon_changes;
 mod coupon_orders;
 mod coupons;

@@ -25,7 +25,7 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 17] = [
+const METHODS: [(&str, &[(&str, For)]); 18] = [
     (
         "AccessCodes",
         &[
@@ -69,6 +69,18 @@ const METHODS: [(&str, &[(&str, For)]); 17] = [
             ("ListPerformances", Buyers),
             ("ValidateVenue", Administrators),
             ("ValidatePerformance", Administrators),
+        ],
+    ),
+    (
+        "CheckIns",
+        &[
+            ("CheckIn", Cashiers),
+            ("UndoCheckIn", Cashiers),
+            ("ListCheckIns", Cashiers),
+            ("GetDoorStatus", Cashiers),
+            ("CreateScanner", Administrators),
+            ("RevokeScanner", Administrators),
+            ("GetScannerTable", Cashiers),
         ],
     ),
     ("Changes", &[("ReadChanges", Frontends), ("ListHistory", Administrators)]),
@@ -229,6 +241,11 @@ fn body(method: &str) -> Vec<u8> {
         }
         "ReleaseAllotment" => {
             v1::ReleaseAllotmentRequest { performance, allotment: "house".into(), request_id: request_id() }
+                .encode_to_vec()
+        }
+        "CreateScanner" => {
+            let scanner = Some(v1::Scanner { display_name: "North door".into(), ..Default::default() });
+            v1::CreateScannerRequest { performance, scanner, ttl: None, request_id: request_id() }
                 .encode_to_vec()
         }
         "ExchangeSeats" => v1::ExchangeSeatsRequest {

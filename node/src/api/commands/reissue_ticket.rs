@@ -1,0 +1,32 @@
+//! `ReissueTicket` voids the code of a ticket, and issues a new one.
+
+use super::*;
+
+impl Mutation for v1::ReissueTicketRequest {
+    const KIND: CommandKind = CommandKind(21);
+    const LABEL: &str = "reissue_ticket";
+    type Reply = v1::IssuedTicket;
+
+    fn write_fingerprint(&self, body: &mut Body<'_>) {
+        body.add_message(&Self { request_id: String::new(), ..self.clone() });
+    }
+
+    fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
+        let id_len = names::performance("performance", &self.performance)?.len();
+        let stamp = self.stamp(&self.request_id, by)?;
+        Ok(Self::checked(
+            self.performance,
+            id_len,
+            stamp,
+            Action::ReissueTicket { seat: SeatIndex(self.seat) },
+        ))
+    }
+}
+
+impl WriteReply<v1::ReissueTicketRequest> for v1::IssuedTicket {
+    /// A retry gets the seat's ticket as it is now, because an earlier code would be of no use.
+    fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
+        let Answer::TicketReissued { seat } = decided.answer else { return None };
+        Some(async move { api.read_issued_ticket(&decided.shard, seat).await })
+    }
+}
