@@ -39,7 +39,7 @@ impl UnsignedTicket {
             Presence::Exited => v1::issued_ticket::Presence::Exited,
         };
         let message = v1::IssuedTicket {
-            order: names::of_order(info.id.as_str(), ticket.order),
+            order: names::of_order(&info.name, ticket.order),
             buyer_id: ticket.buyer.0.to_string(),
             seat: ticket.seat.0,
             entry_number: info.layout.entry_number(ticket.seat).unwrap_or(0),

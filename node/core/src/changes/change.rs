@@ -168,7 +168,6 @@ pub fn parse_place(text: &str) -> Option<ChangePlace> {
 }
 
 /// `holds_waited` is how long the time of holds had stood still: the deadlines of events do not include it.
-#[expect(clippy::too_many_lines, reason = "one arm for each event")]
 fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Option<Change> {
     let of_type = |kind: Type| Change { r#type: kind.into(), ..Change::default() };
     let of_hold = |kind, hold: &HoldId| Change { hold: names::of_hold(performance, hold), ..of_type(kind) };

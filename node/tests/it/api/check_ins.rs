@@ -319,7 +319,7 @@ async fn passivated_performance_takes_scans_after_its_sale() {
         [(first.clone(), Verdict::Valid), (entry(&codes[0]), Verdict::AlreadyInside), (first, Verdict::Valid)]
     {
         eventually("it is passivated", async || {
-            (house.metric("earlybird_shards_active").await < 0.5).then_some(())
+            (house.metric("earlybird_performances_active").await < 0.5).then_some(())
         })
         .await;
         assert_eq!(verdicts(&house, None, &[scan]).await, [expected]);
