@@ -28,6 +28,7 @@ use earlybird_proto::v1::members_server::MembersServer;
 use earlybird_proto::v1::orders_server::OrdersServer;
 use earlybird_proto::v1::payments_server::PaymentsServer;
 use earlybird_proto::v1::shows_server::ShowsServer;
+use earlybird_proto::v1::tickets_server::TicketsServer;
 use earlybird_proto::v1::waitlist_server::WaitlistServer;
 use earlybird_proto::v1::webhooks_server::WebhooksServer;
 use tokio::net::TcpListener;
@@ -121,6 +122,7 @@ impl GrpcServer {
         api.add(MembersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(AccessCodesServer::new(services.clone()).max_decoding_message_size(max));
         api.add(CouponsServer::new(services.clone()).max_decoding_message_size(max));
+        api.add(TicketsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(JobsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(PaymentsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(ChangesServer::new(services.clone()).max_decoding_message_size(max));

@@ -189,6 +189,14 @@ class Sale:
                 return {"name": self.pay("Orders/PayHold", PAYING, "sim.virtual-account.")}
             case "ListHolds" | "ListOrders" | "GetSeatMap" | "GetSaleFigures" | "GetReport" | "AuditPerformance":
                 assert self.hold and self.order
+            case "ListTickets":
+                assert self.order
+            case "ReissueTicket":
+                assert self.order
+                return {"seat": SOLD}
+            case "RotateTicketKey":
+                # The longest delay, because a key must start after all others.
+                return {"startAfter": "2592000s"}
             case "ListHistory":
                 return {"buyerId": ""}
             case "ListCoupons":

@@ -22,5 +22,6 @@ mod read_changes;
 mod report_journals;
 mod scanner_table;
 pub(crate) mod seating;
+mod tickets;
 mod waitlist;
 mod webhooks;

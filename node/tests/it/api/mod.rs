@@ -21,6 +21,7 @@ mod exchanges;
 mod figures;
 mod following;
 mod house;
+mod issued_tickets;
 mod kafka;
 mod kafka_broker;
 mod limits;

@@ -20,6 +20,7 @@ mod organisers;
 mod ports;
 mod process;
 mod roles;
+mod scanners;
 mod seat_filters;
 mod streams;
 pub(crate) mod tokens;

@@ -25,7 +25,7 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 18] = [
+const METHODS: [(&str, &[(&str, For)]); 19] = [
     (
         "AccessCodes",
         &[
@@ -186,6 +186,15 @@ const METHODS: [(&str, &[(&str, For)]); 18] = [
         ],
     ),
     (
+        "Tickets",
+        &[
+            ("ListTickets", FrontendsAndCashiers),
+            ("ReissueTicket", Cashiers),
+            ("ListTicketKeys", Buyers),
+            ("RotateTicketKey", Administrators),
+        ],
+    ),
+    (
         "Waitlist",
         &[
             ("JoinWaitlist", Buyers),
@@ -272,6 +281,10 @@ fn body(method: &str) -> Vec<u8> {
             ..Default::default()
         }
         .encode_to_vec(),
+        "ListTickets" => v1::ListTicketsRequest { parent: performance, ..Default::default() }.encode_to_vec(),
+        "ReissueTicket" => {
+            v1::ReissueTicketRequest { performance, seat: 1, request_id: request_id() }.encode_to_vec()
+        }
         "QuoteRefund" => v1::QuoteRefundRequest { name, ..Default::default() }.encode_to_vec(),
         "UpdatePerformance" => v1::UpdatePerformanceRequest {
             performance: Some(v1::Performance { name: performance, ..Default::default() }),
@@ -284,7 +297,8 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 9] = [
+const OPEN_TO_ORGANISERS: [&str; 10] = [
+    "ListTicketKeys",
     "ListVenues",
     "ListPerformances",
     "SearchShows",
@@ -384,8 +398,15 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
     let server = server().await;
     let (channel, buyer) = (server.channel(), token("alice", "buyer"));
     // What an administrator may do depends on the request for these.
-    let depends =
-        ["ListAllotments", "RefundOrder", "QuoteRefund", "CancelDeposit", "ExchangeSeats", "ListOrders"];
+    let depends = [
+        "ListAllotments",
+        "RefundOrder",
+        "QuoteRefund",
+        "CancelDeposit",
+        "ExchangeSeats",
+        "ListOrders",
+        "ListTickets",
+    ];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {
             if *is_for != Buyers && !depends.contains(method) {

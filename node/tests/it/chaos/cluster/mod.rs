@@ -26,6 +26,7 @@ mod nodes;
 mod onsales;
 mod partitions;
 mod readers;
+mod scanners;
 mod strangers;
 mod upgrades;
 mod watches;

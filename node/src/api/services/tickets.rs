@@ -1,0 +1,164 @@
+//! The `Tickets` service.
+
+use std::time::Duration;
+
+use earlybird_core::runtime::clock::millis;
+use earlybird_core::runtime::time::rfc3339;
+use earlybird_core::sale::shard::{SEATS_PER_LOCK, Shard};
+use earlybird_core::tickets::{RotationError, START_AFTER_MIN};
+use earlybird_engine::{BuyerId, Millis, OrderId, SeatIndex, State};
+use earlybird_proto::v1::{self, tickets_server::Tickets};
+use tonic::{Request, Response, Status};
+
+use super::order::read_durable_order;
+use crate::api::auth::{Caller, Role};
+use crate::api::errors::Problem;
+use crate::api::issued_tickets::{CodeRelease, UnsignedTicket, wire_ticket_key};
+use crate::api::wire::page::Listing;
+use crate::api::wire::time::parse_span;
+use crate::api::wire::{names, validate};
+use crate::api::{Api, Services};
+
+const TICKETS: Listing = Listing { name: "tickets", size_default: 1_000, size_max: 5_000 };
+const START_AFTER_DEFAULT: Millis = Millis(3_600_000);
+const START_AFTER_MAX: Millis = Millis(30 * 86_400_000);
+
+impl Tickets for Services {
+    async fn list_tickets(
+        &self,
+        request: Request<v1::ListTicketsRequest>,
+    ) -> Result<Response<v1::ListTicketsResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        Ok(Response::new(self.0.list_tickets(&caller, request.into_inner()).await?))
+    }
+
+    async fn reissue_ticket(
+        &self,
+        request: Request<v1::ReissueTicketRequest>,
+    ) -> Result<Response<v1::IssuedTicket>, Status> {
+        self.0.run_mutation(request).await
+    }
+
+    async fn list_ticket_keys(
+        &self,
+        _: Request<v1::ListTicketKeysRequest>,
+    ) -> Result<Response<v1::ListTicketKeysResponse>, Status> {
+        Ok(Response::new(v1::ListTicketKeysResponse { keys: self.0.list_ticket_keys().await? }))
+    }
+
+    async fn rotate_ticket_key(
+        &self,
+        request: Request<v1::RotateTicketKeyRequest>,
+    ) -> Result<Response<v1::TicketKey>, Status> {
+        Caller::of_request(&request).require_admin()?;
+        let v1::RotateTicketKeyRequest { start_after, request_id } = request.into_inner();
+        let request_id = validate::stored_request_id(&request_id)?;
+        let parse = |span| {
+            parse_span(&span, Millis(millis(START_AFTER_MIN)), START_AFTER_MAX, "10 seconds to 30 days")
+        };
+        let start_after = start_after.map_or(Ok(START_AFTER_DEFAULT), parse);
+        let start_after = start_after.map_err(|what| Problem::invalid_field("start_after", what))?;
+        let rotated = self.0.node.ticket_keys.rotate(Duration::from_millis(start_after.0), request_id).await;
+        Ok(Response::new(wire_ticket_key(&rotated.map_err(explain_rotation_error)?)))
+    }
+}
+
+impl Api {
+    async fn list_tickets(
+        &self,
+        caller: &Caller,
+        request: v1::ListTicketsRequest,
+    ) -> Result<v1::ListTicketsResponse, Status> {
+        let v1::ListTicketsRequest { parent, buyer_id, page_size, page_token, without_codes } = request;
+        let (id, order) = if parent.contains("/orders/") {
+            names::order("parent", &parent).map(|(id, order)| (id, Some(order)))?
+        } else {
+            (names::performance("parent", &parent)?, None)
+        };
+        caller.may_see(id)?;
+        // Without a `buyer_id`, the owner of the order is checked below, as in `GetOrder`.
+        if order.is_none() || !buyer_id.is_empty() {
+            caller.may_read_orders(&buyer_id)?;
+        }
+        let list = format!("{parent} {buyer_id}");
+        let (size, last) = TICKETS.check_page(&list, page_size, &page_token)?;
+        let first = last.and_then(|last| last.parse::<u32>().ok()).map_or(0, |last| last.saturating_add(1));
+        let buyer = (!buyer_id.is_empty()).then(|| validate::buyer(buyer_id)).transpose()?;
+
+        let shard = self.find_shard(id).await?;
+        if let Some(order) = order {
+            let owner = read_durable_order(&self.node, &shard, order).await?.buyer_id;
+            if buyer.is_none() {
+                caller.may_read_orders(&owner)?;
+            }
+        }
+        let mut tickets = TicketFilter { order, buyer }.read_tickets(&shard, SeatIndex(first), size + 1);
+        let next_page_token = TICKETS.cut_page(&list, &mut tickets, size, |ticket| ticket.seat.0.to_string());
+        let release = match caller.require_role(Role::Cashier) {
+            _ if without_codes => CodeRelease::Never,
+            Ok(()) => CodeRelease::AtOnce,
+            Err(_) => CodeRelease::AfterRevealTime,
+        };
+        Ok(v1::ListTicketsResponse {
+            tickets: self.sign_tickets(&shard, tickets, release).await?,
+            next_page_token,
+        })
+    }
+}
+
+struct TicketFilter {
+    order: Option<OrderId>,
+    buyer: Option<BuyerId>,
+}
+
+impl TicketFilter {
+    /// Up to `limit` tickets from a seat on, ascending. The actor gets the lock between two groups of seats.
+    fn read_tickets(&self, shard: &Shard, first: SeatIndex, limit: usize) -> Vec<UnsignedTicket> {
+        let info = shard.performance();
+        let mut seats = shard
+            .read_state(|state| self.find_seats(state))
+            .unwrap_or_else(|| (0..info.spec.capacity).map(SeatIndex).collect());
+        seats.retain(|seat| *seat >= first);
+        seats.sort_unstable();
+        let mut tickets = Vec::new();
+        for group in seats.chunks(SEATS_PER_LOCK) {
+            let room = limit - tickets.len();
+            if room == 0 {
+                break;
+            }
+            shard.read_state(|state| {
+                // A seat may have changed hands since it was found.
+                let found = group.iter().filter_map(|&seat| state.ticket(seat)).filter(|ticket| {
+                    self.order.is_none_or(|order| order == ticket.order)
+                        && self.buyer.as_ref().is_none_or(|buyer| buyer == ticket.buyer)
+                });
+                tickets.extend(found.take(room).map(|ticket| UnsignedTicket::new(info, &ticket)));
+            });
+        }
+        tickets
+    }
+
+    /// The seats of the order or the buyer; none without a filter.
+    fn find_seats(&self, state: &State) -> Option<Vec<SeatIndex>> {
+        Some(match self.order {
+            Some(order) => state.order(order).map(|order| order.seats_left.to_vec()).unwrap_or_default(),
+            None => {
+                state.orders_of(self.buyer.as_ref()?).flat_map(|order| order.seats_left).copied().collect()
+            }
+        })
+    }
+}
+
+fn explain_rotation_error(error: RotationError) -> Problem {
+    match error {
+        RotationError::RequestIdReused => Problem::request_id_reused(),
+        RotationError::TooManyKeys => {
+            Problem::limit_reached("ticket_keys", "there can be 255 ticket keys at most")
+        }
+        RotationError::StartsTooEarly { number, start } => Problem::invalid_field(
+            "start_after",
+            format!("must end after the start of key {number}, at {}", rfc3339(start)),
+        ),
+        RotationError::Store(error) => error.into(),
+    }
+}
