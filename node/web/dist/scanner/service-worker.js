@@ -1,1 +1,1 @@
-self.addEventListener(`install`,()=>{});
+var e=self,t=`earlybird-scanner`,n=[`./`,`scanner.js`,`scanner.css`].map(e=>new URL(e,location.href).href),r=async()=>(await caches.open(t)).addAll(n.map(e=>new Request(e,{cache:`no-cache`})));e.addEventListener(`install`,t=>t.waitUntil(r().then(()=>e.skipWaiting()))),e.addEventListener(`fetch`,e=>{let i=e.request.url.replace(/(index\.html)?([?#].*)?$/,``);n.includes(i)&&(e.respondWith(caches.match(i,{cacheName:t,ignoreVary:!0}).then(t=>t??fetch(e.request))),i===n[0]&&e.waitUntil(r().catch(()=>{})))});
