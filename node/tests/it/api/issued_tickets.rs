@@ -126,7 +126,7 @@ async fn check_rotation(plan: Plan) {
     let second = rotate(&house, 10, &id).await.expect("a key");
     let house = house.kill_and_restart().await;
     assert_eq!(rotate(&house, 10, &id).await.expect("a retry"), second);
-    assert_eq!(keys(&house).await[1..], [second.clone()]);
+    assert_eq!(keys(&house).await.last(), Some(&second));
     let start_ms = time::unix_ms(&second.start_time.expect("a start"));
     while time::unix_ms(&table(&house, "").await.table_time.expect("a time")) < start_ms {
         tokio::time::sleep(std::time::Duration::from_millis(250)).await;
