@@ -14,7 +14,7 @@ use futures::future::join_all;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
 
-use super::box_office::{audited_report, history};
+use super::box_office::{audited_report, history, update};
 use super::house::*;
 use crate::support::Options;
 
@@ -306,22 +306,21 @@ async fn history_has_scans_undos_conflicts_and_reissues() {
 
 #[tokio::test]
 async fn passivated_performance_takes_scans_after_its_sale() {
-    let house = House::build(Plan::default().with("EARLYBIRD_SHARD__PASSIVATE_AFTER", "1s")).await;
+    let house = House::build(Plan::default().with("EARLYBIRD_SHARD__PASSIVATE_AFTER", "2s")).await;
     let (_, codes) = buy(&house, "alice", &[0]).await;
-    super::box_office::update(
-        &house,
-        "phases",
-        v1::Performance { phases: vec![general(-3_600, -60)], ..Default::default() },
-    )
-    .await;
+    update(&house, "phases", v1::Performance { phases: vec![general(-3_600, -60)], ..Default::default() })
+        .await;
     let first = entry(&codes[0]);
     for (scan, expected) in
         [(first.clone(), Verdict::Valid), (entry(&codes[0]), Verdict::AlreadyInside), (first, Verdict::Valid)]
     {
-        eventually("it is passivated", async || {
-            (house.metric("earlybird_performances_active").await < 0.5).then_some(())
-        })
-        .await;
+        // The gauge lags by up to a second, so it must show the performance before it shows none.
+        for is_active in [true, false] {
+            let is_shown = async || {
+                ((house.metric("earlybird_performances_active").await > 0.5) == is_active).then_some(())
+            };
+            eventually("the gauge follows the performance", is_shown).await;
+        }
         assert_eq!(verdicts(&house, None, &[scan]).await, [expected]);
     }
     audited_report(&house).await;
