@@ -112,6 +112,15 @@ async fn check_scanner_token(options: Options) {
         }
         assert_eq!(get_table(address, NIGHT, &token[..token.len() - 1]).await, Err(Code::Unauthenticated));
     }
+    let all = v1::ListTicketsRequest { parent: NIGHT.into(), ..Default::default() };
+    let listed: v1::ListTicketsResponse = administer(&server, "Tickets/ListTickets", &all).await;
+    let mut entry = scan(NIGHT);
+    entry.scans[0].ticket = Some(v1::scan::Ticket::Code(listed.tickets[0].code.clone()));
+    call::<()>(server.browsers(), "CheckIns/CheckIn", &entry, &token).await.expect("a verdict");
+    let of_seat = v1::ListHistoryRequest { parent: NIGHT.into(), seat: Some(1), ..Default::default() };
+    let history: v1::ListHistoryResponse = administer(&server, "Changes/ListHistory", &of_seat).await;
+    assert_eq!(history.changes.last().expect("the entry").caused_by, format!("scanner:{number}"));
+
     let cashier = super::tokens::token("till", "cashier");
     assert_eq!(get_table(server.browsers(), NIGHT, &cashier).await, Err(Code::PermissionDenied));
 
