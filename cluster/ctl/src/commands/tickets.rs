@@ -1,6 +1,7 @@
 //! `tickets`: lists and reissues tickets, and lists and rotates their signing keys.
 
 use data_encoding::BASE32_NOPAD;
+use earlybird_proto::Reason;
 use earlybird_proto::v1::{
     IssuedTicket, ListTicketKeysRequest, ListTicketsRequest, ReissueTicketRequest, RotateTicketKeyRequest,
     TicketKey,
@@ -35,7 +36,14 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
             let request = ReissueTicketRequest { performance, seat, request_id: Uuid::new_v4().to_string() };
             let ticket =
                 call_until_known(async || on.tickets().reissue_ticket(on.quick(request.clone())).await);
-            manner.output.print(&TicketTable::new(vec![ticket.await?]))
+            let ticket = ticket.await.map_err(|status| match Failure::from(status) {
+                // The node's message has the seat's index, which people do not know.
+                Failure::NotFound(reason @ Reason::TicketNotFound, _) => {
+                    Failure::failed(format!("{label} has no valid ticket ({})", reason.as_str_name()))
+                }
+                failure => failure,
+            })?;
+            manner.output.print(&TicketTable::new(vec![ticket]))
         }
         TicketsCommand::Keys => {
             let listed = on.tickets().list_ticket_keys(on.quick(ListTicketKeysRequest {})).await?;

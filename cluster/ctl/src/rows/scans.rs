@@ -63,11 +63,22 @@ impl ScanRow {
         let entry = |time| {
             format!("entered {} by {}", write_clock(Some(time), zone), name_scanner(scan.entry_scanner))
         };
+        // An offline scan is recorded at its upload, so only the scanner's clock tells when it was made.
+        let clock = scan
+            .scan_time
+            .map(|time| format!(" at {} by its clock", write_clock(Some(time), zone)))
+            .unwrap_or_default();
+        let scanner_name = match (scan.scanner, offline_verdict) {
+            (0, Some(_)) => "unknown scanner".to_owned(),
+            (number, _) => name_scanner(number),
+        };
         let notes = [
             conflict.map(|conflict| format!("conflict: {}", in_words(conflict.as_str_name()))),
-            offline_verdict.map(|shown| format!("shown offline: {}", in_words(shown.as_str_name()))),
+            offline_verdict.map(|shown| format!("shown offline: {}{clock}", in_words(shown.as_str_name()))),
             scan.entry_time.map(entry),
             scan.by_hand.then(|| "by hand".to_owned()),
+            (scan.by_hand && scan.verdict() == Verdict::Void)
+                .then(|| "the seat has no valid ticket".to_owned()),
             scan.undone.then(|| "undone".to_owned()),
         ];
         Self {
@@ -85,7 +96,7 @@ impl ScanRow {
             entry_time: write_utc(scan.entry_time),
             entry_scanner: scan.entry_scanner,
             local_time: write_clock(scan.record_time, zone),
-            scanner_name: name_scanner(scan.scanner),
+            scanner_name,
             notes: notes.into_iter().flatten().collect(),
             id: scan.id,
             seat_label: scan.seat_label,
@@ -99,12 +110,12 @@ impl ScanRow {
         format!("the {} of {seat_label}, recorded {local_time} by {scanner_name}", in_words(self.direction))
     }
 
-    /// One line for a history, which shows the time, the seat and the type of the change itself.
+    /// One line for a history, which shows the time, the seat, the caller and the type of the change itself.
     pub(super) fn summarise(&self) -> String {
         let refusal = (self.verdict != Verdict::Valid.as_str_name()).then(|| in_words(self.verdict));
         let conflict = (!self.conflict.is_empty()).then(|| format!("conflict: {}", in_words(self.conflict)));
-        let source = if self.by_hand { "by hand".to_owned() } else { self.scanner_name.clone() };
-        [refusal, conflict, Some(source)].into_iter().flatten().collect::<Vec<_>>().join("; ")
+        let by_hand = self.by_hand.then(|| "by hand".to_owned());
+        [refusal, conflict, by_hand].into_iter().flatten().collect::<Vec<_>>().join("; ")
     }
 }
 
@@ -152,6 +163,14 @@ mod tests {
         let notes =
             "conflict: double entry; shown offline: valid; entered 01-15 17:00:00 by scanner 1 (North)";
         assert_eq!(row.cells()[3..7], ["entry", "already inside", "scanner 2", notes]);
-        assert_eq!(row.summarise(), "already inside; conflict: double entry; scanner 2");
+        assert_eq!(row.summarise(), "already inside; conflict: double entry");
+    }
+
+    #[test]
+    fn upload_of_a_scanner_that_a_restore_removed_is_not_by_staff() {
+        let scan_time = Some(Timestamp::default());
+        let scan = RecordedScan { offline_verdict: Verdict::Valid.into(), scan_time, ..Default::default() };
+        let cells = ScanRow::new(scan, &[], &TimeZone::UTC).cells();
+        assert_eq!(cells[5..7], ["unknown scanner", "shown offline: valid at 01-01 00:00:00 by its clock"]);
     }
 }

@@ -140,6 +140,7 @@ async fn bad_input_names_its_cause() {
         (format!("door undo carmen --code {}", codes[2]), 1, "no valid ticket of carmen has this code"),
         ("door undo carmen --code é".to_owned(), 1, "no valid ticket of carmen has this code"),
         ("door undo carmen --seat B/1-2".to_owned(), 2, "takes one seat"),
+        ("door check-in carmen --seat D/1".to_owned(), 1, "the seat has no valid ticket"),
         ("door check-in carmen --seat Z/9".to_owned(), 1, "the venue has no seat Z/9"),
         ("door check-in carmen --seat Floor/1-200 --seat B/1".to_owned(), 2, "at most 200"),
         ("door check-in carmen".to_owned(), 2, "--seat"),
@@ -147,7 +148,7 @@ async fn bad_input_names_its_cause() {
         ("door pair carmen --name North --zone Flor".to_owned(), 1, "did you mean Floor?"),
         ("door pair carmen --name North --ttl 32days".to_owned(), 1, "ttl"),
         ("door revoke carmen 9".to_owned(), 1, "SCANNER_NOT_FOUND"),
-        ("tickets reissue carmen --seat B/2".to_owned(), 1, "TICKET_NOT_FOUND"),
+        ("tickets reissue carmen --seat B/2".to_owned(), 1, "B/2 has no valid ticket"),
         ("tickets list carmen/9".to_owned(), 1, "ORDER_NOT_FOUND"),
         ("tickets rotate-key --start-after 1s".to_owned(), 1, "start_after"),
     ] {
