@@ -4,16 +4,16 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { after, afterEach, before, test } from "node:test";
-import { createCanvas, loadImage } from "@napi-rs/canvas";
+import { PDFiumLibrary } from "@hyzyla/pdfium";
 import jsQR from "jsqr";
 import Papa from "papaparse";
-import { extractText } from "unpdf";
+import { PNG } from "pngjs";
 import { BoxOffice } from "../api/earlybird/v1/box_office_pb.js";
 import { CheckIns, Scan_Direction, Scan_Verdict } from "../api/earlybird/v1/check_ins_pb.js";
 import { Tickets } from "../api/earlybird/v1/tickets_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, findFreePort, openHouse } from "./house.mjs";
-import { FLOOR, PERFORMANCE as performance, photograph, sellInventory } from "./inventory.mjs";
+import { FLOOR, PERFORMANCE as performance, photograph, range, sellInventory } from "./inventory.mjs";
 
 const CASH = 1;
 const { VALID, VOID } = Scan_Verdict;
@@ -33,10 +33,10 @@ afterEach(async () => {
 });
 
 /** Order 1 has Stalls A 1 and A 2, order 2 has Stalls B 1, and order 3 has Floor 1. */
-async function open({ language = "en", path = "door", ...options } = {}) {
+async function open({ language = "en", path = "door", capacity, ...options } = {}) {
   const address = `127.0.0.1:${await findFreePort()}`;
   house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address } });
-  await sellInventory(house);
+  await sellInventory(house, { capacity });
   await sell("<b>Kim</b>", [0, 1], "R-100");
   await sell("김하은", [10]);
   await sell("Zoë", [FLOOR]);
@@ -77,10 +77,8 @@ async function find(text) {
 
 /** Reads a QR code from the screen. */
 async function decode(locator) {
-  const image = await loadImage(await locator.screenshot());
-  const pen = createCanvas(image.width, image.height).getContext("2d");
-  pen.drawImage(image, 0, 0);
-  return jsQR(pen.getImageData(0, 0, image.width, image.height).data, image.width, image.height)?.data;
+  const { data, width, height } = PNG.sync.read(await locator.screenshot());
+  return jsQR(new Uint8ClampedArray(data), width, height)?.data;
 }
 
 /** The node gets each call of the method, but the page gets no reply to the first `count`. */
@@ -267,6 +265,20 @@ test("the door list has a byte order mark, no codes and no formulas", async () =
   assert.deepEqual(page.faults, []);
 });
 
+test("the search, the door list and the scans reach past one page", async () => {
+  await open({ capacity: 5_101 });
+  for (let order = 0; order < 51; order++) await house.client(BoxOffice).issueComplimentary({ performance, buyerId: `guest-${order}`, count: 100, zone: "Floor", requestId: randomUUID() });
+  assert.deepEqual(await find("Floor 5101"), ["Floor 5101"]);
+  assert.equal((await find("Floor")).length, 100);
+  await shows("Narrow the search");
+  const [download] = await Promise.all([page.waitForEvent("download"), press("Door list (CSV)")]);
+  assert.equal((await readFile(await download.path(), "utf8")).trim().split("\r\n").length, 1 + 5_104);
+  await house.client(CheckIns).checkIn({ performance, scans: range(FLOOR, 30).map(value => ({ id: randomUUID(), ticket: { case: "seat", value } })) });
+  await shows("30 inside, of 5,104 tickets");
+  await press("Show older scans");
+  await shows("Floor 1 · Checked in", part("latest"));
+});
+
 test("the page says when its figures are stale, and recovers", async () => {
   await open();
   await page.route("**/GetDoorStatus", route => route.abort());
@@ -288,7 +300,10 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
   await page.getByRole("button", { name: "Print tickets" }).dblclick();
   assert.equal(await decode(page.getByRole("img", { name: "QR code of Stalls A 10" })), await readCode(9));
   assert.equal(await page.evaluate(() => window.prints), 1);
-  const { text: pages } = await extractText(new Uint8Array(await page.pdf({ format: "A4", path: process.env.SCREENSHOTS && `${process.env.SCREENSHOTS}/tickets.pdf` })));
+  const pdfium = await PDFiumLibrary.init();
+  const pdf = await page.pdf({ format: "A4", path: process.env.SCREENSHOTS && `${process.env.SCREENSHOTS}/counter-tickets.pdf` });
+  const pages = [...(await pdfium.loadDocument(pdf)).pages()].map(each => each.getText());
+  pdfium.destroy();
   const countAll = pattern => pages.map(text => text.match(pattern)?.length ?? 0);
   assert.equal(countAll(/Order 4/g).reduce((a, b) => a + b), 8);
   assert.deepEqual(countAll(/Neon Tide/g), countAll(/Order 4/g), "no ticket is split between pages");

@@ -30,7 +30,7 @@ const en = {
   undo: "Undo", askUndoEntry: (seat: string) => `Undo the check-in of ${seat}? The ticket can then enter again.`,
   askUndoExit: (seat: string) => `Undo the check-out of ${seat}? The ticket then counts as inside.`, undoNow: "Undo scan",
 
-  conflicts: "Conflicts", conflictsHint: "An offline scanner decided otherwise than the server would have.", noConflicts: "No conflicts.",
+  conflicts: "Conflicts", noConflicts: "No offline scanner has disagreed with the server.",
   conflictNames: { DOUBLE_ENTRY: "Entered twice", WRONGLY_ADMITTED: "Let through by mistake", WRONGLY_REFUSED: "Refused by mistake", REVOKED_SCANNER: "Revoked scanner" } as Named,
   doubleEntry: "An offline scanner admitted a ticket that was already inside. Two people may have the same code.",
   wronglyAdmitted: (why: string) => `An offline scanner let this code pass. The server refuses it: ${why}.`,
@@ -78,7 +78,7 @@ const ko: typeof en = {
   undo: "취소", askUndoEntry: seat => `${seat} 입장 처리를 취소하시겠습니까? 이 티켓으로 다시 입장할 수 있게 됩니다.`,
   askUndoExit: seat => `${seat} 퇴장 처리를 취소하시겠습니까? 이 티켓은 입장 중으로 바뀝니다.`, undoNow: "검표 취소",
 
-  conflicts: "판정 불일치", conflictsHint: "오프라인 스캐너의 판정이 서버와 달랐던 검표입니다.", noConflicts: "판정 불일치가 없습니다.",
+  conflicts: "판정 불일치", noConflicts: "오프라인 스캐너의 판정이 서버와 달랐던 검표가 없습니다.",
   conflictNames: { DOUBLE_ENTRY: "중복 입장", WRONGLY_ADMITTED: "잘못 통과됨", WRONGLY_REFUSED: "잘못 거부됨", REVOKED_SCANNER: "해제된 스캐너" },
   doubleEntry: "이미 입장한 티켓을 오프라인 스캐너가 다시 입장시켰습니다. 두 사람이 같은 코드를 가지고 있을 수 있습니다.",
   wronglyAdmitted: why => `오프라인 스캐너가 이 코드를 통과시켰습니다. 서버의 거부 사유: ${why}.`,

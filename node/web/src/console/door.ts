@@ -63,7 +63,7 @@ export async function openDoor(api: ConsoleApi, name: string, { head, main }: Pa
   update(head, [brand(), h("h1", {}, `${text.title}: ${displayName}`, h("span", {}, day(startTime))),
     h("div", { class: "links" }, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title), h("a", { class: "door", href: `#/${name}` }, counterWords.liveSale))]);
   update(main, [
-    h("div", { "data-key": "left" }, stale, counts, desk.element, h("section", { class: "part", "data-key": "conflicts" }, conflictsTitle, h("p", { class: "hint" }, text.conflictsHint), conflicts.element)),
+    h("div", { "data-key": "left" }, stale, counts, desk.element, h("section", { class: "part", "data-key": "conflicts" }, conflictsTitle, conflicts.element)),
     h("div", { "data-key": "right" },
       h("section", { class: "part", "data-key": "scanners" }, h("h2", {}, text.scanners), pairing.element, scanners.element),
       h("section", { class: "part", "data-key": "latest" }, h("h2", {}, text.latest), latest.element),

@@ -5,7 +5,7 @@ import { h, update } from "../element/dom";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
 import { clock, count, instant, money, shorten, words } from "./format";
-import { explainScan, nameOutcome, nameSource } from "./scan-text";
+import { nameOutcome, nameSource } from "./scan-text";
 import type { SeatNames } from "./seat-names";
 
 /** The largest page: for each one the node reads the journal from its beginning. */
@@ -74,9 +74,8 @@ export class History {
       reason,
       scan && nameSource(scan, []),
       scan && ![Change_Type.CHECKED_IN, Change_Type.CHECKED_OUT].includes(type) && nameOutcome(scan),
-      scan && explainScan(scan, []),
-      // Others than the buyer and the server have a role and a name.
-      causedBy.includes(":") && words.by(causedBy),
+      // Others than the buyer and the server have a role and a name. A scan has named its scanner already.
+      causedBy.includes(":") && causedBy !== `scanner:${scan?.scanner}` && words.by(causedBy),
     ];
     const [entry] = shorten(id).split("-");
     return h("li", { "data-key": id, "--color": `var(--${COLORS[type] ?? "free"})` },
