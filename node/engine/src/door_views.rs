@@ -138,10 +138,12 @@ impl State {
         }
         let mut counts =
             DoorCounts { tickets: self.counts().sold, inside: door.inside, exited: door.exited, ..scans };
+        // The audit also counts states that a damaged journal has made, where a refund can name an unsold seat.
         for &seat in self.pending_refunds().flat_map(|refund| refund.seats) {
-            counts.tickets -= 1;
-            counts.inside -= u32::from(door.presence(seat) == Presence::Inside);
-            counts.exited -= u32::from(door.presence(seat) == Presence::Exited);
+            let presence = door.presence(seat);
+            counts.tickets = counts.tickets.saturating_sub(1);
+            counts.inside = counts.inside.saturating_sub(u32::from(presence == Presence::Inside));
+            counts.exited = counts.exited.saturating_sub(u32::from(presence == Presence::Exited));
         }
         counts
     }

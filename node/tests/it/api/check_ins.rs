@@ -218,7 +218,17 @@ async fn scans_are_uploaded_again_after_a_restored_backup() {
 
     let house = house.restart().await;
     assert_eq!(status(&house).await.scanners[0].scans, 1);
-    let (_, new_codes) = buy(&house, "carol", &[2]).await;
+    // The provider still has the payment of the lost order, so the seat goes to a guest.
+    let gift = v1::IssueComplimentaryRequest {
+        performance: NAME.into(),
+        buyer_id: "carol".into(),
+        seats: vec![2],
+        request_id: request_id(),
+        ..Default::default()
+    };
+    let order =
+        v1::box_office_client::BoxOfficeClient::new(house.server.channel()).issue_complimentary(gift).await;
+    let new_codes = codes_of(&house, order.unwrap().get_ref()).await;
     let upload: Vec<_> = [kept].into_iter().chain(lost).map(admitted_offline).collect();
     let uploaded = check_in(&house, Some(&scanner), &upload).await.unwrap();
     let conflicts: Vec<_> = uploaded.iter().map(RecordedScan::conflict).collect();
