@@ -43,7 +43,7 @@ mod tests {
             Kind::Uint64 => Field::U64(u64::MAX),
             Kind::Int64 => Field::I64(-7),
             Kind::String => Field::String("text \"quoted\"".into()),
-            Kind::Enum(_) => Field::EnumNumber(8),
+            Kind::Enum(values) => Field::EnumNumber(if values.get_value(8).is_some() { 8 } else { 1 }),
             Kind::Message(other) if !matches!(other.name(), "Timestamp" | "Duration") => {
                 Field::Message(fill(other))
             }
@@ -72,11 +72,17 @@ mod tests {
     fn it_is_the_json_of_protobuf() {
         let full = fill(&DESCRIPTORS.get_message_by_name("earlybird.v1.Change").expect("a message"));
         let expected = concat!(
-            r#"{"amount_minor":-7,"buyer_id":$,"caused_by":$,"change_time":"2027-01-15T08:00:00.005Z","#,
+            r#"{"allotment":$,"amount_minor":-7,"buyer_id":$,"caused_by":$,"change_time":"2027-01-15T08:00:00.005Z","#,
+            r#""channel":"BOX_OFFICE_CASH","#,
             r#""charges":[{"discount_minor":-7,"fee_minor":-7,"price_minor":-7,"ticket_type":$}],"coupon":$,"#,
             r#""currency_code":$,"#,
             r#""expire_time":"2027-01-15T08:00:00.005Z","hold":$,"hold_over":true,"hold_shift":"1800000000.005s","#,
-            r#""holds_wait":true,"id":$,"order":$,"performance":$,"reason":$,"refund":18446744073709551615,"#,
+            r#""holds_wait":true,"id":$,"old_seats":[3],"order":$,"performance":$,"reason":$,"#,
+            r#""refund":18446744073709551615,"#,
+            r#""scan":{"by_hand":true,"conflict":"DOUBLE_ENTRY","direction":"ENTRY","entry_number":3,"entry_scanner":3,"#,
+            r#""entry_time":"2027-01-15T08:00:00.005Z","id":$,"offline_verdict":"VALID","#,
+            r#""record_time":"2027-01-15T08:00:00.005Z","scan_time":"2027-01-15T08:00:00.005Z","scanner":3,"seat":3,"#,
+            r#""seat_label":$,"ticket_type":$,"undone":true,"verdict":"VALID"},"#,
             r#""seat_labels":[$],"seats":[3],"type":"PAID","waited_for":3}"#,
         );
         let write = |change: Vec<u8>| write_change_json(&change).expect("JSON").to_string();
