@@ -65,15 +65,20 @@ impl Api {
         expires_at: Instant,
     ) -> Result<v1::Order, Problem> {
         let settling = self.node.payments.settle_refund(shard, refund);
-        match tokio::time::timeout_at(expires_at, settling).await {
-            Ok(RefundOutcome::Failed { reason }) => {
-                let message = format!("the provider refused the refund: {reason}");
-                Err(Problem::new(Reason::RefundFailed, message).with_fact("provider_reason", reason))
-            }
+        let reason = match tokio::time::timeout_at(expires_at, settling).await {
+            Ok(RefundOutcome::Failed { reason }) => reason,
             Ok(RefundOutcome::Refunded | RefundOutcome::AccountNeeded | RefundOutcome::Unknown) | Err(_) => {
-                self.order_now(shard, order).await
+                // The outcome is unknown while a later entry of the order awaits its commit. The durable order has it.
+                let order = self.order_now(shard, order).await?;
+                let own = order.refunds.iter().find(|listed| listed.number == refund.0);
+                match own.filter(|own| own.state() == v1::refund::State::Failed) {
+                    Some(failed) => failed.failure.clone(),
+                    None => return Ok(order),
+                }
             }
-        }
+        };
+        let message = format!("the provider refused the refund: {reason}");
+        Err(Problem::new(Reason::RefundFailed, message).with_fact("provider_reason", reason))
     }
 
     /// Reads the order again. The shard may have been restarted while the provider was asked, so it is looked up anew.
