@@ -5447,13 +5447,13 @@ pub struct Campaign {
     /// Whether the seats that a coupon discounts are sold without the booking fee.
     #[prost(bool, tag = "27")]
     pub waives_booking_fee: bool,
-    /// What a coupon takes off the price. One of both, or neither with `waives_booking_fee`.
+    /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
     #[prost(oneof = "campaign::Discount", tags = "3, 4")]
     pub discount: ::core::option::Option<campaign::Discount>,
 }
 /// Nested message and enum types in `Campaign`.
 pub mod campaign {
-    /// What a coupon takes off the price. One of both, or neither with `waives_booking_fee`.
+    /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
     pub enum Discount {
         /// A share, in hundredths of a percent: 1 to 10,000. Fractions of a minor unit are cut off.
@@ -5744,7 +5744,7 @@ pub struct PriceQuote {
     /// What the seats cost together with their booking fees, in minor units.
     #[prost(int64, tag = "1")]
     pub amount_minor: i64,
-    /// What the coupon takes off, including the booking fees that it waives. In `charges`, a waived fee is 0 and is no discount.
+    /// The discount of the coupon, including the booking fees that it waives. In `charges`, a waived fee is 0 and is no discount.
     #[prost(int64, tag = "2")]
     pub discount_minor: i64,
     /// What is left to pay: the `amount_minor` of `PayHold`.

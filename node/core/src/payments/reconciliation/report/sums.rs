@@ -1,4 +1,4 @@
-//! What orders sold and gave back within a period, by performance, category, sales channel and allotment.
+//! The sales and refunds of a period, by performance, category, sales channel and allotment.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
