@@ -46,6 +46,7 @@ pub async fn perform(dialer: &Dialer, venue: &str, id: &str, hold_ttl: Duration)
         open_time: Some((now - DAY).into()),
         close_time: Some((now + DAY).into()),
         waitlist_open: true,
+        ..Default::default()
     };
     let limits = Limits {
         seats_per_hold_max: Some(SEATS_PER_HOLD_MAX),

@@ -211,5 +211,6 @@ pub(crate) fn wire_phase(phase: &SalePhase) -> v1::SalePhase {
         open_time: Some(wire_time(phase.opens_at)),
         close_time: Some(wire_time(phase.closes_at)),
         waitlist_open: phase.waitlist_open,
+        ..Default::default()
     }
 }

@@ -14,7 +14,7 @@ use protox::prost_reflect::DescriptorPool;
 
 use crate::names::in_rust;
 
-const FILES: [&str; 20] = [
+const FILES: [&str; 21] = [
     "catalog",
     "shows",
     "seating",
@@ -34,6 +34,7 @@ const FILES: [&str; 20] = [
     "box_office",
     "tickets",
     "check_ins",
+    "waiting_rooms",
     "reason",
 ];
 

@@ -579,6 +579,10 @@ pub struct SalePhase {
     /// Whether buyers may join waitlists in this window.
     #[prost(bool, tag = "5")]
     pub waitlist_open: bool,
+    /// `waitingRooms/{room}`, which must exist. In this window, only buyers whom a room has admitted can hold seats or join waitlists. Empty for
+    /// no room. It can be set or cleared while the window is open.
+    #[prost(string, tag = "6")]
+    pub waiting_room: ::prost::alloc::string::String,
 }
 /// Nested message and enum types in `SalePhase`.
 pub mod sale_phase {
@@ -10435,6 +10439,860 @@ pub mod box_office_client {
         }
     }
 }
+/// The settings of a waiting room.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WaitingRoom {
+    /// `waitingRooms/{room}`. Output only. The id follows the rules for the id of a performance.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The name for people, which the buyer's page shows; at most 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// `performances/{performance}` that have named the room in a phase, at most 100. Output only.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The member grades that may enter, for a presale; empty for everyone.
+    #[prost(string, repeated, tag = "4")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// From when buyers may enter. By default, at once.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Buyers who enter before this time get their numbers in a random order; later ones queue behind them. Usually the opening of the sale.
+    /// If it is not set, there is no draw, and numbers follow the order of arrival.
+    #[prost(message, optional, tag = "6")]
+    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The most admissions per minute, over all performances; 0 for no cap.
+    #[prost(uint32, tag = "7")]
+    pub admissions_per_minute_max: u32,
+    /// Whether admissions are paused. Buyers can still enter.
+    #[prost(bool, tag = "8")]
+    pub paused: bool,
+    /// How long an admitted buyer may hold seats and join waitlists: by default 10 minutes, from 1 second to 24 hours. Paying needs no admission.
+    #[prost(message, optional, tag = "9")]
+    pub admission_ttl: ::core::option::Option<::prost_types::Duration>,
+    /// How often the room decides: by default 1 second, from 10 ms to 10 seconds. The pace and the room's other periods are counted in ticks,
+    /// so a rehearsal shortens it to compress time.
+    #[prost(message, optional, tag = "10")]
+    pub tick: ::core::option::Option<::prost_types::Duration>,
+    /// Changes with every update. If an update has it, it must be the current one.
+    #[prost(string, tag = "11")]
+    pub etag: ::prost::alloc::string::String,
+}
+/// The public status of a waiting room. It is the same for all buyers, so a CDN can cache it.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WaitingRoomStatus {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The room's name for people.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// The stage.
+    #[prost(enumeration = "waiting_room_status::State", tag = "3")]
+    pub state: i32,
+    /// When the status was written, by the node's clock.
+    #[prost(message, optional, tag = "4")]
+    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// As in `WaitingRoom`.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// As in `WaitingRoom`.
+    #[prost(message, optional, tag = "6")]
+    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The draw, from its announcement on.
+    #[prost(message, optional, tag = "7")]
+    pub draw: ::core::option::Option<QueueDraw>,
+    /// The highest arrival that was given.
+    #[prost(uint32, tag = "8")]
+    pub entered: u32,
+    /// The highest number that was called. `entered - called` numbers are still waiting.
+    #[prost(uint32, tag = "9")]
+    pub called: u32,
+    /// Numbers called per minute, recently; 0 if none are. `(number - called) / calls_per_minute` estimates a buyer's wait.
+    #[prost(double, tag = "10")]
+    pub calls_per_minute: f64,
+    /// Buyers admitted per minute, recently.
+    #[prost(double, tag = "11")]
+    pub admissions_per_minute: f64,
+    /// The number of turns that were given.
+    #[prost(uint32, tag = "12")]
+    pub admitted: u32,
+    /// Numbers from this one on are unlikely to get a seat; 0 while there is no forecast.
+    #[prost(uint32, tag = "13")]
+    pub unlikely_from: u32,
+    /// The performances that name the room, by start time.
+    #[prost(message, repeated, tag = "14")]
+    pub dates: ::prost::alloc::vec::Vec<WaitingRoomDate>,
+    /// As in `WaitingRoom`.
+    #[prost(message, optional, tag = "15")]
+    pub tick: ::core::option::Option<::prost_types::Duration>,
+}
+/// Nested message and enum types in `WaitingRoomStatus`.
+pub mod waiting_room_status {
+    /// The stage of a room.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not used.
+        Unspecified = 0,
+        /// Buyers cannot enter yet.
+        NotOpen = 1,
+        /// Buyers can enter, and will get their numbers in the draw.
+        BeforeDraw = 2,
+        /// The draw is due, and waits for the beacon.
+        Drawing = 3,
+        /// Numbers are known, but no performance is on sale yet.
+        BeforeSale = 4,
+        /// Buyers are admitted as seats allow.
+        Admitting = 5,
+        /// Nobody is admitted for now: the room or all its sales are paused, or the seat counts are unknown.
+        Paused = 6,
+        /// All seats are sold. Buyers keep their numbers, and admissions go on if seats come back.
+        SoldOut = 7,
+        /// Every phase that names the room has closed.
+        Closed = 8,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::NotOpen => "NOT_OPEN",
+                Self::BeforeDraw => "BEFORE_DRAW",
+                Self::Drawing => "DRAWING",
+                Self::BeforeSale => "BEFORE_SALE",
+                Self::Admitting => "ADMITTING",
+                Self::Paused => "PAUSED",
+                Self::SoldOut => "SOLD_OUT",
+                Self::Closed => "CLOSED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "NOT_OPEN" => Some(Self::NotOpen),
+                "BEFORE_DRAW" => Some(Self::BeforeDraw),
+                "DRAWING" => Some(Self::Drawing),
+                "BEFORE_SALE" => Some(Self::BeforeSale),
+                "ADMITTING" => Some(Self::Admitting),
+                "PAUSED" => Some(Self::Paused),
+                "SOLD_OUT" => Some(Self::SoldOut),
+                "CLOSED" => Some(Self::Closed),
+                _ => None,
+            }
+        }
+    }
+}
+/// One performance in the status of a waiting room.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WaitingRoomDate {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Its name for people.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// When it starts.
+    #[prost(message, optional, tag = "3")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// One of `BEFORE_SALE`, `ADMITTING`, `PAUSED`, `SOLD_OUT` and `CLOSED`, for this performance.
+    #[prost(enumeration = "waiting_room_status::State", tag = "4")]
+    pub state: i32,
+    /// When the current or next phase with this room opens; not set if there is none.
+    #[prost(message, optional, tag = "5")]
+    pub sale_open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The currency of its prices.
+    #[prost(string, tag = "6")]
+    pub currency: ::prost::alloc::string::String,
+    /// The seats of the public sale, by category.
+    #[prost(message, repeated, tag = "7")]
+    pub categories: ::prost::alloc::vec::Vec<SeatsLeft>,
+    /// The number of buyers in its ready line.
+    #[prost(uint32, tag = "8")]
+    pub ready: u32,
+    /// The number of buyers who were admitted in the last 60 ticks and have held nothing yet.
+    #[prost(uint32, tag = "9")]
+    pub choosing: u32,
+    /// The time zone of its venue, for showing `start_time`; empty if it has none.
+    #[prost(string, tag = "10")]
+    pub time_zone: ::prost::alloc::string::String,
+}
+/// The seats of one category that are not sold.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SeatsLeft {
+    /// The name of the category.
+    #[prost(string, tag = "1")]
+    pub category: ::prost::alloc::string::String,
+    /// The price of an ordinary ticket, in minor units of the currency.
+    #[prost(int64, tag = "2")]
+    pub amount_minor: i64,
+    /// Seats that can be held now.
+    #[prost(uint32, tag = "3")]
+    pub free: u32,
+    /// Seats that are held or being paid, and may come back.
+    #[prost(uint32, tag = "4")]
+    pub held: u32,
+}
+/// The draw that orders the buyers who entered before `draw_time`. With `‖` for concatenation and big-endian integers:
+///
+/// `seed` is SHA-256(`earlybird draw 1` ‖ 0x00 ‖ the room's `name` ‖ 0x00 ‖ `count` in 4 bytes ‖ `randomness`). Start with `i = arrival - 1`.
+/// For each byte `r` from 0 to 89: `pivot` is the first 8 bytes of SHA-256(`seed` ‖ `r`) modulo `count`, and `partner` is
+/// `(pivot + count - i) % count`. If the first byte of SHA-256(`seed` ‖ `r` ‖ `max(i, partner)` in 4 bytes) is odd, `i` becomes `partner`.
+/// The number is `i + 1`. An arrival above `count` is its own number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct QueueDraw {
+    /// The number of arrivals that take part.
+    #[prost(uint32, tag = "1")]
+    pub count: u32,
+    /// When `count` and the beacon's round were fixed.
+    #[prost(message, optional, tag = "2")]
+    pub announce_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The round of the drand beacon that decides. Not set for a local draw, which cannot be verified.
+    #[prost(message, optional, tag = "3")]
+    pub beacon: ::core::option::Option<BeaconRound>,
+    /// 32 bytes: SHA-256 of the beacon's signature, or drawn by the node. Empty until the draw is complete.
+    #[prost(bytes = "vec", tag = "4")]
+    pub randomness: ::prost::alloc::vec::Vec<u8>,
+}
+/// A round of a drand beacon with the scheme `bls-unchained-g1-rfc9380`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BeaconRound {
+    /// The beacon's public key, 96 bytes.
+    #[prost(bytes = "vec", tag = "1")]
+    pub public_key: ::prost::alloc::vec::Vec<u8>,
+    /// The number of the round.
+    #[prost(uint64, tag = "2")]
+    pub round: u64,
+    /// When the beacon publishes the round: at least 10 seconds after the announcement.
+    #[prost(message, optional, tag = "3")]
+    pub round_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The beacon's signature of the round, 48 bytes. Empty until it is published.
+    #[prost(bytes = "vec", tag = "4")]
+    pub signature: ::prost::alloc::vec::Vec<u8>,
+}
+/// A buyer in a waiting room.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Entrant {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The place in the order of arrival, from 1.
+    #[prost(uint32, tag = "2")]
+    pub arrival: u32,
+    /// The queue number, from 1; 0 before the draw.
+    #[prost(uint32, tag = "3")]
+    pub number: u32,
+    /// The stage.
+    #[prost(enumeration = "entrant::State", tag = "4")]
+    pub state: i32,
+    /// `performances/{performance}` that the buyer is ready for, or had the turn for. A turn is for one performance.
+    #[prost(string, tag = "5")]
+    pub performance: ::prost::alloc::string::String,
+    /// How long the admission is still valid.
+    #[prost(message, optional, tag = "6")]
+    pub remaining: ::core::option::Option<::prost_types::Duration>,
+}
+/// Nested message and enum types in `Entrant`.
+pub mod entrant {
+    /// The stage of a buyer.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not used.
+        Unspecified = 0,
+        /// The buyer has an arrival, and gets a number in the draw.
+        BeforeDraw = 1,
+        /// The buyer has a number, and is not in a ready line.
+        Waiting = 2,
+        /// The buyer is in the ready line of `performance`, or is being admitted. Keep calling `TakeTurn`.
+        Ready = 3,
+        /// The buyer may hold seats of `performance` for `remaining`.
+        Admitted = 4,
+        /// The admission has ended, or the buyer has left. `EnterWaitingRoom` with `rejoin` gives a new number.
+        Over = 5,
+        /// The buyer has none of the room's grades, and has not entered.
+        NotEligible = 6,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::BeforeDraw => "BEFORE_DRAW",
+                Self::Waiting => "WAITING",
+                Self::Ready => "READY",
+                Self::Admitted => "ADMITTED",
+                Self::Over => "OVER",
+                Self::NotEligible => "NOT_ELIGIBLE",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "BEFORE_DRAW" => Some(Self::BeforeDraw),
+                "WAITING" => Some(Self::Waiting),
+                "READY" => Some(Self::Ready),
+                "ADMITTED" => Some(Self::Admitted),
+                "OVER" => Some(Self::Over),
+                "NOT_ELIGIBLE" => Some(Self::NotEligible),
+                _ => None,
+            }
+        }
+    }
+}
+/// Request of `CreateWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The settings.
+    #[prost(message, optional, tag = "2")]
+    pub waiting_room: ::core::option::Option<WaitingRoom>,
+}
+/// Request of `GetWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `ListWaitingRooms`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListWaitingRoomsRequest {
+    /// The most rooms in the page; 100 when 0, never more than 1,000.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListWaitingRooms`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListWaitingRoomsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub waiting_rooms: ::prost::alloc::vec::Vec<WaitingRoom>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `UpdateWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The new values, and optionally the `etag`.
+    #[prost(message, optional, tag = "2")]
+    pub waiting_room: ::core::option::Option<WaitingRoom>,
+    /// The fields to change. Required.
+    #[prost(message, optional, tag = "3")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// Request of `DeleteWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeleteWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Response of `DeleteWaitingRoom`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeleteWaitingRoomResponse {}
+/// Request of `GetWaitingRoomStatus`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetWaitingRoomStatusRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `EnterWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EnterWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyers, from 1 to 1,000.
+    #[prost(string, repeated, tag = "2")]
+    pub buyer_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a buyer whose state is `OVER` gets a new number at the end of the queue.
+    #[prost(bool, tag = "3")]
+    pub rejoin: bool,
+    /// An access code that stands for one of the room's grades. It needs exactly one buyer, and `performance`.
+    #[prost(string, tag = "4")]
+    pub access_code: ::prost::alloc::string::String,
+    /// `performances/{performance}` that `access_code` is redeemed for: one of the room's.
+    #[prost(string, tag = "5")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// Response of `EnterWaitingRoom`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct EnterWaitingRoomResponse {
+    /// One for each of `buyer_ids`, in their order.
+    #[prost(message, repeated, tag = "1")]
+    pub entrants: ::prost::alloc::vec::Vec<Entrant>,
+}
+/// Request of `TakeTurn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TakeTurnRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyer.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// `performances/{performance}` that the buyer wants. Until the buyer is admitted, a later call may name another one.
+    #[prost(string, tag = "3")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// Request of `LeaveWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyer.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `AdmitBuyer`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AdmitBuyerRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyer.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// `performances/{performance}`.
+    #[prost(string, tag = "3")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// Request of `DrawLocally`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DrawLocallyRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod waiting_rooms_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Waiting rooms. A room gives each buyer a queue number, and admits buyers to a performance as fast as its free seats allow. A performance
+    /// joins a room by naming it in `SalePhase.waiting_room`. In that phase, only admitted buyers can hold seats or join waitlists.
+    ///
+    /// A browser session may call the buyers' methods of a room that its performance has joined, and takes turns for that performance only.
+    /// Every method that names a room fails with `NOT_FOUND` (`WAITING_ROOM_NOT_FOUND`) if there is none.
+    #[derive(Debug, Clone)]
+    pub struct WaitingRoomsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl WaitingRoomsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> WaitingRoomsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> WaitingRoomsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            WaitingRoomsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates a room. Repeating the call with the same values returns the room.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn create_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/CreateWaitingRoom",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.WaitingRooms", "CreateWaitingRoom"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the settings of a room.
+        pub async fn get_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/GetWaitingRoom",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "GetWaitingRoom"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the rooms by name.
+        pub async fn list_waiting_rooms(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListWaitingRoomsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListWaitingRoomsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/ListWaitingRooms",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.WaitingRooms", "ListWaitingRooms"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Changes the settings of a room. This also pauses and resumes admissions.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a new `open_time` or `draw_time` once the draw is announced; `ABORTED`
+        /// (`ETAG_MISMATCH`).
+        pub async fn update_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/UpdateWaitingRoom",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.WaitingRooms", "UpdateWaitingRoom"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Deletes a room with its queue. A room is deleted by itself a week after the last phase that names it has closed.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_IN_USE`): a phase that has not closed names the room.
+        pub async fn delete_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DeleteWaitingRoomRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DeleteWaitingRoomResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/DeleteWaitingRoom",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.WaitingRooms", "DeleteWaitingRoom"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the public status of a room. The port for browsers serves the same message as JSON, without a token, at
+        /// `GET /v1/waitingRooms/{room}`.
+        pub async fn get_waiting_room_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetWaitingRoomStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::WaitingRoomStatus>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.WaitingRooms", "GetWaitingRoomStatus"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full.
+        pub async fn enter_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EnterWaitingRoomRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::EnterWaitingRoomResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/EnterWaitingRoom",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.WaitingRooms", "EnterWaitingRoom"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Says that a buyer is present and wants seats of a performance. Once the buyer's number is called, this puts the buyer into that
+        /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
+        /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
+        /// state `ADMITTED` is durable.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
+        pub async fn take_turn(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TakeTurnRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/TakeTurn",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "TakeTurn"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Gives up a buyer's number. An admission that the buyer has stays valid.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`).
+        pub async fn leave_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LeaveWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/LeaveWaitingRoom",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.WaitingRooms", "LeaveWaitingRoom"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Admits a buyer at once for `admission_ttl`, with or without a number, for example after a call to support. A buyer without a number
+        /// gets one at the end of the queue.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room; `FAILED_PRECONDITION` if no phase with this room
+        /// is on sale.
+        pub async fn admit_buyer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AdmitBuyerRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/AdmitBuyer",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "AdmitBuyer"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Ends the wait for a beacon that is down, with a draw that cannot be verified. If the draw is complete, it changes nothing.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`DRAW_NOT_DUE`) before `draw_time`.
+        pub async fn draw_locally(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DrawLocallyRequest>,
+        ) -> std::result::Result<tonic::Response<super::QueueDraw>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.WaitingRooms/DrawLocally",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "DrawLocally"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
 /// Why a call failed. `google.rpc.ErrorInfo.reason`, with the domain `earlybird`, and `SessionError.reason` are the name of one of
 /// these. The names are part of the API and never change; new ones may come, so treat one that you do not know by its code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -10649,6 +11507,20 @@ pub enum Reason {
     ScannerNotFound = 103,
     /// The scanner was revoked, has expired, or is unknown to the node. Pair it again.
     ScannerRevoked = 104,
+    /// The sale phase has a waiting room, and the buyer has no valid admission. Metadata `waiting_room` names the room.
+    NotAdmitted = 105,
+    /// There is no such waiting room.
+    WaitingRoomNotFound = 106,
+    /// A waiting room with this name and other settings exists.
+    WaitingRoomExists = 107,
+    /// The waiting room's `open_time` has not come.
+    WaitingRoomNotOpen = 108,
+    /// A sale phase that has not closed names the waiting room.
+    WaitingRoomInUse = 109,
+    /// The buyer has not entered the waiting room.
+    EntrantNotFound = 110,
+    /// The waiting room has no draw, or its `draw_time` has not come.
+    DrawNotDue = 111,
     /// What is stored cannot be what was written.
     StoreCorrupt = 74,
     /// A fault of the server.
@@ -10764,6 +11636,13 @@ impl Reason {
             Self::ScanNotUndoable => "SCAN_NOT_UNDOABLE",
             Self::ScannerNotFound => "SCANNER_NOT_FOUND",
             Self::ScannerRevoked => "SCANNER_REVOKED",
+            Self::NotAdmitted => "NOT_ADMITTED",
+            Self::WaitingRoomNotFound => "WAITING_ROOM_NOT_FOUND",
+            Self::WaitingRoomExists => "WAITING_ROOM_EXISTS",
+            Self::WaitingRoomNotOpen => "WAITING_ROOM_NOT_OPEN",
+            Self::WaitingRoomInUse => "WAITING_ROOM_IN_USE",
+            Self::EntrantNotFound => "ENTRANT_NOT_FOUND",
+            Self::DrawNotDue => "DRAW_NOT_DUE",
             Self::StoreCorrupt => "STORE_CORRUPT",
             Self::Internal => "INTERNAL",
         }
@@ -10874,6 +11753,13 @@ impl Reason {
             "SCAN_NOT_UNDOABLE" => Some(Self::ScanNotUndoable),
             "SCANNER_NOT_FOUND" => Some(Self::ScannerNotFound),
             "SCANNER_REVOKED" => Some(Self::ScannerRevoked),
+            "NOT_ADMITTED" => Some(Self::NotAdmitted),
+            "WAITING_ROOM_NOT_FOUND" => Some(Self::WaitingRoomNotFound),
+            "WAITING_ROOM_EXISTS" => Some(Self::WaitingRoomExists),
+            "WAITING_ROOM_NOT_OPEN" => Some(Self::WaitingRoomNotOpen),
+            "WAITING_ROOM_IN_USE" => Some(Self::WaitingRoomInUse),
+            "ENTRANT_NOT_FOUND" => Some(Self::EntrantNotFound),
+            "DRAW_NOT_DUE" => Some(Self::DrawNotDue),
             "STORE_CORRUPT" => Some(Self::StoreCorrupt),
             "INTERNAL" => Some(Self::Internal),
             _ => None,

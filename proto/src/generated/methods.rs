@@ -116,6 +116,17 @@ pub static METHODS: &[ApiMethod] = &[
     ApiMethod { path: "/earlybird.v1.AccessCodes/RevokeAccessCode", name: "AccessCodes/RevokeAccessCode", request: "earlybird.v1.RevokeAccessCodeRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: None, is_client_stream: false, is_stream: false },
     ApiMethod { path: "/earlybird.v1.BoxOffice/SellHold", name: "BoxOffice/SellHold", request: "earlybird.v1.SellHoldRequest", access: Access { role: Role::Cashier, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
     ApiMethod { path: "/earlybird.v1.BoxOffice/IssueComplimentary", name: "BoxOffice/IssueComplimentary", request: "earlybird.v1.IssueComplimentaryRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/CreateWaitingRoom", name: "WaitingRooms/CreateWaitingRoom", request: "earlybird.v1.CreateWaitingRoomRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/GetWaitingRoom", name: "WaitingRooms/GetWaitingRoom", request: "earlybird.v1.GetWaitingRoomRequest", access: Access { role: Role::Bff, is_for_organisers: true }, is_for_browsers: false, is_read_only: true, logs_admin_calls: false, routing_field: None, is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/ListWaitingRooms", name: "WaitingRooms/ListWaitingRooms", request: "earlybird.v1.ListWaitingRoomsRequest", access: Access { role: Role::Bff, is_for_organisers: true }, is_for_browsers: false, is_read_only: true, logs_admin_calls: false, routing_field: None, is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/UpdateWaitingRoom", name: "WaitingRooms/UpdateWaitingRoom", request: "earlybird.v1.UpdateWaitingRoomRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/DeleteWaitingRoom", name: "WaitingRooms/DeleteWaitingRoom", request: "earlybird.v1.DeleteWaitingRoomRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus", name: "WaitingRooms/GetWaitingRoomStatus", request: "earlybird.v1.GetWaitingRoomStatusRequest", access: Access { role: Role::Buyer, is_for_organisers: true }, is_for_browsers: true, is_read_only: true, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/EnterWaitingRoom", name: "WaitingRooms/EnterWaitingRoom", request: "earlybird.v1.EnterWaitingRoomRequest", access: Access { role: Role::Buyer, is_for_organisers: true }, is_for_browsers: true, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/TakeTurn", name: "WaitingRooms/TakeTurn", request: "earlybird.v1.TakeTurnRequest", access: Access { role: Role::Buyer, is_for_organisers: true }, is_for_browsers: true, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/LeaveWaitingRoom", name: "WaitingRooms/LeaveWaitingRoom", request: "earlybird.v1.LeaveWaitingRoomRequest", access: Access { role: Role::Buyer, is_for_organisers: true }, is_for_browsers: true, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/AdmitBuyer", name: "WaitingRooms/AdmitBuyer", request: "earlybird.v1.AdmitBuyerRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.WaitingRooms/DrawLocally", name: "WaitingRooms/DrawLocally", request: "earlybird.v1.DrawLocallyRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
 ];
 
 /// Finds a method by the path of its calls.
@@ -238,6 +249,17 @@ pub fn find_method(path: &str) -> Option<&'static ApiMethod> {
         "/earlybird.v1.AccessCodes/RevokeAccessCode" => Some(&METHODS[113]),
         "/earlybird.v1.BoxOffice/SellHold" => Some(&METHODS[114]),
         "/earlybird.v1.BoxOffice/IssueComplimentary" => Some(&METHODS[115]),
+        "/earlybird.v1.WaitingRooms/CreateWaitingRoom" => Some(&METHODS[116]),
+        "/earlybird.v1.WaitingRooms/GetWaitingRoom" => Some(&METHODS[117]),
+        "/earlybird.v1.WaitingRooms/ListWaitingRooms" => Some(&METHODS[118]),
+        "/earlybird.v1.WaitingRooms/UpdateWaitingRoom" => Some(&METHODS[119]),
+        "/earlybird.v1.WaitingRooms/DeleteWaitingRoom" => Some(&METHODS[120]),
+        "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus" => Some(&METHODS[121]),
+        "/earlybird.v1.WaitingRooms/EnterWaitingRoom" => Some(&METHODS[122]),
+        "/earlybird.v1.WaitingRooms/TakeTurn" => Some(&METHODS[123]),
+        "/earlybird.v1.WaitingRooms/LeaveWaitingRoom" => Some(&METHODS[124]),
+        "/earlybird.v1.WaitingRooms/AdmitBuyer" => Some(&METHODS[125]),
+        "/earlybird.v1.WaitingRooms/DrawLocally" => Some(&METHODS[126]),
         _ => None,
     }
 }

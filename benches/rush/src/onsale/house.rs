@@ -205,6 +205,7 @@ fn performance(options: &OnsaleOptions, venue: &Venue, now_ms: u64) -> Performan
             open_time: Some(time::timestamp(opening)),
             close_time: Some(time::timestamp(general)),
             waitlist_open: true,
+            ..Default::default()
         });
     }
     phases.push(SalePhase {
@@ -213,6 +214,7 @@ fn performance(options: &OnsaleOptions, venue: &Venue, now_ms: u64) -> Performan
         open_time: Some(time::timestamp(if phases.is_empty() { opening } else { general })),
         close_time: Some(time::timestamp(general + OPEN_FOR_MS)),
         waitlist_open: true,
+        ..Default::default()
     });
     let prices = prices(options.price_minor, &venue.categories);
     let tariff =

@@ -8731,3 +8731,734 @@ pub mod box_office_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// Generated server implementations.
+pub mod waiting_rooms_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with WaitingRoomsServer.
+    pub trait WaitingRooms: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates a room. Repeating the call with the same values returns the room.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn create_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::CreateWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
+        /// Returns the settings of a room.
+        fn get_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::GetWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
+        /// Lists the rooms by name.
+        fn list_waiting_rooms(
+            &self,
+            request: tonic::Request<crate::v1::ListWaitingRoomsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListWaitingRoomsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Changes the settings of a room. This also pauses and resumes admissions.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a new `open_time` or `draw_time` once the draw is announced; `ABORTED`
+        /// (`ETAG_MISMATCH`).
+        fn update_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::UpdateWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
+        /// Deletes a room with its queue. A room is deleted by itself a week after the last phase that names it has closed.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_IN_USE`): a phase that has not closed names the room.
+        fn delete_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::DeleteWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::DeleteWaitingRoomResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the public status of a room. The port for browsers serves the same message as JSON, without a token, at
+        /// `GET /v1/waitingRooms/{room}`.
+        fn get_waiting_room_status(
+            &self,
+            request: tonic::Request<crate::v1::GetWaitingRoomStatusRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::WaitingRoomStatus>,
+            tonic::Status,
+        >> + Send;
+        /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full.
+        fn enter_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::EnterWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::EnterWaitingRoomResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Says that a buyer is present and wants seats of a performance. Once the buyer's number is called, this puts the buyer into that
+        /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
+        /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
+        /// state `ADMITTED` is durable.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
+        fn take_turn(
+            &self,
+            request: tonic::Request<crate::v1::TakeTurnRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
+        /// Gives up a buyer's number. An admission that the buyer has stays valid.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`).
+        fn leave_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::LeaveWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
+        /// Admits a buyer at once for `admission_ttl`, with or without a number, for example after a call to support. A buyer without a number
+        /// gets one at the end of the queue.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room; `FAILED_PRECONDITION` if no phase with this room
+        /// is on sale.
+        fn admit_buyer(
+            &self,
+            request: tonic::Request<crate::v1::AdmitBuyerRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
+        /// Ends the wait for a beacon that is down, with a draw that cannot be verified. If the draw is complete, it changes nothing.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`DRAW_NOT_DUE`) before `draw_time`.
+        fn draw_locally(
+            &self,
+            request: tonic::Request<crate::v1::DrawLocallyRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::QueueDraw>, tonic::Status>> + Send;
+    }
+    /// Waiting rooms. A room gives each buyer a queue number, and admits buyers to a performance as fast as its free seats allow. A performance
+    /// joins a room by naming it in `SalePhase.waiting_room`. In that phase, only admitted buyers can hold seats or join waitlists.
+    ///
+    /// A browser session may call the buyers' methods of a room that its performance has joined, and takes turns for that performance only.
+    /// Every method that names a room fails with `NOT_FOUND` (`WAITING_ROOM_NOT_FOUND`) if there is none.
+    #[derive(Debug)]
+    pub struct WaitingRoomsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> WaitingRoomsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for WaitingRoomsServer<T>
+    where
+        T: WaitingRooms,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.WaitingRooms/CreateWaitingRoom" => {
+                    #[allow(non_camel_case_types)]
+                    struct CreateWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::CreateWaitingRoomRequest>
+                    for CreateWaitingRoomSvc<T> {
+                        type Response = crate::v1::WaitingRoom;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::CreateWaitingRoomRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::create_waiting_room(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CreateWaitingRoomSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/GetWaitingRoom" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::GetWaitingRoomRequest>
+                    for GetWaitingRoomSvc<T> {
+                        type Response = crate::v1::WaitingRoom;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::GetWaitingRoomRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::get_waiting_room(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetWaitingRoomSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/ListWaitingRooms" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListWaitingRoomsSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::ListWaitingRoomsRequest>
+                    for ListWaitingRoomsSvc<T> {
+                        type Response = crate::v1::ListWaitingRoomsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::ListWaitingRoomsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::list_waiting_rooms(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListWaitingRoomsSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/UpdateWaitingRoom" => {
+                    #[allow(non_camel_case_types)]
+                    struct UpdateWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::UpdateWaitingRoomRequest>
+                    for UpdateWaitingRoomSvc<T> {
+                        type Response = crate::v1::WaitingRoom;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::UpdateWaitingRoomRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::update_waiting_room(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = UpdateWaitingRoomSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/DeleteWaitingRoom" => {
+                    #[allow(non_camel_case_types)]
+                    struct DeleteWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::DeleteWaitingRoomRequest>
+                    for DeleteWaitingRoomSvc<T> {
+                        type Response = crate::v1::DeleteWaitingRoomResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::DeleteWaitingRoomRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::delete_waiting_room(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DeleteWaitingRoomSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetWaitingRoomStatusSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::GetWaitingRoomStatusRequest>
+                    for GetWaitingRoomStatusSvc<T> {
+                        type Response = crate::v1::WaitingRoomStatus;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                crate::v1::GetWaitingRoomStatusRequest,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::get_waiting_room_status(
+                                        &inner,
+                                        request,
+                                    )
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetWaitingRoomStatusSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/EnterWaitingRoom" => {
+                    #[allow(non_camel_case_types)]
+                    struct EnterWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::EnterWaitingRoomRequest>
+                    for EnterWaitingRoomSvc<T> {
+                        type Response = crate::v1::EnterWaitingRoomResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::EnterWaitingRoomRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::enter_waiting_room(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = EnterWaitingRoomSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/TakeTurn" => {
+                    #[allow(non_camel_case_types)]
+                    struct TakeTurnSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::TakeTurnRequest>
+                    for TakeTurnSvc<T> {
+                        type Response = crate::v1::Entrant;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::TakeTurnRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::take_turn(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TakeTurnSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/LeaveWaitingRoom" => {
+                    #[allow(non_camel_case_types)]
+                    struct LeaveWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::LeaveWaitingRoomRequest>
+                    for LeaveWaitingRoomSvc<T> {
+                        type Response = crate::v1::Entrant;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::LeaveWaitingRoomRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::leave_waiting_room(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = LeaveWaitingRoomSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/AdmitBuyer" => {
+                    #[allow(non_camel_case_types)]
+                    struct AdmitBuyerSvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::AdmitBuyerRequest>
+                    for AdmitBuyerSvc<T> {
+                        type Response = crate::v1::Entrant;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::AdmitBuyerRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::admit_buyer(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AdmitBuyerSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.WaitingRooms/DrawLocally" => {
+                    #[allow(non_camel_case_types)]
+                    struct DrawLocallySvc<T: WaitingRooms>(pub Arc<T>);
+                    impl<
+                        T: WaitingRooms,
+                    > tonic::server::UnaryService<crate::v1::DrawLocallyRequest>
+                    for DrawLocallySvc<T> {
+                        type Response = crate::v1::QueueDraw;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::DrawLocallyRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as WaitingRooms>::draw_locally(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DrawLocallySvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for WaitingRoomsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.WaitingRooms";
+    impl<T> tonic::server::NamedService for WaitingRoomsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
