@@ -20,3 +20,4 @@ pub mod runtime;
 pub mod sale;
 pub mod shows;
 pub mod tickets;
+pub mod waiting_rooms;

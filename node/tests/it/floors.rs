@@ -14,7 +14,7 @@ const SERVER_LAYERS: Layers = &[&["server"], &["api"], &["clients"], &["tls"], &
 
 const CORE_LAYERS: Layers = &[
     &["node"],
-    &["deliveries", "payments"],
+    &["deliveries", "payments", "waiting_rooms"],
     &["audit", "changes", "cluster", "coupons", "shows"],
     &["sale"],
     &["access_codes", "catalog", "jobs", "members", "tickets"],

@@ -40,6 +40,7 @@ use crate::sale::ownership::JournalForm;
 use crate::sale::shard::{Shard, SnapshotRequest};
 use crate::shows::Shows;
 use crate::tickets::{ScannerTokens, TicketKeys};
+use crate::waiting_rooms::WaitingRooms;
 pub use env::Env;
 
 /// How often idle performances are closed.
@@ -73,6 +74,7 @@ pub struct Node {
     pub coupons: Arc<Coupons>,
     pub ticket_keys: TicketKeys,
     pub scanner_tokens: Arc<ScannerTokens>,
+    pub waiting_rooms: Arc<WaitingRooms>,
     /// Background work in steps, such as bulk issues of coupons.
     pub jobs: Arc<Jobs>,
     /// How long a reply waits for its entry to be durable.
@@ -187,6 +189,7 @@ impl Node {
             coupons,
             ticket_keys,
             scanner_tokens,
+            waiting_rooms: Arc::new(WaitingRooms),
             jobs,
             ack_timeout: config.lane.ack_timeout,
             _ticker: ticker,

@@ -1,0 +1,7 @@
+//! Waiting rooms: queue numbers for buyers, and admission to performances as fast as their free seats allow.
+
+mod error;
+mod rooms;
+
+pub use error::WaitingRoomError;
+pub use rooms::{WaitingRooms, bucket_of_room};
