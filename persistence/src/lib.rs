@@ -49,6 +49,7 @@ mod store;
 #[cfg(feature = "testing")]
 pub mod testing;
 mod ticket_keys;
+mod waiting_rooms;
 
 pub use access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict,
@@ -61,7 +62,8 @@ pub use base::disk_error::DiskError;
 pub use base::error::{AppendError, Cause, OpenError, StoreError};
 pub use base::ids::{
     AccessCodeSetId, Bucket, BuyerId, CampaignId, CouponId, Epoch, Form, HoldId, Incarnation, JobId, NodeId,
-    OrderId, PerformanceId, ReceiverId, Seat, Sequence, ShowId, UnixMillis, VenueId, ViewVersion,
+    OrderId, PerformanceId, ReceiverId, RoomLogId, Seat, Sequence, ShowId, UnixMillis, VenueId, ViewVersion,
+    WaitingRoomId,
 };
 pub use base::options::StoreOptions;
 pub use base::requests::{CreateOutcome, Fingerprint, RequestId};
@@ -103,3 +105,7 @@ pub use store::{
     JobRunnerStore, ListingStore, MemberCouponStore, OwnershipStore, SaleStore, Store,
 };
 pub use ticket_keys::{KeySeed, NewTicketKey, TicketKeyRow, TicketKeyStore};
+pub use waiting_rooms::{
+    NewWaitingRoom, ROOM_BATCH_BYTES_MAX, ROOM_PERFORMANCES_MAX, RoomBatch, RoomJoinOutcome, RoomLogCursor,
+    RoomUpdateOutcome, WaitingRoomRow, WaitingRoomStore,
+};

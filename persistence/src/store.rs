@@ -23,6 +23,7 @@ use crate::receivers::ReceiverStore;
 use crate::seals::SealStore;
 use crate::shows::ShowStore;
 use crate::ticket_keys::TicketKeyStore;
+use crate::waiting_rooms::WaitingRoomStore;
 
 /// Declares a trait that every store with the given traits implements.
 macro_rules! combine {
@@ -35,7 +36,7 @@ macro_rules! combine {
 
 combine!(AuditStore: SaleStore + ClockStore + OrderStore + SealStore, "For the audit and the daily digests.");
 combine!(BillingStore: PaymentStore + DifferenceStore + OrderStore + CatalogStore, "For payments, refunds and reconciliation.");
-combine!(BuyerErasureStore: SaleStore + DifferenceStore, "For the job that erases a buyer.");
+combine!(BuyerErasureStore: SaleStore + DifferenceStore + WaitingRoomStore, "For the job that erases a buyer.");
 combine!(CatalogCacheStore: CatalogStore + AdminChangeStore, "For the cache of venues and performances.");
 combine!(CouponExpiryStore: CouponStore + JobStore, "For the job that expires coupons and prunes old jobs.");
 combine!(FeedStore: CommitStore + JournalStore + OrderStore, "For the change feed.");
@@ -55,6 +56,7 @@ pub trait Store:
     + AccessCodeStore
     + ReceiverStore
     + TicketKeyStore
+    + WaitingRoomStore
     + AuditStore
     + BillingStore
     + BuyerErasureStore

@@ -79,7 +79,8 @@ macro_rules! additions {
             "order_references",
             "promo_codes",
             "access_codes",
-            "ticket_keys"
+            "ticket_keys",
+            "waiting_rooms"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

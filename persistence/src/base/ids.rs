@@ -89,6 +89,10 @@ text_id! {
     /// Names a receiver of webhooks.
     ReceiverId
 }
+text_id! {
+    /// Names a waiting room.
+    WaitingRoomId
+}
 
 macro_rules! number {
     ($(#[$doc:meta])* $name:ident($inner:ty)) => {
@@ -146,6 +150,10 @@ number! {
 number! {
     /// Names a coupon; given by the store, from 1 on.
     CouponId(u64)
+}
+number! {
+    /// Names the log of a waiting room; given by the store, from 1 on, and never twice.
+    RoomLogId(u64)
 }
 
 impl Incarnation {

@@ -29,7 +29,7 @@ use async_trait::async_trait;
 
 use crate::base::columns::{store_error, unsigned};
 use crate::base::error::{AppendError, Cause, OpenError, StoreError};
-use crate::base::ids::{Bucket, Incarnation, PerformanceId, Sequence, UnixMillis};
+use crate::base::ids::{Bucket, Epoch, Incarnation, PerformanceId, RoomLogId, Sequence, UnixMillis};
 use crate::base::options::{StoreOptions, whole_ms};
 use crate::base::wait::answer_within;
 use crate::catalog::AwakePerformances;
@@ -40,6 +40,8 @@ use crate::journal::hashes::StateHash;
 use crate::journal::plan::{Plan, check_snapshot};
 use crate::journal::queries::postgres as queries;
 use crate::store::Store;
+use crate::waiting_rooms::RoomBatch;
+use crate::waiting_rooms::queries::{RoomAppend, postgres as rooms};
 
 use self::lanes::Lanes;
 use self::session::Role;
@@ -104,6 +106,28 @@ impl PostgresStore {
         let workers = Lanes::new(address.clone(), Role::Worker, options.workers, options.clone());
         let leases = Lanes::new(address, Role::Worker, LEASE_CONNECTIONS, options.clone());
         Ok(Self { options, writers, transfers, readers, workers, leases, commit_era })
+    }
+
+    pub(crate) async fn write_room_batch(
+        &self,
+        log: RoomLogId,
+        owner: (Bucket, Epoch, Incarnation),
+        batch: &RoomBatch,
+    ) -> Result<(), AppendError> {
+        let appended = fenced!(self, |connection| rooms::append_room_batch(
+            connection,
+            log,
+            owner,
+            batch,
+            errors::append_error
+        ))?;
+        if appended == RoomAppend::Repeated {
+            // The first attempt is committed on the primary, but a synchronous standby may not have it yet.
+            if let Err(StoreError::Unavailable { source }) = self.confirm_commits().await {
+                return Err(AppendError::Unknown { source });
+            }
+        }
+        Ok(())
     }
 
     /// Sees to it that no statement whose answer was lost is committed from here on.

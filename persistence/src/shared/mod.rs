@@ -38,3 +38,4 @@ mod replays;
 mod seals;
 mod shows;
 mod ticket_keys;
+mod waiting_rooms;

@@ -17,7 +17,7 @@ use async_trait::async_trait;
 
 use crate::base::columns::{PAGE_ROWS_MAX, store_error, unsigned};
 use crate::base::error::{AppendError, OpenError, StoreError};
-use crate::base::ids::{Bucket, Incarnation, PerformanceId, Sequence, UnixMillis};
+use crate::base::ids::{Bucket, Epoch, Incarnation, PerformanceId, RoomLogId, Sequence, UnixMillis};
 use crate::base::options::StoreOptions;
 use crate::base::wait::answer_within;
 use crate::catalog::AwakePerformances;
@@ -28,6 +28,8 @@ use crate::journal::hashes::StateHash;
 use crate::journal::plan::Plan;
 use crate::journal::queries::sqlite as queries;
 use crate::store::Store;
+use crate::waiting_rooms::RoomBatch;
+use crate::waiting_rooms::queries::sqlite as rooms;
 
 use self::connection::SharedConnection;
 
@@ -85,6 +87,17 @@ impl SqliteStore {
         let connection = SharedConnection::new(open::open(&file, options.form_max).await?).await;
         let connection = connection.map_err(|error| OpenError::Unavailable { source: error.into() })?;
         Ok(Self { file, options, connection })
+    }
+
+    pub(crate) async fn write_room_batch(
+        &self,
+        log: RoomLogId,
+        owner: (Bucket, Epoch, Incarnation),
+        batch: &RoomBatch,
+    ) -> Result<(), AppendError> {
+        // The statement includes its commit.
+        fenced!(self, |connection| rooms::append_room_batch(connection, log, owner, batch, errors::at_commit))
+            .map(drop)
     }
 
     /// Nothing to do: the only connection finishes a lost statement before it runs the next one.

@@ -1,0 +1,1 @@
+DELETE FROM waiting_room WHERE log_id = $1 AND room_id IS NULL

@@ -1,0 +1,1 @@
+SELECT min(log_id) FROM waiting_room WHERE room_id IS NULL
