@@ -5,6 +5,7 @@ mod codes;
 mod counter;
 mod door;
 mod tickets;
+mod verify_draw;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -31,6 +32,7 @@ use crate::member_list::MemberList;
 use crate::names;
 use crate::output::{Output, escape_lines};
 use crate::period::Period;
+pub(crate) use verify_draw::DrawCheck;
 
 /// Manages the sales and nodes of an earlybird cluster.
 #[derive(Debug, Parser)]
@@ -351,6 +353,8 @@ pub(crate) enum Command {
         #[arg(value_parser = names::node)]
         node: String,
     },
+    /// Checks the draw of a waiting room against its beacon, offline
+    VerifyDraw(DrawCheck),
     /// Prints a shell completion script
     Completions {
         /// Shell to print the script for

@@ -8,7 +8,7 @@ const GROUPS: [(&str, &[&str]); 9] = [
     ("Box office", &["sell", "comp", "exchange", "refund"]),
     ("Door", &["door", "tickets"]),
     ("Orders and buyers", &["orders", "find", "history", "members", "coupons", "codes"]),
-    ("Setting up a sale", &["init", "check-plan", "apply"]),
+    ("Setting up a sale", &["init", "check-plan", "apply", "verify-draw"]),
     ("Reports and checks", &["report", "differences", "audit", "calls", "jobs"]),
     ("Change feed", &["changes", "kafka"]),
     (

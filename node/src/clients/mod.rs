@@ -1,4 +1,4 @@
-//! The network clients that the core is given: to other nodes, to the payment provider and to the receivers of webhooks.
+//! The network clients that the core is given: to other nodes, to the payment provider, to the receivers of webhooks and to the beacon.
 
 mod peers;
 mod resolver;
@@ -6,10 +6,11 @@ mod resolver;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use earlybird_core::config::PaymentsConfig;
+use earlybird_core::config::{PaymentsConfig, WaitingRoomsConfig};
 use earlybird_core::deliveries::ReceiverNetwork;
 use earlybird_core::runtime::real_machine::RealMachine;
 use earlybird_core::runtime::transport::{Transport, into_transport};
+use earlybird_core::waiting_rooms::beacon::Beacon;
 use hyper_rustls::HttpsConnector;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::{Builder, Client};
@@ -22,6 +23,7 @@ use resolver::NameResolver;
 use crate::net::https::build_connector;
 
 const RECEIVER_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+const BEACON_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long an idle connection is kept: less than the minute after which servers and load balancers commonly close them.
 const IDLE_MAX: Duration = Duration::from_secs(50);
 
@@ -32,6 +34,16 @@ const IDLE_MAX: Duration = Duration::from_secs(50);
 pub fn connect_provider(config: &PaymentsConfig, url: &Url) -> anyhow::Result<Transport> {
     let connector = configure_tcp(HttpConnector::new(), url, config.toss.connect_timeout)?;
     Ok(into_transport(configure_pool().pool_max_idle_per_host(config.concurrency_max).build(connector)))
+}
+
+/// The client of the configured beacon, if there is one. It connects on its first call.
+///
+/// # Errors
+/// The machine's certificate authorities cannot be read.
+pub(crate) fn connect_beacon(config: &WaitingRoomsConfig) -> anyhow::Result<Option<Beacon>> {
+    let Some((url, public_key)) = config.beacon() else { return Ok(None) };
+    let connector = configure_tcp(HttpConnector::new(), &url, BEACON_CONNECT_TIMEOUT)?;
+    Ok(Some(Beacon::new(&url, public_key, into_transport(configure_pool().build(connector)))))
 }
 
 pub(crate) struct ReceiverConnections;

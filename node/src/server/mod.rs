@@ -41,7 +41,7 @@ use crate::api::auth::{BrowserSessions, IssuerClient, TokenKeys, Verifier};
 use crate::api::grpc_server::{GrpcServer, Health};
 use crate::api::listener::gate::Gate;
 use crate::api::web::{BrowserServer, ConsoleServer};
-use crate::clients::{PeerConnections, ReceiverConnections, connect_provider};
+use crate::clients::{PeerConnections, ReceiverConnections, connect_beacon, connect_provider};
 use crate::tls::Tls;
 use provider_webhooks::Endpoint;
 use readiness::Readiness;
@@ -138,8 +138,9 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
         .with_context(|| format!("store.url {}", config.masked_store_url()))?;
     let gateway = open_gateway(&config.payments, connect_provider, store.clone()).await?;
     let (peers, receivers) = (Arc::new(PeerConnections::new(tls.clone())), Arc::new(ReceiverConnections));
-    let node = Node::start(&config, Env { store, machine: RealMachine::shared(), peers, gateway, receivers })
-        .await?;
+    let beacon = connect_beacon(&config.waiting_rooms)?;
+    let env = Env { store, machine: RealMachine::shared(), peers, gateway, receivers, beacon };
+    let node = Node::start(&config, env).await?;
     webhooks.set_webhooks(Arc::clone(&node.webhooks));
 
     // 4. It takes calls.

@@ -36,6 +36,7 @@ mod suggestions;
 mod target;
 mod tickets;
 mod transfer;
+mod verify_draw;
 mod watch;
 
 use std::io::{IsTerminal as _, stdout};
@@ -64,6 +65,9 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
     }
     if let Command::CheckPlan { file, svg } = &command {
         return check_plan::check_plan(manner.output, file, svg.as_deref());
+    }
+    if let Command::VerifyDraw(check) = &command {
+        return verify_draw::verify_draw(manner.output, check);
     }
     // It lists the errors of its file even if no node answers.
     if let Command::Apply { file, dry_run } = &command {
@@ -161,7 +165,10 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         // Done above: it checks its file before it connects.
         Command::Apply { .. } | Command::Members(MembersCommand::Import(_)) => Ok(()),
         // Done above, without a node.
-        Command::Completions { .. } | Command::CheckPlan { .. } | Command::Init { .. } => Ok(()),
+        Command::Completions { .. }
+        | Command::CheckPlan { .. }
+        | Command::Init { .. }
+        | Command::VerifyDraw(_) => Ok(()),
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod check_plan;
 mod init;
+mod verify_draw;
 mod wrong_port;
 
 use std::net::TcpListener;

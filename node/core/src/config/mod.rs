@@ -32,6 +32,7 @@ mod text_file;
 mod tls;
 mod traces;
 mod value;
+mod waiting_rooms;
 mod webhooks;
 
 use earlybird_persistence::StoreOptions;
@@ -61,6 +62,7 @@ pub use text_file::read_text_file;
 pub use tls::{ClientAuth, TlsConfig};
 pub use traces::{OtlpProtocol, TracesConfig};
 pub use traces::{parse_otlp_headers, parse_otlp_pairs};
+pub use waiting_rooms::WaitingRoomsConfig;
 pub use webhooks::WebhooksConfig;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -80,6 +82,7 @@ pub struct Config {
     pub coupons: CouponsConfig,
     pub jobs: JobsConfig,
     pub webhooks: WebhooksConfig,
+    pub waiting_rooms: WaitingRoomsConfig,
     pub auth: AuthConfig,
     pub log: LogConfig,
     pub traces: TracesConfig,

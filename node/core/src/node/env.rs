@@ -8,6 +8,7 @@ use crate::cluster::Peers;
 use crate::deliveries::ReceiverNetwork;
 use crate::payments::PaymentGateway;
 use crate::runtime::machine::Machine;
+use crate::waiting_rooms::beacon::Beacon;
 
 /// The environment of one node. The server passes real parts, and a test may replace any of them.
 pub struct Env {
@@ -17,4 +18,6 @@ pub struct Env {
     pub peers: Arc<dyn Peers>,
     pub gateway: Arc<dyn PaymentGateway>,
     pub receivers: Arc<dyn ReceiverNetwork>,
+    /// Decides the draws of waiting rooms; without one they are local.
+    pub beacon: Option<Beacon>,
 }

@@ -158,6 +158,7 @@ impl Env {
             peers: Arc::new(PlainNetwork),
             gateway,
             receivers: Arc::new(PlainNetwork),
+            beacon: None,
         }
     }
 }

@@ -91,7 +91,7 @@ impl Node {
     /// # Errors
     /// When the store does not answer.
     pub async fn start(config: &Config, env: Env) -> anyhow::Result<Arc<Self>> {
-        let Env { store, machine, peers, gateway, receivers } = env;
+        let Env { store, machine, peers, gateway, receivers, beacon: _ } = env;
         let first_coupon = CouponId(config.shard.first_number);
         store.number_coupons_from(first_coupon).await.context("cannot number the coupons")?;
 

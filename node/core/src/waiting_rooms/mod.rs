@@ -1,5 +1,6 @@
 //! Waiting rooms: queue numbers for buyers, and admission to performances as fast as their free seats allow.
 
+pub mod beacon;
 mod error;
 mod rooms;
 
