@@ -11,6 +11,7 @@ const { WORDS } = await load("element/words.ts");
 const { WORDS: CONSOLE } = await load("console/words.ts");
 const { COUNTER_WORDS } = await load("console/counter-words.ts");
 const { DOOR_WORDS } = await load("console/door-words.ts");
+const { ROOM_WORDS } = await load("console/room-words.ts");
 const API = new URL("../../../proto/earlybird/v1/", import.meta.url);
 /** The outcome is unknown, or the page itself is at fault: all that one can say is that it did not work. */
 const WORDLESS = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "INVALID_ARGUMENT"];
@@ -103,4 +104,5 @@ test("the console has the same words in each language", () => {
   for (const words of Object.values(CONSOLE)) assert.deepEqual(list(words), list(CONSOLE.en));
   assert.deepEqual(list(COUNTER_WORDS.ko), list(COUNTER_WORDS.en));
   assert.deepEqual(list(DOOR_WORDS.ko), list(DOOR_WORDS.en));
+  assert.deepEqual(list(ROOM_WORDS.ko), list(ROOM_WORDS.en));
 });

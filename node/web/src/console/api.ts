@@ -15,6 +15,7 @@ import { Orders } from "../../api/earlybird/v1/orders_pb.js";
 import { Payments } from "../../api/earlybird/v1/payments_pb.js";
 import { Seating } from "../../api/earlybird/v1/seating_pb.js";
 import { Tickets } from "../../api/earlybird/v1/tickets_pb.js";
+import { WaitingRooms } from "../../api/earlybird/v1/waiting_rooms_pb.js";
 import { Waitlist } from "../../api/earlybird/v1/waitlist_pb.js";
 import { connect, createTransport, type Api } from "../element/api";
 
@@ -37,6 +38,7 @@ export interface ConsoleApi {
   payments: Client<typeof Payments>;
   seating: Client<typeof Seating>;
   tickets: Client<typeof Tickets>;
+  waitingRooms: Client<typeof WaitingRooms>;
   waitlist: Client<typeof Waitlist>;
 }
 
@@ -48,6 +50,6 @@ export function connectConsole(askForToken: () => void): ConsoleApi {
     buyers: connect(transport),
     admin: client(Admin), catalog: client(Catalog), changes: client(Changes), cluster: client(Cluster), jobs: client(Jobs), orders: client(Orders), payments: client(Payments),
     seating: client(Seating), waitlist: client(Waitlist), allotments: client(Allotments), boxOffice: client(BoxOffice), coupons: client(Coupons),
-    checkIns: client(CheckIns), tickets: client(Tickets),
+    checkIns: client(CheckIns), tickets: client(Tickets), waitingRooms: client(WaitingRooms),
   };
 }

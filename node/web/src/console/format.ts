@@ -9,6 +9,7 @@ import { SeatState } from "../seat-state";
 import { toMs } from "../time";
 import { COUNTER_WORDS } from "./counter-words";
 import { DOOR_WORDS } from "./door-words";
+import { ROOM_WORDS } from "./room-words";
 import { WORDS } from "./words";
 
 /** As the address says, or else the browser. */
@@ -16,6 +17,7 @@ export const language: Language = (new URLSearchParams(location.search).get("lan
 export const words = WORDS[language];
 export const counterWords = COUNTER_WORDS[language];
 export const doorWords = DOOR_WORDS[language];
+export const roomWords = ROOM_WORDS[language];
 const locale = language === "en" ? "en-GB" : language;
 
 /** In the order in which a seat travels. */

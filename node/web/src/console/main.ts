@@ -5,6 +5,8 @@
 //   #/performances/carmen     show.ts      its hall and its numbers
 //   #/performances/carmen/box-office    box-office.ts    its counter
 //   #/performances/carmen/door          door.ts          its check-in
+//   #/waitingRooms            room-list.ts    the waiting rooms
+//   #/waitingRooms/tour       room.ts         its queue and its controls
 
 import { FONT, THEMES, themeRules } from "../tokens";
 import { h, update } from "../element/dom";
@@ -13,6 +15,8 @@ import { openBoxOffice } from "./box-office";
 import { openDoor } from "./door";
 import { language, setTimeZone, words } from "./format";
 import { openNodes } from "./nodes";
+import { openRoom } from "./room";
+import { openRooms } from "./room-list";
 import { openSales } from "./sales";
 import { openShow } from "./show";
 
@@ -52,11 +56,14 @@ function open() {
   const name = location.hash.replace("#/", "");
   const isShow = name.startsWith("performances/");
   const [, doorOf] = /^(performances\/[^/]+)\/door$/.exec(name) ?? [];
-  page.main.className = doorOf ? "entrance" : isShow ? "show" : name === "nodes" ? "nodes" : "sales";
+  const isRoom = name.startsWith("waitingRooms/");
+  page.main.className = isRoom ? "room" : doorOf ? "entrance" : isShow ? "show" : name === "nodes" ? "nodes" : "sales";
   const [, counterOf] = /^(performances\/[^/]+)\/box-office$/.exec(name) ?? [];
   if (counterOf) void openBoxOffice(api, counterOf, page, stop.signal);
   else if (doorOf) void openDoor(api, doorOf, page, stop.signal);
   else if (isShow) void openShow(api, name, page, stop.signal);
+  else if (isRoom) void openRoom(api, name, page, stop.signal);
+  else if (name === "waitingRooms") void openRooms(api, page, stop.signal);
   else void (name === "nodes" ? openNodes : openSales)(api, page, stop.signal);
 }
 

@@ -28,7 +28,7 @@ export interface Page {
 
 export const brand = () => h("a", { class: "brand", href: "#/", "aria-label": words.allSales }, h("img", { src: "icon.svg", alt: "", width: 28, height: 28 }));
 
-const PAGES = { "": words.sales, nodes: words.nodes };
+const PAGES = { "": words.sales, waitingRooms: words.waitingRooms, nodes: words.nodes };
 
 /** What stands over the pages that are not about one performance. */
 export const describeMenu = (page: keyof typeof PAGES, ...tools: HTMLElement[]) => [

@@ -1,4 +1,4 @@
-// Sends the requests of one part of the door page, one at a time. A request without a definite answer can be repeated only with its first id,
+// Sends the requests of one part of a page, one at a time. A request without a definite answer can be repeated only with its first id,
 // so neither a double click nor a lost reply makes it take effect twice.
 
 import { createUuid, explain, send } from "../element/api";

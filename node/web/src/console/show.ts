@@ -1,5 +1,6 @@
 // One performance as its sale happens: left the hall, right the numbers.
 
+import type { SalePhase } from "../../api/earlybird/v1/catalog_pb.js";
 import type { ClusterView } from "../../api/earlybird/v1/cluster_pb.js";
 import { explain, sleep } from "../element/api";
 import { h, update } from "../element/dom";
@@ -12,7 +13,7 @@ import type { ConsoleApi } from "./api";
 import { Cancellation } from "./cancellation";
 import { Demand } from "./demand";
 import { Desk } from "./desk";
-import { count, counterWords, day, doorWords, duration, money, reason, setTimeZone, shorten, STATES, words } from "./format";
+import { count, counterWords, day, doorWords, duration, money, reason, roomWords, setTimeZone, shorten, STATES, words } from "./format";
 import { createSkin, lookOf, LOOKS, type Look } from "./looks";
 import { followRates, type Rates } from "./meters";
 import { Pause } from "./pause";
@@ -56,7 +57,7 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   const showPerformance = () => {
     const { displayName, startTime, phases } = sale.performance;
     update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, desk.ordersButton, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title),
-      h("a", { class: "door", href: `#/${name}/door` }, doorWords.title), pause.door]);
+      h("a", { class: "door", href: `#/${name}/door` }, doorWords.title), describeRoomLink(phases), pause.door]);
     strips.openings = phases.map(phase => ({ at: toMs(phase.openTime), name: phase.grades.length ? words.members : words.everyone }));
   };
   showPerformance();
@@ -152,6 +153,13 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
     soldBefore = -1;
   });
   if (failure && !signal.aborted) update(numbers, [h("p", { class: "empty", role: "alert" }, failure.message)]);
+}
+
+/** Links to the waiting room of the current or next phase that has one, or else of the last. */
+function describeRoomLink(phases: SalePhase[]): HTMLElement {
+  const withRoom = phases.filter(phase => phase.waitingRoom).sort((a, b) => toMs(a.openTime) - toMs(b.openTime));
+  const phase = withRoom.find(each => toMs(each.closeTime) > Date.now()) ?? withRoom.at(-1);
+  return h("a", { class: "door", href: phase && `#/${phase.waitingRoom}`, hidden: !phase }, roomWords.room);
 }
 
 const formatMs = (ms: number): string => (ms < 10 ? ms.toFixed(1) : count(ms));

@@ -9,7 +9,8 @@ import { decimalsOf, formatAmount, parseAmount } from "../money.mjs";
 import { fromLocal, toLocal, toMs } from "../time";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
-import { explainFailure, words } from "./format";
+import { explainFailure, roomWords, shorten, words } from "./format";
+import { listRooms } from "./room-list";
 
 /** What the form has. All else is changed by `earlybirdctl apply`. */
 const PATHS = ["display_name", "start_time", "phases", "prices", "ticket_types", "booking_fee_minor"];
@@ -18,6 +19,8 @@ export class Terms {
   readonly element = h("form", { class: "terms", "data-key": "terms" });
   /** As they were when the form was opened; none while it is closed. */
   private before: Performance | null = null;
+  /** The names of all waiting rooms, as they were when the form was opened. */
+  private rooms: string[] = [];
   private message = "";
   /** Of the venue; the browser's if it has none. */
   private readonly timeZone: string;
@@ -26,7 +29,7 @@ export class Terms {
     this.timeZone = sale.venue.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone;
     this.element.addEventListener("click", event => {
       const does = (event.target as HTMLElement).dataset.do;
-      if (does === "open") void this.try(async () => (this.before = await api.catalog.getPerformance({ name: sale.performance.name })));
+      if (does === "open") void this.try(() => this.open(sale.performance.name));
       if (does === "keep") void this.try(async () => (this.before = null));
     });
     this.element.addEventListener("submit", event => {
@@ -49,6 +52,13 @@ export class Terms {
     if (!isOpen) this.element.scrollIntoView({ block: "nearest" });
   }
 
+  private async open(name: string): Promise<void> {
+    // Without the list, a phase can still keep or lose its room.
+    const [before, rooms] = await Promise.all([this.api.catalog.getPerformance({ name }), listRooms(this.api).catch(() => [])]);
+    this.rooms = [...new Set([...rooms.map(room => room.name), ...before.phases.map(phase => phase.waitingRoom)])].filter(Boolean);
+    this.before = before;
+  }
+
   private async save(before: Performance) {
     const find = (name: string) => this.element.querySelector<HTMLInputElement>(`[name="${name}"]`)!;
     const read = (name: string) => find(name).value;
@@ -66,7 +76,9 @@ export class Terms {
       ...before,
       displayName: read("name").trim(),
       startTime: readTime("start", before.startTime),
-      phases: before.phases.map((phase, index) => ({ ...phase, openTime: readTime(`open-${index}`, phase.openTime), closeTime: readTime(`close-${index}`, phase.closeTime) })),
+      phases: before.phases.map((phase, index) => ({
+        ...phase, openTime: readTime(`open-${index}`, phase.openTime), closeTime: readTime(`close-${index}`, phase.closeTime), waitingRoom: read(`room-${index}`),
+      })),
       prices: readPrices("price", before.prices),
       ticketTypes: before.ticketTypes.map((type, index) => ({ ...type, prices: readPrices(`type-${index}`, type.prices) })),
       bookingFeeMinor: readAmount("fee"),
@@ -90,14 +102,16 @@ export class Terms {
     const amount = (name: string, text: string, value: bigint) => field(name, text, formatAmount(value, before.currencyCode), { inputmode: "decimal" });
     const prices = (name: string, ticketType: string, list: Price[]) =>
       list.map(({ category, amountMinor }, index) => amount(`${name}-${index}`, words.priceOf(category, ticketType), amountMinor));
+    const room = (name: string, text: string, value: string) => h("label", { "data-key": name, hidden: !this.rooms.length }, text,
+      h("select", { name }, ["", ...this.rooms].map(each => h("option", { value: each, selected: each === value }, each ? shorten(each) : roomWords.none))));
     update(this.element, [
       h("h2", {}, words.terms), h("p", {}, words.termsNote(this.timeZone, before.currencyCode)),
       h("div", { class: "fields", "data-key": "fields" },
         field("name", words.displayName, before.displayName, { maxlength: 200 }),
         time("start", words.begins, before.startTime, { required: false }),
-        before.phases.flatMap(({ grades, openTime, closeTime }, index) => {
+        before.phases.flatMap(({ grades, openTime, closeTime, waitingRoom }, index) => {
           const phase = grades.length ? words.presaleFor(grades.join(", ")) : words.generalSale;
-          return [time(`open-${index}`, words.phaseOpens(phase), openTime), time(`close-${index}`, words.phaseCloses(phase), closeTime)];
+          return [time(`open-${index}`, words.phaseOpens(phase), openTime), time(`close-${index}`, words.phaseCloses(phase), closeTime), room(`room-${index}`, roomWords.ofPhase(phase), waitingRoom)];
         }),
         prices("price", "", before.prices),
         before.ticketTypes.flatMap((type, index) => prices(`type-${index}`, type.name, type.prices)),

@@ -1,0 +1,239 @@
+// The console's waiting rooms in a real browser, with a real node and a beacon on loopback.
+
+import assert from "node:assert/strict";
+import { createHash, randomUUID } from "node:crypto";
+import { createServer } from "node:http";
+import { after, afterEach, before, test } from "node:test";
+import { durationFromMs, timestampFromMs, timestampMs } from "@bufbuild/protobuf/wkt";
+import { bls12_381 } from "@noble/curves/bls12-381.js";
+import { Entrant_State, WaitingRooms } from "../api/earlybird/v1/waiting_rooms_pb.js";
+import { openBrowser, openPage } from "./browser.mjs";
+import { checkPage, eventually, findFreePort, openHouse } from "./house.mjs";
+import { photograph } from "./inventory.mjs";
+
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const HOUR_MS = 3_600_000;
+
+let browser;
+let beacon;
+let house;
+let rooms;
+let address;
+let page;
+
+before(async () => {
+  browser = await openBrowser();
+  beacon = await openBeacon();
+  address = `127.0.0.1:${await findFreePort()}`;
+  house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address, EARLYBIRD_WAITING_ROOMS__BEACON_URL: beacon.url, EARLYBIRD_WAITING_ROOMS__BEACON_PUBLIC_KEY: beacon.publicKey } });
+  rooms = house.client(WaitingRooms);
+});
+afterEach(async () => {
+  await page?.context().close();
+});
+after(async () => {
+  await browser?.close();
+  await house?.close();
+  beacon?.close();
+});
+
+/** A drand relay with a round each second. It publishes rounds only while `isPublishing`. */
+async function openBeacon() {
+  const bls = bls12_381.shortSignatures;
+  const { secretKey, publicKey } = bls.keygen();
+  const relay = { isPublishing: false, publicKey: publicKey.toHex() };
+  const server = createServer(({ url }, response) => {
+    if (url === "/info") return response.end(JSON.stringify({ public_key: relay.publicKey, period: 1, genesis_time: 1_700_000_000, schemeID: "bls-unchained-g1-rfc9380" }));
+    if (!relay.isPublishing) return response.writeHead(503).end();
+    const round = Buffer.alloc(8);
+    round.writeBigUInt64BE(BigInt(url.split("/").at(-1)));
+    response.end(JSON.stringify({ signature: bls.sign(bls.hash(createHash("sha256").update(round).digest()), secretKey).toHex() }));
+  });
+  await new Promise(resolve => server.listen(0, "127.0.0.1", resolve));
+  return Object.assign(relay, { url: `http://127.0.0.1:${server.address().port}`, close: () => server.close().closeAllConnections() });
+}
+
+async function createRoom(id, settings = {}) {
+  return (await rooms.createWaitingRoom({ name: `waitingRooms/${id}`, waitingRoom: { displayName: id, tick: durationFromMs(100), ...settings } })).name;
+}
+
+/** Creates a performance with the club's 60 seats. */
+async function sellThrough(waitingRoom, performanceId) {
+  const { venue, currencyCode, prices, phases, startTime } = await house.catalog.getPerformance({ name: house.performance });
+  const performance = { displayName: performanceId, venue, currencyCode, prices, startTime, phases: phases.map(phase => ({ ...phase, waitingRoom })) };
+  return (await house.catalog.createPerformance({ performanceId, performance, requestId: randomUUID() })).name;
+}
+
+async function open(path, { language = "en", ...options } = {}) {
+  page = await openPage(browser, `http://${address}/?language=${language}#/${path}`, { timezoneId: "Europe/Berlin", ...options });
+}
+
+const enter = (name, count) => rooms.enterWaitingRoom({ name, buyerIds: Array.from({ length: count }, (_, index) => `fan-${index}`) });
+const hold = (performance, buyerId, seats) => house.seating.holdSeats({ performance, buyerId, seats, requestId: randomUUID() });
+const press = name => page.getByRole("button", { name, exact: true }).click();
+const shows = text => page.locator("main").getByText(text).first().waitFor();
+const readDateCells = async () => (await page.locator(".dates tbody tr").first().locator("td").allTextContents()).slice(1);
+
+test("an operator creates a room, gives it to a phase, takes it away, and deletes it", async () => {
+  await open("");
+  await page.getByRole("link", { name: "Waiting rooms" }).click();
+  await shows("No waiting rooms yet.");
+  await press("Create a waiting room");
+  await page.getByLabel("ID (a-z").fill("tour");
+  await page.getByLabel("Name (visible").fill("<b>Tour</b>");
+  await page.getByLabel("Member grades").fill("gold, silver,");
+  await page.getByLabel("Draw (empty").fill("2036-03-30T02:30");
+  await press("Create room");
+  assert.match(await page.getByLabel("Draw (empty").evaluate(input => input.validationMessage), /does not exist in Europe\/Berlin/);
+  await page.getByLabel("Draw (empty").fill("2036-03-30T20:00");
+  await checkPage(page);
+  await photograph(page, "room-create");
+  await press("Create room");
+  await page.getByRole("heading", { name: "<b>Tour</b>" }).waitFor();
+  await shows("No performance uses this room yet.");
+  const name = "waitingRooms/tour";
+  const { grades, drawTime, openTime } = await rooms.getWaitingRoom({ name });
+  assert.deepEqual([grades, timestampMs(drawTime), openTime], [["gold", "silver"], Date.parse("2036-03-30T20:00+02:00"), undefined]);
+
+  const edit = async change => {
+    await page.goto(`http://${address}/?language=en#/${house.performance}`);
+    await press("Edit performance");
+    await change();
+    await press("Save changes");
+    await page.getByRole("button", { name: "Edit performance" }).waitFor();
+    return (await house.catalog.getPerformance({ name: house.performance })).phases[0].waitingRoom;
+  };
+  const choose = label => () => page.getByLabel("General sale: waiting room").selectOption({ label });
+  assert.equal(await edit(choose("tour")), name);
+  assert.equal(await edit(() => page.getByLabel("Name", { exact: true }).fill("Renamed")), name, "another change keeps the room");
+  await photograph(page, "room-link");
+  await page.getByRole("link", { name: "Waiting room" }).click();
+  await page.getByRole("link", { name: "Renamed" }).waitFor();
+  await press("Delete room");
+  await press("Delete room and queue");
+  await page.locator("[data-key=delete] .danger", { hasText: /\S/ }).waitFor();
+  assert.equal((await rooms.getWaitingRoom({ name })).name, name, "a room in use stays");
+
+  assert.equal(await edit(choose("None")), "");
+  await page.getByRole("link", { name: "Waiting room" }).waitFor({ state: "hidden" });
+  await page.goto(`http://${address}/?language=en#/${name}`);
+  await press("Delete room");
+  await press("Delete room and queue");
+  await shows("No waiting rooms yet.");
+  await page.goto(`http://${address}/?language=ko#/${name}`);
+  await shows("대기실을 찾을 수 없음");
+  assert.deepEqual(page.faults, []);
+});
+
+test("an operator watches a queue, pauses and caps it, and admits a buyer", async () => {
+  const name = await createRoom("rush", { paused: true });
+  const performance = await sellThrough(name, "friday");
+  await sellThrough(name, "saturday");
+  await enter(name, 1_000);
+  await open("waitingRooms");
+  await page.getByRole("link", { name: /rush.*2 performances.*1,000 waiting.*Paused/ }).click();
+  await shows("Admissions are paused.");
+  await shows("Entered: 1,000");
+
+  await page.getByLabel("Most admissions per minute").fill("90");
+  await press("Set cap");
+  await shows("At most 90 per minute");
+  assert.equal((await rooms.getWaitingRoom({ name })).admissionsPerMinuteMax, 90);
+  await page.getByLabel("Most admissions per minute").fill("");
+  await press("Set cap");
+  await shows("No cap");
+
+  await assert.rejects(hold(performance, "vip", [0, 1]));
+  await page.locator("select[name=performance]").selectOption(performance);
+  await page.getByLabel("Buyer ID").fill("vip");
+  await press("Admit");
+  await shows("vip is admitted to friday for 10 minutes.");
+  await hold(performance, "vip", [0, 1]);
+  await eventually("two held seats", async () => (await readDateCells()).join() === "Paused,0,0,58,2");
+  await checkPage(page);
+  await photograph(page, "room-paused");
+
+  // The cap keeps most of the queue waiting.
+  await rooms.updateWaitingRoom({ name, waitingRoom: { admissionsPerMinuteMax: 120 }, updateMask: { paths: ["admissions_per_minute_max"] } });
+  await page.getByRole("button", { name: "Resume admissions" }).dblclick();
+  await page.getByRole("button", { name: "Pause admissions" }).waitFor();
+  const forecast = label => page.locator(".forecast div", { hasText: label }).locator("dd").textContent();
+  let buyers = 0;
+  await eventually("forecast", async () => {
+    const buyerId = `fan-${buyers}`;
+    if ((await rooms.takeTurn({ name, buyerId, performance })).state === Entrant_State.ADMITTED) await hold(performance, buyerId, [2 + buyers++]);
+    return (await forecast("Available seats run out in")).startsWith("about");
+  });
+  await photograph(page, "room-admitting");
+  await press("Pause admissions");
+  await shows("Admissions are paused.");
+  await eventually("the status on the page", async () => {
+    const { entered, called, admitted, unlikelyFrom } = await rooms.getWaitingRoomStatus({ name });
+    const counts = (await page.locator(".counts").textContent()).replaceAll(",", "");
+    const unlikely = (await forecast("A seat is unlikely from")).replaceAll(",", "");
+    return counts === `Paused${entered - called} in the queueEntered: ${entered} · Last number called: ${called} · Admitted: ${admitted}`
+      && unlikely.startsWith(unlikelyFrom ? `number ${unlikelyFrom} ` : "No forecast");
+  });
+  assert.equal(await forecast("Last number is called in"), "No forecast");
+  assert.deepEqual(page.faults, []);
+});
+
+test("editing the settings sends only the changed fields", async () => {
+  const drawTime = timestampFromMs(Math.floor(Date.now() / HOUR_MS + 2) * HOUR_MS + 30_000);
+  const name = await createRoom("edited", { drawTime, admissionTtl: durationFromMs(90_000) });
+  await open(name);
+  await press("Edit settings");
+  await page.getByLabel("Name (visible").fill("Encore");
+  await rooms.updateWaitingRoom({ name, waitingRoom: { grades: ["gold"] }, updateMask: { paths: ["grades"] } });
+  await shows("For members only: gold.");
+  await press("Save changes");
+  await page.getByRole("heading", { name: "Encore" }).waitFor();
+  const room = await rooms.getWaitingRoom({ name });
+  assert.deepEqual([room.drawTime, room.admissionTtl, room.grades], [drawTime, durationFromMs(90_000), ["gold"]]);
+  assert.deepEqual(page.faults, []);
+});
+
+/** Creates a room with 25 buyers, and opens its page before the draw. Returns a function that makes the draw due. */
+async function openBeforeDraw(id, options) {
+  const name = await createRoom(id, { drawTime: timestampFromMs(Date.now() + HOUR_MS) });
+  await sellThrough(name, id);
+  await enter(name, 25);
+  await open(name, options);
+  return () => rooms.updateWaitingRoom({ name, waitingRoom: { drawTime: timestampFromMs(Date.now() + 500) }, updateMask: { paths: ["draw_time"] } });
+}
+
+test("while the beacon is down, an operator draws locally after a warning", async () => {
+  beacon.isPublishing = false;
+  const startDraw = await openBeforeDraw("local");
+  const readDraw = async () => (await rooms.getWaitingRoomStatus({ name: "waitingRooms/local" })).draw;
+  await shows("get their numbers in a random order");
+  assert.equal(await page.getByRole("button", { name: "Draw locally" }).count(), 0);
+  await startDraw();
+  await shows("Buyers in the draw: 25. Waiting for round");
+  await press("Draw locally");
+  await shows("A local draw cannot be verified");
+  await checkPage(page);
+  await photograph(page, "room-draw");
+  await press("Go back");
+  assert.equal((await readDraw()).randomness.length, 0);
+  await press("Draw locally");
+  await press("Draw without the beacon");
+  await shows("Drawn locally, so the draw cannot be verified.");
+  const { beacon: round, randomness } = await readDraw();
+  assert.deepEqual([round, randomness.length], [undefined, 32]);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a phone shows a draw by the beacon in Korean", async () => {
+  beacon.isPublishing = true;
+  const startDraw = await openBeforeDraw("verified", { language: "ko", colorScheme: "dark", ...PHONE });
+  await shows("추첨 전");
+  await startDraw();
+  await shows("라운드로 추첨했습니다");
+  const { draw } = await rooms.getWaitingRoomStatus({ name: "waitingRooms/verified" });
+  await shows(`추첨 대상 25명. 비콘의 ${draw.beacon.round} 라운드`);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
+  await checkPage(page);
+  await photograph(page, "room-phone");
+  assert.deepEqual(page.faults, []);
+});
