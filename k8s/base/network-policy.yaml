@@ -2,6 +2,7 @@
 #   earlybird/clients: "true"   calls: the frontends' backends
 #   earlybird/http: "true"      /metrics and /webhooks/toss: Prometheus, and the proxy before the provider's webhooks
 #                               Both are on one port, which a policy cannot divide: let that proxy pass /webhooks/toss alone.
+#   earlybird/browsers: "true"  the browser port: the proxy in front of buyers
 # The kubelet's probes come from the machine itself and pass with every network plugin.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -37,6 +38,13 @@ spec:
       ports:
         - port: http
           protocol: TCP
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              earlybird/browsers: "true"
+      ports:
+        - port: browsers
+          protocol: TCP
   egress:
     - to:
         - podSelector:
@@ -67,8 +75,8 @@ spec:
           protocol: TCP
         - port: 4318
           protocol: TCP
-    # PostgreSQL and the payment provider elsewhere, wherever they are, but not the cloud's metadata service. An overlay that knows
-    # the addresses may narrow this.
+    # PostgreSQL, the payment provider and the waiting rooms' beacon elsewhere, wherever they are, but not the cloud's metadata
+    # service. An overlay that knows the addresses may narrow this.
     - to:
         - ipBlock:
             cidr: 0.0.0.0/0

@@ -38,3 +38,20 @@ spec:
       port: 9090
       targetPort: http
       appProtocol: http
+---
+# For the proxy or CDN in front of buyers' browsers: seat maps, and the status of waiting rooms. Any node answers.
+apiVersion: v1
+kind: Service
+metadata:
+  name: earlybird-browsers
+  labels:
+    app.kubernetes.io/name: earlybird
+    app.kubernetes.io/component: browsers
+spec:
+  selector:
+    app.kubernetes.io/name: earlybird
+  ports:
+    - name: browsers
+      port: 8080
+      targetPort: browsers
+      appProtocol: http

@@ -78,6 +78,9 @@ spec:
               containerPort: 50051
             - name: http
               containerPort: 9090
+            # Closed until an overlay sets EARLYBIRD_BROWSERS__LISTEN=0.0.0.0:8080.
+            - name: browsers
+              containerPort: 8080
           # Between this pod's leaving the Services and their being followed everywhere, calls still come in: they are served
           # until then, and the drain begins after it.
           lifecycle:

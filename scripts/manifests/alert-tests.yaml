@@ -191,3 +191,21 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="EarlybirdChangeFeedStalled"}', value: 1}
+
+  - name: a waiting room stalls briefly, and then for minutes while it moves to another node
+    interval: 15s
+    input_series:
+      - {series: 'earlybird_build_info{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '1x40'}
+      - {series: 'earlybird_waiting_room_stalled{job="earlybird",namespace="shop",pod="earlybird-0",room="calm"}', values: '0x40'}
+      - {series: 'earlybird_waiting_room_stalled{job="earlybird",namespace="shop",pod="earlybird-0",room="tour"}', values: '1x2 0x4 1x2 0x29'}
+      - {series: 'earlybird_waiting_room_stalled{job="earlybird",namespace="shop",pod="earlybird-1",room="tour"}', values: '0x10 1x9 0x19'}
+    alert_rule_test:
+      - {alertname: EarlybirdWaitingRoomStalled, eval_time: 30s, exp_alerts: []}
+      - {alertname: EarlybirdWaitingRoomStalled, eval_time: 1m30s, exp_alerts: []}
+      - alertname: EarlybirdWaitingRoomStalled
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, room: tour}
+            exp_annotations:
+              summary: Buyers wait in the waiting room tour, and a fault stops its draw or its admissions.
+      - {alertname: EarlybirdWaitingRoomStalled, eval_time: 6m, exp_alerts: []}

@@ -174,6 +174,13 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: '{{ $labels.pod }} cannot read {{ $value }} of its performances: nothing of them is sold, settled or refunded.'
+        # Without the label `pod`, the alert keeps firing when the room moves to another node.
+        - alert: EarlybirdWaitingRoomStalled
+          expr: max by (namespace, room) (earlybird_waiting_room_stalled{job="earlybird"}) == 1
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: 'Buyers wait in the waiting room {{ $labels.room }}, and a fault stops its draw or its admissions.'
 
     - name: earlybird-money
       rules:

@@ -30,10 +30,19 @@ patches:
   # Proxies are told that HTTP/2 comes encrypted.
   - target:
       kind: Service
+      name: earlybird|earlybird-nodes
     patch: |-
       - op: test
         path: /spec/ports/0/name
         value: grpc
+      - op: replace
+        path: /spec/ports/0/appProtocol
+        value: https
+  # The browser port uses the same certificate.
+  - target:
+      kind: Service
+      name: earlybird-browsers
+    patch: |-
       - op: replace
         path: /spec/ports/0/appProtocol
         value: https
