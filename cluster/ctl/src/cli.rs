@@ -6,6 +6,7 @@ mod counter;
 mod door;
 mod tickets;
 mod verify_draw;
+mod waiting_rooms;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -25,6 +26,7 @@ pub(crate) use self::counter::{
 };
 pub(crate) use self::door::{AtDoor, DoorCommand, PairingTerms, ScanChoice, ScanFilter, TicketChoice};
 pub(crate) use self::tickets::TicketsCommand;
+pub(crate) use self::waiting_rooms::{RoomChoice, WaitingRoomsCommand};
 use crate::failure::EXIT_CODES;
 use crate::help::group_commands;
 use crate::kafka::{AccessFlags, Partitioner};
@@ -125,6 +127,9 @@ pub(crate) enum Command {
     /// Lists allotments, and releases them to the public
     #[command(subcommand)]
     Allotments(AllotmentsCommand),
+    /// Shows the queues of waiting rooms, and pauses or caps their admissions
+    #[command(subcommand)]
+    WaitingRooms(WaitingRoomsCommand),
     /// Generates, imports, exports and revokes access codes
     #[command(subcommand)]
     Codes(CodesCommand),
@@ -372,6 +377,7 @@ impl Command {
             | Self::Kafka { choice: ChangeChoice { performances: names, .. }, .. }
             | Self::Coupons(CouponsCommand::Create(CampaignTerms { targets: names, .. })) => names.clone(),
             Self::Counter(command) => vec![command.subject().to_owned()],
+            Self::WaitingRooms(command) => command.typed_names(),
             Self::Door(command) => vec![command.performance().to_owned()],
             Self::Allotments(
                 AllotmentsCommand::List { target: name } | AllotmentsCommand::Release { target: name, .. },

@@ -19,6 +19,7 @@ use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
 use earlybird_proto::v1::tickets_client::TicketsClient;
+use earlybird_proto::v1::waiting_rooms_client::WaitingRoomsClient;
 use tonic::Request;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
@@ -138,6 +139,11 @@ impl Node {
     /// The service of the door.
     pub(crate) fn check_ins(&self) -> CheckInsClient<Channel> {
         CheckInsClient::new(self.channel.clone())
+    }
+
+    /// The service of waiting rooms.
+    pub(crate) fn waiting_rooms(&self) -> WaitingRoomsClient<Channel> {
+        WaitingRoomsClient::new(self.channel.clone())
     }
 
     /// A request that is answered soon or never.

@@ -4,7 +4,7 @@ use clap::Command;
 
 /// Headings and their commands. A command that is missing here is listed under the last heading.
 const GROUPS: [(&str, &[&str]); 9] = [
-    ("Selling", &["list", "pause", "resume", "block", "unblock", "allotments", "cancel"]),
+    ("Selling", &["list", "pause", "resume", "block", "unblock", "allotments", "waiting-rooms", "cancel"]),
     ("Box office", &["sell", "comp", "exchange", "refund"]),
     ("Door", &["door", "tickets"]),
     ("Orders and buyers", &["orders", "find", "history", "members", "coupons", "codes"]),

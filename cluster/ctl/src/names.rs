@@ -9,6 +9,7 @@ const NODES: &str = "nodes/";
 const PERFORMANCES: &str = "performances/";
 pub(crate) const SHOWS: &str = "shows/";
 pub(crate) const CODE_SETS: &str = "accessCodeSets/";
+pub(crate) const WAITING_ROOMS: &str = "waitingRooms/";
 
 const CHANNELS: [SalesChannel; 4] = [
     SalesChannel::Online,
@@ -41,6 +42,11 @@ pub(crate) fn campaign(text: &str) -> Result<String, String> {
 /// The name of a set of access codes for the API.
 pub(crate) fn code_set(text: &str) -> Result<String, String> {
     resource(CODE_SETS, text)
+}
+
+/// The name of a waiting room for the API.
+pub(crate) fn waiting_room(text: &str) -> Result<String, String> {
+    resource(WAITING_ROOMS, text)
 }
 
 /// The number of a sales channel, from its short name or that in the API.

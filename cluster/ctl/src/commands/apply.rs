@@ -1,7 +1,7 @@
 //! `apply`.
 //!
 //! ```text
-//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► its performances ──► their show ──► codes, campaigns
+//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► waiting rooms ──► performances ──► their show ──► codes, campaigns
 //! ```
 //!
 //! Nothing is changed unless the whole file is valid. What exists is not created again, so an interrupted run continues the next time.
@@ -10,6 +10,7 @@ mod allotments;
 mod campaign;
 mod code_set;
 mod performance;
+mod phase_rooms;
 mod scope;
 mod seating_plan;
 mod show;
@@ -19,16 +20,19 @@ mod steps;
 mod summary;
 mod terms;
 mod venue;
+mod waiting_room;
 
 use std::path::Path;
 
 use self::campaign::{WantedCampaign, compare_campaign, put_campaign};
 use self::code_set::{WantedCodes, compare_codes, put_codes};
 use self::performance::{HostVenues, WantedPerformance, compare_performance, put_performance};
+use self::phase_rooms::check_named_rooms;
 use self::show::{WantedShow, compare_show, put_show};
 use self::steps::{Review, Wanted};
 use self::summary::Summary;
 use self::venue::{WantedVenue, compare_venue, put_venue};
+use self::waiting_room::{WantedRoom, compare_room, put_room};
 use crate::cli::{Connection, Manner};
 use crate::confirm::{can_ask, confirm};
 use crate::connect::Node;
@@ -40,6 +44,7 @@ use crate::sale_file::{SaleFile, write_line};
 /// Everything in a file, compared with what there is.
 struct WantedSale<'f> {
     venue: WantedVenue<'f>,
+    rooms: Vec<WantedRoom<'f>>,
     performances: Vec<WantedPerformance<'f>>,
     show: Option<WantedShow<'f>>,
     code_sets: Vec<WantedCodes<'f>>,
@@ -59,6 +64,7 @@ pub(crate) async fn apply(
     let (on, sale) = check_file(connection, &file).await?;
     let (mut changes, mut summary) = (Changes::default(), Summary::default());
     list_changes(&sale.venue.venue, &mut changes, &mut summary);
+    sale.rooms.iter().for_each(|room| list_changes(room, &mut changes, &mut summary));
     for performance in &sale.performances {
         list_changes(performance, &mut changes, &mut summary);
     }
@@ -115,6 +121,11 @@ async fn compare_sale<'f>(
     for section in &file.performances {
         performances.push(compare_performance(on, section, &mut hosts, review).await?);
     }
+    let mut rooms = Vec::new();
+    for section in &file.waiting_rooms {
+        rooms.push(compare_room(on, section, &performances, review).await?);
+    }
+    check_named_rooms(on, &performances, &rooms, review).await?;
     let show = match &file.show {
         Some(section) => Some(compare_show(on, section, &performances, review).await?),
         None => None,
@@ -126,7 +137,7 @@ async fn compare_sale<'f>(
     for section in &file.campaigns {
         campaigns.push(compare_campaign(on, file, section, review).await?);
     }
-    Ok(WantedSale { venue, performances, show, code_sets, campaigns })
+    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns })
 }
 
 fn list_changes<T>(resource: &Wanted<'_, T>, changes: &mut Changes, summary: &mut Summary) {
@@ -140,6 +151,11 @@ async fn put_sale(on: &Node, sale: WantedSale<'_>) -> Result<(), Failure> {
         let name = sale.venue.venue.name.clone();
         put_venue(on, sale.venue).await?;
         done.push(name);
+        for room in sale.rooms {
+            let name = room.name.clone();
+            put_room(on, room).await?;
+            done.push(name);
+        }
         for performance in sale.performances {
             let name = performance.name.clone();
             put_performance(on, performance).await?;

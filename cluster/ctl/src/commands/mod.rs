@@ -37,6 +37,7 @@ mod target;
 mod tickets;
 mod transfer;
 mod verify_draw;
+mod waiting_rooms;
 mod watch;
 
 use std::io::{IsTerminal as _, stdout};
@@ -101,6 +102,7 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Counter(CounterCommand::Comp(terms)) => comp::comp(on, manner, terms).await,
         Command::Counter(CounterCommand::Exchange(terms)) => exchange::exchange(on, manner, terms).await,
         Command::Allotments(command) => allotments::allotments(on, manner, command).await,
+        Command::WaitingRooms(command) => waiting_rooms::waiting_rooms(on, manner, command).await,
         Command::Codes(command) => codes::codes(on, manner, command).await,
         Command::Door(command) => door::door(on, manner, command).await,
         Command::Tickets(command) => tickets::tickets(on, manner, command).await,
@@ -191,4 +193,5 @@ fn disrupts(command: &Command) -> bool {
             | Command::Refund(RefundTerms { dry_run: false, .. })
             | Command::Jobs { action: Some(JobsCommand::Start { .. } | JobsCommand::Cancel { .. }), .. }
     ) || matches!(command, Command::Coupons(CouponsCommand::Issue(to)) if to.members.len() != 1)
+        || matches!(command, Command::WaitingRooms(command) if command.disrupts())
 }

@@ -6,8 +6,10 @@ use prost_types::Timestamp;
 
 use super::catalog::read_performances;
 use super::pages::read_all;
+use super::waiting_rooms;
 use crate::connect::Node;
 use crate::failure::Failure;
+use crate::names::WAITING_ROOMS;
 use crate::spelling::suggest;
 
 /// `typed` has the names on the command line, such as `nodes/a`. A name without a collection is a performance or a show.
@@ -21,7 +23,9 @@ pub(super) async fn add_suggestion(on: &Node, typed: &[String], mut failure: Fai
     let collections: &[&str] = match reason {
         Reason::PerformanceNotFound | Reason::ShowNotFound => &["performances", "shows"],
         Reason::CampaignNotFound => &["campaigns"],
+        Reason::WaitingRoomNotFound => &["waitingRooms"],
         Reason::NodeNotFound => &["nodes"],
+        Reason::InvalidField if typed.iter().any(|name| name.starts_with(WAITING_ROOMS)) => &["waitingRooms"],
         Reason::InvalidField if typed.iter().any(is_malformed) => &["performances", "shows", "campaigns"],
         _ => &[],
     };
@@ -69,6 +73,10 @@ async fn read_ids(on: &Node, collection: &str) -> Result<Vec<String>, Failure> {
                 Ok((page.campaigns.into_iter().map(|found| found.name).collect(), page.next_page_token))
             })
             .await?
+        }
+        "waitingRooms" => {
+            let rooms = read_all(async |size, token| waiting_rooms::read_page(on, size, token).await).await?;
+            rooms.into_iter().map(|found| found.name).collect()
         }
         _ => {
             let cluster = on.cluster().get_cluster(on.quick(GetClusterRequest {})).await?.into_inner();

@@ -28,6 +28,8 @@ mod seats;
 mod tickets;
 mod times;
 mod transfers;
+mod waiting_room_status;
+mod waiting_rooms;
 
 pub(crate) use allotments::{AllotmentRow, ReleasedAllotment};
 pub(crate) use audit::Audit;
@@ -56,6 +58,8 @@ pub(crate) use scans::ScanRow;
 pub(crate) use seats::{ChosenSeats, label_ranges, label_seats, pick_seats};
 pub(crate) use tickets::{TicketKeyRow, TicketRow, TicketTable, write_door_list};
 pub(crate) use transfers::{MoveRow, Plan, Transfer};
+pub(crate) use waiting_room_status::RoomReport;
+pub(crate) use waiting_rooms::{AdmittedBuyer, DeletedRoom, RoomRow};
 
 /// Milliseconds of a duration of the API; what is not given is none.
 fn milliseconds(duration: Option<prost_types::Duration>) -> i64 {

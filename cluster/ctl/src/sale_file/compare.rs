@@ -118,6 +118,8 @@ fn describe_part(value: &Value, kind: &Kind, zone: &TimeZone) -> (String, String
         }
         let text = write_value(&message.get_field(&field), &field.kind(), zone);
         match field.kind() {
+            // A phase that gets a room is still the same phase.
+            Kind::String if field.name() == "waiting_room" => rest.push(format!("{} {text}", field.name())),
             Kind::String | Kind::Enum(_) if !has_own_name || field.number() == 1 => names.push(text),
             _ => rest.push(format!("{} {text}", field.name())),
         }

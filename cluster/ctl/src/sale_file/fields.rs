@@ -28,6 +28,9 @@ const SET_BY_SERVER: [&str; 11] = [
 /// Fields that a file must state, by message. The API cannot tell a missing number from 0.
 const REQUIRED: [(&str, &str); 3] = [("Price", "amount_minor"), ("PlanPoint", "x"), ("PlanPoint", "y")];
 
+/// The only time that a file can remove, by `"none"`.
+const DRAW_TIME: &str = "earlybird.v1.WaitingRoom.draw_time";
+
 /// A value that cannot be used.
 #[derive(Debug)]
 pub(super) struct WrongField {
@@ -80,6 +83,8 @@ impl FieldReader<'_> {
             "Venue" | "Performance" | "Show" => &SET_BY_SERVER,
             "Campaign" => &["name", "issued", "create_time", "update_time", "etag"],
             "CreateAccessCodesRequest" => &["parent", "count", "request_id"],
+            // A pause is the operator's, so a file cannot undo it.
+            "WaitingRoom" => &["name", "performances", "paused", "etag"],
             "StandingArea" => &["first_seat"],
             _ => &[],
         };
@@ -98,6 +103,12 @@ impl FieldReader<'_> {
             if let Some(other) = find_rival(&field, table) {
                 let message = format!("{} and {key} exclude each other; remove one of them", other.name());
                 self.refuse(&path, tree, Some(message));
+                continue;
+            }
+            if field.full_name() == DRAW_TIME
+                && tree.text().is_some_and(|text| text.trim().eq_ignore_ascii_case("none"))
+            {
+                message.clear_field(&field);
                 continue;
             }
             let present = message.has_field(&field).then(|| message.get_field(&field).into_owned());

@@ -31,13 +31,14 @@ use prost_reflect::MessageDescriptor;
 pub(crate) use self::compare::FieldChange;
 pub(crate) use self::faults::{Faults, write_line};
 use self::performances::{PerformanceTable, expand_performances};
-pub(crate) use self::section::Section;
+pub(crate) use self::section::{Section, WAITING_ROOM};
 use self::tree::{Content, Tree};
 use crate::failure::Failure;
 
 const FILE_BYTES_MAX: u64 = 16 << 20;
 
-const TABLES: [&str; 6] = ["venue", "show", "performances", "defaults", "access_codes", "campaigns"];
+const TABLES: [&str; 7] =
+    ["venue", "show", "performances", "defaults", "waiting_rooms", "access_codes", "campaigns"];
 pub(crate) const SEATING_PLAN: &str = "seating_plan";
 
 /// A sale file, as far as it could be read.
@@ -46,6 +47,7 @@ pub(crate) struct SaleFile {
     pub(crate) venue: Section,
     pub(crate) show: Option<Section>,
     pub(crate) performances: Vec<Section>,
+    pub(crate) waiting_rooms: Vec<Section>,
     pub(crate) code_sets: Vec<Section>,
     pub(crate) campaigns: Vec<Section>,
     /// The errors that can be found without a node. A file that has any must not be applied.
@@ -88,6 +90,8 @@ impl SaleFile {
                 Section::read(table, performance_message.clone(), &zone, shares_lines, &mut faults)
             })
             .collect();
+        let waiting_rooms =
+            read_sections(&root, "waiting_rooms", &find_message("WaitingRoom")?, &zone, &mut faults);
         let code_sets = read_sections(
             &root,
             "access_codes",
@@ -96,12 +100,15 @@ impl SaleFile {
             &mut faults,
         );
         let campaigns = read_sections(&root, "campaigns", &find_message("Campaign")?, &zone, &mut faults);
-        for (sections, noun) in
-            [(&performances, "performance"), (&code_sets, "set of codes"), (&campaigns, "campaign")]
-        {
+        for (sections, noun) in [
+            (&performances, "performance"),
+            (&waiting_rooms, "waiting room"),
+            (&code_sets, "set of codes"),
+            (&campaigns, "campaign"),
+        ] {
             check_unique_ids(sections, noun, &mut faults);
         }
-        Ok(Self { venue, show, performances, code_sets, campaigns, faults })
+        Ok(Self { venue, show, performances, waiting_rooms, code_sets, campaigns, faults })
     }
 
     /// The content of the file that `seating_plan` names; none without that key.

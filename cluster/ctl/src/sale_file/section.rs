@@ -19,6 +19,9 @@ use super::tree::Tree;
 use crate::failure::Failure;
 use crate::seat_names::SeatSelection;
 
+/// In a phase, this key is a field. In a performance, it is the default for its phases.
+pub(crate) const WAITING_ROOM: &str = "waiting_room";
+
 #[derive(Debug)]
 pub(crate) struct Section {
     /// Such as `carmen`. If the file's id is wrong, a valid id stands in for it, so that a node can check the other fields.
@@ -44,6 +47,13 @@ impl Section {
         let mut wrong =
             merge_table(&table, own_keys(&message), zone, &mut DynamicMessage::new(message.clone()));
         wrong.extend(find_unreachable_steps(&table));
+        if let Some(room) = table.get(WAITING_ROOM).filter(|room| room.text().is_none())
+            && own_keys(&message).contains(&WAITING_ROOM)
+        {
+            let cause = "the id of a [[waiting_rooms]] table is needed, such as waiting_room = \"carmen\"";
+            let message = (!room.is_reported()).then(|| cause.to_owned());
+            wrong.push(WrongField { path: WAITING_ROOM.to_owned(), origin: room.origin.clone(), message });
+        }
         let (Ok(id) | Err(id)) = table.find("id");
         let checked =
             id.text().map_or_else(|| Err("an id is needed, such as id = \"carmen\"".to_owned()), check_id);
@@ -77,6 +87,11 @@ impl Section {
     /// Whether the section states a field, such as `refund_policy.close_time`.
     pub(crate) fn has_field(&self, path: &str) -> bool {
         self.table.find(path).is_ok()
+    }
+
+    /// The text that the section states at a path.
+    pub(crate) fn read_text(&self, path: &str) -> Option<&str> {
+        self.table.find(path).ok()?.text()
     }
 
     /// The items of a list of seats, each with its path. Wrong items have been reported, and are left out.
@@ -116,7 +131,7 @@ impl Section {
             return self.add_fault(faults, "id", Failure::from(status));
         }
         for wrong in violations {
-            let messages = ["performance.", "venue.", "show.", "campaign."];
+            let messages = ["performance.", "venue.", "show.", "campaign.", "waiting_room."];
             let path = messages.into_iter().find_map(|message| wrong.field.strip_prefix(message));
             self.add_fault(
                 faults,
@@ -136,5 +151,9 @@ impl Section {
 
 /// The keys of a table that are not fields of its message.
 fn own_keys(message: &MessageDescriptor) -> &'static [&'static str] {
-    if message.name() == "Venue" { &["id", "seating_plan"] } else { &["id"] }
+    match message.name() {
+        "Venue" => &["id", "seating_plan"],
+        "Performance" => &["id", WAITING_ROOM],
+        _ => &["id"],
+    }
 }

@@ -137,8 +137,11 @@ pub(super) async fn compare_performance<'f>(
     let mut update_mask = mask(&changes);
     update_mask.paths.retain(|field| !is_fixed(field));
     if review.can_validate && !update_mask.paths.is_empty() {
+        let mut performance = Performance { name: name.clone(), ..wanted.clone() };
+        // The file's waiting rooms may not exist yet, so `check_named_rooms` checks them.
+        performance.phases.iter_mut().for_each(|phase| phase.waiting_room.clear());
         let request = ValidatePerformanceRequest {
-            performance: Some(Performance { name: name.clone(), ..wanted.clone() }),
+            performance: Some(performance),
             update_mask: exists.then_some(update_mask),
             venue: Some(venue),
         };

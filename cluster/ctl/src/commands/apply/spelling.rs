@@ -1,7 +1,7 @@
 //! Spells the names in a file as the node does. Otherwise `vip` for `VIP` would be a difference at every run.
 
 use earlybird_proto::v1::venue_front::Place;
-use earlybird_proto::v1::{Campaign, Performance, Venue, seat_price};
+use earlybird_proto::v1::{Campaign, Performance, Venue, WaitingRoom, seat_price};
 use earlybird_text::codes::code_key;
 use earlybird_text::names::find_name;
 
@@ -42,6 +42,10 @@ pub(super) fn respell_campaign(wanted: &mut Campaign, present: &Campaign) {
     if code_key(&wanted.promo_code) == code_key(&present.promo_code) {
         wanted.promo_code.clone_from(&present.promo_code);
     }
+}
+
+pub(super) fn respell_room(wanted: &mut WaitingRoom, present: &WaitingRoom) {
+    wanted.grades.iter_mut().for_each(|grade| respell(grade, &present.grades));
 }
 
 pub(super) fn respell_venue(wanted: &mut Venue, present: &Venue) {

@@ -1,8 +1,9 @@
 //! The last line of `apply`: how many resources it creates, updates and leaves alone.
 
 /// The collections of the API, in the order in which they are changed, each with the noun for one resource.
-const COLLECTIONS: [(&str, &str); 5] = [
+const COLLECTIONS: [(&str, &str); 6] = [
     ("venues", "venue"),
+    ("waitingRooms", "waiting room"),
     ("performances", "performance"),
     ("shows", "show"),
     ("accessCodeSets", "code set"),

@@ -8,6 +8,7 @@ use earlybird_proto::v1::refund_policy::Fee;
 use earlybird_proto::v1::{Limits, Performance, RefundPolicy};
 use prost_types::Duration;
 
+use super::phase_rooms::assign_rooms;
 use crate::failure::Failure;
 use crate::sale_file::Section;
 
@@ -40,6 +41,7 @@ pub(super) fn change_performance(
         }
     }
     let mut wanted = section.change(&here)?;
+    assign_rooms(section, &mut wanted.phases);
     leave_out_defaults(&mut wanted);
     Ok((before, wanted))
 }
@@ -90,7 +92,7 @@ fn span_ms(span: Option<Duration>) -> Option<i64> {
 
 #[cfg(test)]
 mod tests {
-    use earlybird_proto::v1::CloseBeforeStart;
+    use earlybird_proto::v1::{CloseBeforeStart, SalePhase};
     use prost_types::Timestamp;
 
     use super::*;
@@ -106,6 +108,24 @@ mod tests {
         let (before, wanted) = change_performance(section, "venues/hall", present).expect("a performance");
         let changes = section.compare(&before, &wanted).expect("both are performances");
         (changes.into_iter().map(|change| change.field).collect(), wanted)
+    }
+
+    #[test]
+    fn room_of_a_phase_overrides_that_of_its_performance() {
+        let phase = SalePhase { waiting_room: "waitingRooms/old".into(), ..SalePhase::default() };
+        let phases = "phases = [{ waiting_room = 'waitingRooms/fans' }, { waiting_room = '' }, {}]";
+        for (lines, expected) in [
+            ("", &["waitingRooms/old"][..]),
+            ("waiting_room = ''", &[""]),
+            ("waiting_room = ' all '", &["waitingRooms/all"]),
+            (phases, &["waitingRooms/fans", "", ""]),
+            (&format!("{phases}\nwaiting_room = 'all'"), &["waitingRooms/fans", "", "waitingRooms/all"]),
+        ] {
+            let (_, wanted) =
+                apply(lines, Performance { phases: vec![phase.clone()], ..Performance::default() });
+            let rooms: Vec<String> = wanted.phases.into_iter().map(|phase| phase.waiting_room).collect();
+            assert_eq!(rooms, expected, "{lines}");
+        }
     }
 
     fn span(seconds: i64) -> Option<Duration> {

@@ -1,0 +1,132 @@
+//! `waiting-rooms`: their status, and the operator's controls. `apply` creates them.
+
+use earlybird_proto::v1::{
+    AdmitBuyerRequest, DeleteWaitingRoomRequest, DrawLocallyRequest, GetWaitingRoomRequest,
+    GetWaitingRoomStatusRequest, ListWaitingRoomsRequest, UpdateWaitingRoomRequest, WaitingRoom,
+    WaitingRoomStatus,
+};
+use prost_types::FieldMask;
+
+use super::pages::read_first;
+use super::retry::call_until_known;
+use crate::cli::{Manner, RoomChoice, WaitingRoomsCommand};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::{id_of, short};
+use crate::output::{Listing, Output};
+use crate::rows::{AdmittedBuyer, DeletedRoom, RoomReport, RoomRow};
+
+pub(super) async fn waiting_rooms(
+    on: &Node,
+    manner: Manner,
+    command: WaitingRoomsCommand,
+) -> Result<(), Failure> {
+    let output = manner.output;
+    match command {
+        WaitingRoomsCommand::List(rows) => {
+            let rooms = read_first(rows, async |size, token| read_page(on, size, token).await).await?;
+            let rows = rooms.into_iter().map(RoomRow::from).collect();
+            output.print(&Listing::new(rows, "no waiting rooms; a sale file creates them"))
+        }
+        WaitingRoomsCommand::Status(RoomChoice { room }) => {
+            output.print(&RoomReport(read_status(on, &room).await?))
+        }
+        WaitingRoomsCommand::Pause(RoomChoice { room }) => {
+            confirm(manner, &format!("Stop the admissions of {}?", id_of(&room)))?;
+            update(on, output, room, "paused", WaitingRoom { paused: true, ..Default::default() }).await
+        }
+        WaitingRoomsCommand::Resume(RoomChoice { room }) => {
+            update(on, output, room, "paused", WaitingRoom::default()).await
+        }
+        WaitingRoomsCommand::Cap { choice, per_minute } => {
+            let capped = WaitingRoom { admissions_per_minute_max: per_minute, ..Default::default() };
+            update(on, output, choice.room, "admissions_per_minute_max", capped).await
+        }
+        WaitingRoomsCommand::Admit { choice, buyer, performance } => {
+            admit(on, manner, choice.room, buyer, performance).await
+        }
+        WaitingRoomsCommand::DrawLocally(RoomChoice { room }) => draw_locally(on, manner, room).await,
+        WaitingRoomsCommand::Delete(RoomChoice { room }) => {
+            confirm(manner, &format!("Delete {} with its queue and its draw for good?", id_of(&room)))?;
+            let request = DeleteWaitingRoomRequest { name: room.clone() };
+            on.waiting_rooms().delete_waiting_room(on.quick(request)).await?;
+            output.print(&DeletedRoom { name: room })
+        }
+    }
+}
+
+pub(super) async fn read_page(
+    on: &Node,
+    page_size: i32,
+    page_token: String,
+) -> Result<(Vec<WaitingRoom>, String), Failure> {
+    let request = ListWaitingRoomsRequest { page_size, page_token };
+    let page = on.waiting_rooms().list_waiting_rooms(on.quick(request)).await?.into_inner();
+    Ok((page.waiting_rooms, page.next_page_token))
+}
+
+pub(super) async fn read_status(on: &Node, room: &str) -> Result<WaitingRoomStatus, Failure> {
+    let request = GetWaitingRoomStatusRequest { name: room.to_owned() };
+    let call = async || on.waiting_rooms().get_waiting_room_status(on.quick(request.clone())).await;
+    Ok(call_until_known(call).await?)
+}
+
+async fn update(
+    on: &Node,
+    output: Output,
+    name: String,
+    field: &str,
+    values: WaitingRoom,
+) -> Result<(), Failure> {
+    let update_mask = Some(FieldMask { paths: vec![field.to_owned()] });
+    let request = UpdateWaitingRoomRequest { name, waiting_room: Some(values), update_mask };
+    let call = async || on.waiting_rooms().update_waiting_room(on.quick(request.clone())).await;
+    output.print(&RoomRow::from(call_until_known(call).await?))
+}
+
+async fn admit(
+    on: &Node,
+    manner: Manner,
+    name: String,
+    buyer_id: String,
+    performance: Option<String>,
+) -> Result<(), Failure> {
+    let performance = match performance {
+        Some(performance) => performance,
+        None => find_only_performance(on, &name).await?,
+    };
+    confirm(manner, &format!("Admit {buyer_id} to {}, ahead of the queue?", short(&performance)))?;
+    let request = AdmitBuyerRequest { name, buyer_id, performance };
+    let call = async || on.waiting_rooms().admit_buyer(on.quick(request.clone())).await;
+    manner.output.print(&AdmittedBuyer::from(call_until_known(call).await?))
+}
+
+async fn find_only_performance(on: &Node, name: &str) -> Result<String, Failure> {
+    let request = GetWaitingRoomRequest { name: name.to_owned() };
+    let room = on.waiting_rooms().get_waiting_room(on.quick(request)).await?.into_inner();
+    match room.performances.as_slice() {
+        [only] => Ok(only.clone()),
+        [] => Err(Failure::failed(format!("no performance names the waiting room {}", id_of(name)))),
+        several => {
+            let ids: Vec<String> = several.iter().map(|name| short(name)).collect();
+            Err(Failure::usage(format!("choose a performance with --for: {}", ids.join(", "))))
+        }
+    }
+}
+
+async fn draw_locally(on: &Node, manner: Manner, name: String) -> Result<(), Failure> {
+    confirm(
+        manner,
+        &format!("Draw the numbers of {} locally? Buyers cannot verify this draw.", id_of(&name)),
+    )?;
+    let request = DrawLocallyRequest { name };
+    let draw =
+        call_until_known(async || on.waiting_rooms().draw_locally(on.quick(request.clone())).await).await?;
+    if draw.beacon.is_some() {
+        eprintln!("The beacon's draw was complete already, so nothing was changed.");
+    }
+    // The status may be a few seconds old, and lack the draw.
+    let status = WaitingRoomStatus { draw: Some(draw), ..read_status(on, &request.name).await? };
+    manner.output.print(&RoomReport(status))
+}
