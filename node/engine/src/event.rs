@@ -264,6 +264,14 @@ pub enum Event {
     ScannerCreated { scanner: Box<Scanner> },
     /// The later scans of a scanner change no ticket.
     ScannerRevoked { number: u32 },
+    /// A waiting room lets a buyer hold seats and join waitlists until the deadline. It replaces the buyer's earlier admission.
+    Admitted {
+        #[serde(skip, default = "BuyerId::nobody")]
+        buyer: BuyerId,
+        /// The id of the room.
+        room: Box<str>,
+        deadline: Timestamp,
+    },
 }
 
 /// How it came that a waiter was drawn.
@@ -347,7 +355,8 @@ impl Event {
             Self::Held { buyer, .. }
             | Self::Offered { buyer, .. }
             | Self::WaitlistJoined { buyer, .. }
-            | Self::WaitlistLeft { buyer, .. } => Some(buyer),
+            | Self::WaitlistLeft { buyer, .. }
+            | Self::Admitted { buyer, .. } => Some(buyer),
             _ => None,
         }
     }
@@ -357,7 +366,8 @@ impl Event {
             Self::Held { buyer, .. }
             | Self::Offered { buyer, .. }
             | Self::WaitlistJoined { buyer, .. }
-            | Self::WaitlistLeft { buyer, .. } => Some(buyer),
+            | Self::WaitlistLeft { buyer, .. }
+            | Self::Admitted { buyer, .. } => Some(buyer),
             _ => None,
         }
     }
@@ -403,6 +413,7 @@ impl Event {
             Self::ScanUndone { .. } => "scan_undone",
             Self::ScannerCreated { .. } => "scanner_created",
             Self::ScannerRevoked { .. } => "scanner_revoked",
+            Self::Admitted { .. } => "admitted",
         }
     }
 }

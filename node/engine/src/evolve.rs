@@ -1,5 +1,6 @@
 //! Facts into state. Nothing is judged here: what was decided has happened.
 
+mod admissions;
 mod box_office;
 mod door;
 mod money;
@@ -8,6 +9,7 @@ mod track;
 use std::sync::Arc;
 
 use self::track::{Found, track_buyers};
+use crate::state::admissions::Admission;
 use crate::state::holds::Hold;
 use crate::state::orders::Refund;
 use crate::state::requests::Answered;
@@ -30,6 +32,9 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     state.sequence = entry.sequence;
     state.form = entry.form;
     let found = if entry.form >= Form::V4 { track_buyers(state, entry) } else { Found::default() };
+    if !state.admissions.is_empty() {
+        admissions::follow_entry(state, entry);
+    }
     let mut application = Application { state, at: entry.at, request: &entry.request, changed };
     let (asked_for, others) = entry.events.split_first().expect("an entry has the event that was asked for");
     let mut answer = application.apply_event(asked_for, found);
@@ -176,12 +181,19 @@ impl Application<'_> {
             Event::ScanUndone { scan } => self.undo_scan(scan),
             Event::ScannerCreated { scanner } => self.create_scanner(scanner),
             Event::ScannerRevoked { number } => self.revoke_scanner(*number),
+            Event::Admitted { buyer, room, deadline } => self.admit_buyer(buyer, room, *deadline),
             Event::AllotmentReleased { id } => {
                 self.state.released_allotments.insert(id.to_string(), self.at.0);
                 self.state.update_tags(self.changed);
                 Answer::Done
             }
         }
+    }
+
+    fn admit_buyer(&mut self, buyer: &BuyerId, room: &str, deadline: Timestamp) -> Answer {
+        let (buyer, room, admitted_at) = (buyer.clone(), room.into(), self.at);
+        self.state.admissions.push(Admission { buyer, room, admitted_at, deadline, has_held: false });
+        Answer::Done
     }
 
     fn terms_changed(&mut self, terms: &Terms) -> Answer {

@@ -21,7 +21,8 @@ pub struct EntryExtension {
     /// The sale is over, so the entry leaves a seat free that a waiter would have been offered.
     #[prost(bool, tag = "1")]
     pub withholds_offers: bool,
-    /// By how much the entry's time was ahead of the true time. Set only if the sale is over by the first and open by the second.
+    /// By how much the entry's time was ahead of the true time. Set only if the sale is over by the first and open by the second,
+    /// or if a phase has a waiting room.
     #[prost(uint64, tag = "2")]
     pub clock_lead_ms: u64,
     /// How long the time of holds has stood still in the current pause. Set for offers, extensions and the end of the pause, because
@@ -66,6 +67,31 @@ pub struct SnapshotExtension {
     /// Lower bounds for the issue times of tickets, by seat.
     #[prost(btree_map = "uint32, uint64", tag = "26")]
     pub earliest_issue_ms: BTreeMap<u32, u64>,
+    /// Admissions by waiting rooms, oldest first.
+    #[prost(message, repeated, tag = "31")]
+    pub admissions: Vec<SnapshotAdmission>,
+    /// The number of holds that admitted buyers have made.
+    #[prost(uint64, tag = "32")]
+    pub admitted_holds: u64,
+    /// The number of seats in those holds.
+    #[prost(uint64, tag = "33")]
+    pub admitted_held_seats: u64,
+}
+
+/// An admission in a snapshot.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct SnapshotAdmission {
+    /// The position of the buyer's id at the start of the body.
+    #[prost(uint32, tag = "1")]
+    pub buyer: u32,
+    #[prost(string, tag = "2")]
+    pub room: String,
+    #[prost(uint64, tag = "3")]
+    pub admitted_at_ms: u64,
+    #[prost(uint64, tag = "4")]
+    pub deadline_ms: u64,
+    #[prost(bool, tag = "5")]
+    pub has_held: bool,
 }
 
 /// Fields of [`crate::Settings`], in every record that stores them.
@@ -85,4 +111,7 @@ pub struct TermsExtension {
     /// How long before the start buyers get the codes of their tickets; none for at once.
     #[prost(uint64, optional, tag = "30")]
     pub reveal_before_start_ms: Option<u64>,
+    /// The ids of waiting rooms, without `waitingRooms/`, by the position of their phase in [`crate::Settings::phases`].
+    #[prost(btree_map = "uint32, string", tag = "31")]
+    pub waiting_rooms: BTreeMap<u32, String>,
 }

@@ -79,6 +79,12 @@ pub enum Rejection {
         /// When a phase opens that the buyer may buy in, if any.
         opens_at: Option<Timestamp>,
     },
+    /// The open phase has a waiting room, and the buyer has no valid admission by it.
+    #[error("the buyer is not admitted by waiting room {room}")]
+    NotAdmitted {
+        /// The id of the room.
+        room: Box<str>,
+    },
     /// The open phase has no waitlist.
     #[error("the waitlist is not open")]
     WaitlistNotOpen,
@@ -293,6 +299,7 @@ impl Rejection {
             | Self::TermsChanged
             | Self::OlderNodes
             | Self::PresaleOnly { .. }
+            | Self::NotAdmitted { .. }
             | Self::WaitlistNotOpen
             | Self::HoldExpired
             | Self::NotHolder
@@ -375,6 +382,8 @@ pub enum LimitKind {
     ScansPerBatch,
     /// [`crate::SCANNERS_MAX`]
     Scanners,
+    /// [`crate::ADMISSIONS_MAX`]
+    Admissions,
 }
 
 /// Which limit of a buyer over time was reached.

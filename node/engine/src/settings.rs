@@ -76,9 +76,41 @@ impl Settings {
         if self.phases.windows(2).any(|pair| pair[0].closes_at > pair[1].opens_at) {
             return fault("phases overlap or are out of order".to_owned());
         }
+        let mut rooms = self.extension.iter().flat_map(|extension| &extension.waiting_rooms);
+        if rooms.any(|(&phase, room)| phase as usize >= self.phases.len() || room.is_empty()) {
+            return fault("a waiting room has no id or no phase".to_owned());
+        }
         check_allotments(self.allotments(), layout)?;
         self.returns.check()?;
         self.refunds.check()
+    }
+
+    /// Each phase with the id of its waiting room, if it has one.
+    pub fn phases_with_rooms(&self) -> impl Iterator<Item = (&SalePhase, Option<&str>)> {
+        let room_of = |position| Some(self.extension.as_ref()?.waiting_rooms.get(&position)?.as_str());
+        (0..).zip(&self.phases).map(move |(position, phase)| (phase, room_of(position)))
+    }
+
+    /// The phases that name a waiting room, given by its id, in the order in which they open.
+    pub fn phases_of_room(&self, room: &str) -> impl Iterator<Item = &SalePhase> {
+        self.phases_with_rooms().filter(move |(_, named)| *named == Some(room)).map(|(phase, _)| phase)
+    }
+
+    /// Whether any phase has a waiting room.
+    #[inline]
+    #[must_use]
+    pub fn has_waiting_room(&self) -> bool {
+        self.extension.as_ref().is_some_and(|extension| !extension.waiting_rooms.is_empty())
+    }
+
+    /// The id of the waiting room of the phase that is open at `now`.
+    #[inline]
+    #[must_use]
+    pub fn waiting_room_at(&self, now: Timestamp) -> Option<&str> {
+        if !self.has_waiting_room() {
+            return None;
+        }
+        self.phases_with_rooms().find(|(phase, _)| phase.opens_at <= now && now < phase.closes_at)?.1
     }
 
     /// The allotments, released ones included.
@@ -191,7 +223,7 @@ impl Settings {
     }
 }
 
-/// A window in which seats are sold: `opens_at <= now < closes_at`.
+/// A window in which seats are sold: `opens_at <= now < closes_at`. Its waiting room is in [`TermsExtension::waiting_rooms`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SalePhase {
     /// Who may buy.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::state::admissions::Admission;
 use crate::state::holds::Hold;
 use crate::state::orders::{Order, Refund};
 use crate::state::requests::Answered;
@@ -19,7 +20,7 @@ use crate::state::track_records::TrackRecord;
 use crate::terms::PastTerms;
 use crate::{
     BuyerId, CouponUse, Form, HoldId, Layout, OrderId, OrderStateName, Receipt, RefundId, SalePause,
-    SeatCharge, SeatIndex, Seats, Sequence, Settings, SnapshotExtension, Terms,
+    SeatCharge, SeatIndex, Seats, Sequence, Settings, SnapshotAdmission, SnapshotExtension, Terms,
 };
 use crate::{State, Timestamp, check_invariants};
 
@@ -27,8 +28,8 @@ use crate::{State, Timestamp, check_invariants};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshot<Requests = AnsweredRequests> {
     pub(crate) form: Form,
-    /// All buyers that anything refers to, in the order in which orders, holds, waitlists and track records name them. They stand before
-    /// everything else, as in an entry: the rest stays the same whatever the buyers are called.
+    /// All buyers that anything refers to, in the order in which orders, holds, waitlists, track records and admissions name them. They
+    /// stand before everything else, as in an entry: the rest stays the same whatever the buyers are called.
     buyers: Vec<BuyerId>,
     sequence: Sequence,
     holds_accepted: u64,
@@ -164,6 +165,7 @@ impl State {
         let track_records = self.track_records.iter(&self.buyers);
         let track_records =
             track_records.map(|(slot, record)| (buyers.number_of(slot), record.clone())).collect();
+        let admissions = self.admissions.iter().map(|admission| buyers.number_admission(admission)).collect();
         let blocked = self.seats.iter().filter(|(_, claim)| *claim == Claim::Blocked);
         Snapshot {
             form: self.form,
@@ -184,11 +186,11 @@ impl State {
             past_terms: self.terms_in_force.past.iter().map(|past| PastTerms::clone(past)).collect(),
             is_deleted: self.is_deleted,
             last_paused_hold: self.last_paused_hold.0,
-            extension: self.snapshot_extension(),
+            extension: self.snapshot_extension(admissions),
         }
     }
 
-    fn snapshot_extension(&self) -> Option<Box<SnapshotExtension>> {
+    fn snapshot_extension(&self, admissions: Vec<SnapshotAdmission>) -> Option<Box<SnapshotExtension>> {
         let cancelled = self.orders.iter().filter(|(_, order)| order.is_deposit_cancelled);
         let references =
             self.orders.iter().filter_map(|(id, order)| Some((id.0, order.reference.as_deref()?.into())));
@@ -205,6 +207,9 @@ impl State {
             order_extras: extras.collect(),
             door: door::encode(self),
             earliest_issue_ms: (*self.door.earliest_issue_ms).clone(),
+            admissions,
+            admitted_holds: self.admissions.holds,
+            admitted_held_seats: self.admissions.held_seats,
         };
         (extension != SnapshotExtension::default()).then(|| Box::new(extension))
     }
@@ -273,6 +278,7 @@ impl State {
             restoration.state.requests.push(answered);
         }
         restoration.add_track_records(snapshot.track_records)?;
+        restoration.add_admissions(&extension)?;
         match check_invariants(&restoration.state) {
             Ok(()) => Ok(restoration.state),
             Err(violations) => Err(CorruptSnapshot(format!("{violations:?}").into())),
@@ -424,7 +430,6 @@ impl Restoration {
         Ok(())
     }
 
-    /// Comes last: every buyer of the snapshot has been mentioned after it.
     fn add_track_records(&mut self, records: Vec<(BuyerNumber, TrackRecord)>) -> Result<(), CorruptSnapshot> {
         for (number, record) in records {
             let buyer = self.buyer(number)?;
@@ -432,7 +437,32 @@ impl Restoration {
             ensure(buyers.get(buyer).track_record.is_none(), "a buyer has two track records")?;
             track_records.push(buyers, buyer, record);
         }
-        ensure(self.buyers.len() == self.names.len(), "nothing refers to a buyer")
+        Ok(())
+    }
+
+    /// Comes last: every buyer of the snapshot has been mentioned after it. A buyer who has only an admission gets no record.
+    fn add_admissions(&mut self, extension: &SnapshotExtension) -> Result<(), CorruptSnapshot> {
+        let mut mentioned = self.buyers.len();
+        for stored in &extension.admissions {
+            let place = stored.buyer as usize;
+            let buyer = self.names.get(place).filter(|_| place <= mentioned);
+            let buyer = buyer.ok_or_else(|| CorruptSnapshot("a buyer has no name".into()))?;
+            if place == mentioned {
+                ensure(self.state.buyers.slot_of(buyer).is_none(), "a buyer has two numbers")?;
+                mentioned += 1;
+            }
+            ensure(self.state.admissions.find(buyer).is_none(), "a buyer has two admissions")?;
+            self.state.admissions.push(Admission {
+                buyer: buyer.clone(),
+                room: stored.room.as_str().into(),
+                admitted_at: Timestamp(stored.admitted_at_ms),
+                deadline: Timestamp(stored.deadline_ms),
+                has_held: stored.has_held,
+            });
+        }
+        self.state.admissions.holds = extension.admitted_holds;
+        self.state.admissions.held_seats = extension.admitted_held_seats;
+        ensure(mentioned == self.names.len(), "nothing refers to a buyer")
     }
 
     /// The record of a buyer. A number that was not mentioned before must be the next one.
@@ -481,6 +511,24 @@ impl<'s> BuyerNumbers<'s> {
             names.push(state.buyers.get(slot).name.clone());
             BuyerNumber(names.len() as u32 - 1)
         })
+    }
+
+    /// The stored form of an admission. A buyer without a record gets the next number.
+    fn number_admission(&mut self, admission: &Admission) -> SnapshotAdmission {
+        let buyer = match self.state.buyers.slot_of(&admission.buyer) {
+            Some(slot) => self.number_of(slot).0,
+            None => {
+                self.names.push(admission.buyer.clone());
+                self.names.len() as u32 - 1
+            }
+        };
+        SnapshotAdmission {
+            buyer,
+            room: admission.room.to_string(),
+            admitted_at_ms: admission.admitted_at.0,
+            deadline_ms: admission.deadline.0,
+            has_held: admission.has_held,
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 //! The state of one performance. It changes by [`crate::evolve`] alone, but for the names of buyers who are erased.
 
+pub(crate) mod admissions;
 mod allotments;
 pub(crate) mod buyers;
 mod door;
@@ -24,6 +25,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use admissions::Admissions;
 use buyers::Buyers;
 use door::Door;
 use holds::Holds;
@@ -76,6 +78,8 @@ pub struct State {
     pub(crate) released_allotments: BTreeMap<String, u64>,
     /// From format 9 on.
     pub(crate) door: Door,
+    /// From format 9 on.
+    pub(crate) admissions: Admissions,
 }
 
 /// An interruption of the sale: nobody can hold seats or join a waitlist.
@@ -181,6 +185,7 @@ impl State {
         self.requests.share();
         self.track_records.share();
         self.door.share();
+        self.admissions.share();
         self.clone()
     }
 
@@ -188,6 +193,7 @@ impl State {
     /// [`crate::rename_buyer`].
     pub fn rename_buyer(&mut self, buyer: &BuyerId, name: &BuyerId) {
         self.buyers.rename(buyer, name);
+        self.admissions.rename(buyer, name);
     }
 
     /// The time that deadlines of holds are compared with: `now`, unless the sale is paused and holds wait.
@@ -266,6 +272,7 @@ impl State {
             has_withheld_offers: false,
             released_allotments: BTreeMap::new(),
             door: Door::new(seed),
+            admissions: Admissions::new(seed),
             layout,
             terms_in_force: TermsInForce { settings, past: Arc::default() },
         }

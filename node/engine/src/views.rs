@@ -133,6 +133,7 @@ impl State {
     /// is released.
     ///
     /// Without it a performance rests: it leaves the memory, and no start loads it. So all that is to happen by itself counts here.
+    /// An admission does not: no entry marks its end, and the snapshot keeps it.
     #[must_use]
     pub fn has_deadlines(&self) -> bool {
         let (holds, _) = self.holds.lengths();
@@ -229,10 +230,15 @@ impl State {
         self.buyers.find(buyer).map_or(0, |buyer| buyer.claims)
     }
 
-    /// Whether the buyer has something here for which they need their name: a hold, or a refund under way, and a ticket
-    /// until the performance `has_begun`. A ticket of a cancelled one is money that is still to be given back.
+    /// Whether the buyer has something here for which they need their name: a hold, or a refund under way, and a ticket or
+    /// a valid admission until the performance `has_begun`. A ticket of a cancelled one is money that is still to be given back.
     #[must_use]
-    pub fn has_business(&self, buyer: &BuyerId, has_begun: bool) -> bool {
+    pub fn has_business(&self, now: Timestamp, buyer: &BuyerId, has_begun: bool) -> bool {
+        if !has_begun
+            && self.admissions.find(buyer).is_some_and(|one| self.admission_time(now) < one.deadline)
+        {
+            return true;
+        }
         let is_refunded =
             |refund: RefundView<'_>| self.order(refund.order).is_some_and(|order| order.buyer == buyer);
         let is_over = has_begun && self.cancelled_at.is_none();
@@ -368,8 +374,8 @@ impl State {
         self.orders.pending_refunds().iter().filter_map(|&id| self.refund(id))
     }
 
-    /// Records in the state, which is how large its snapshot is: requests that are remembered, holds, orders, waiters, scans, and what buyers
-    /// did lately.
+    /// Records in the state, which is how large its snapshot is: requests that are remembered, holds, orders, waiters, scans, admissions, and
+    /// what buyers did lately.
     #[must_use]
     pub fn records(&self) -> usize {
         let (requests, _) = self.requests.lengths();
@@ -381,6 +387,7 @@ impl State {
             + self.waitlists.waiters() as usize
             + track_records
             + self.door.count_scans()
+            + self.admissions.len()
     }
 
     /// The buyer's place in the waitlist of a seat, counted from 1. One machine word is read for every 64 waiters.

@@ -6,7 +6,7 @@ use super::findings::Findings;
 use super::ledger::{HoldRecord, Ledger, OrderRecord, RefundProgress, RefundRecord, SeatOwner};
 use super::rule::Rule;
 
-/// Compares all seats, holds, orders, refunds, waitlists, tickets and scans, the pause of the sale, and its terms.
+/// Compares all seats, holds, orders, refunds, waitlists, tickets, scans and admissions, the pause of the sale, and its terms.
 pub(super) fn compare_with_engine(ledger: &Ledger, engine: &State, findings: &mut Findings) {
     compare_seats(ledger, engine, findings);
     compare_holds(ledger, engine, findings);
@@ -14,6 +14,7 @@ pub(super) fn compare_with_engine(ledger: &Ledger, engine: &State, findings: &mu
     compare_refunds(ledger, engine, findings);
     compare_waiters(ledger, engine, findings);
     compare_door(ledger, engine, findings);
+    compare_admissions(ledger, engine, findings);
     findings.require(Rule::Agreement, ledger.pause() == engine.pause(), || {
         format!("the pause is {:?} by the ledger, {:?} by the engine", ledger.pause(), engine.pause())
     });
@@ -64,6 +65,21 @@ fn compare_door(ledger: &Ledger, engine: &State, findings: &mut Findings) {
         ((ledger.door_counts(), ledger.scanners()), (engine.door_counts(), engine.scanners()));
     findings.require(Rule::CheckIns, known == live, || {
         format!("the door is {known:?} by the ledger, {live:?} by the engine")
+    });
+}
+
+/// The engine may have evicted expired admissions, but must have all valid ones.
+fn compare_admissions(ledger: &Ledger, engine: &State, findings: &mut Findings) {
+    for live in engine.admissions() {
+        let known = ledger.admission_of(live.buyer);
+        findings.require(Rule::Agreement, known == Some(live), || {
+            format!("an admission is {known:?} by the ledger, {live:?} by the engine")
+        });
+    }
+    let known = ledger.count_valid_admissions();
+    let live = engine.admissions().filter(|live| ledger.is_admission_valid(live.deadline)).count();
+    findings.require(Rule::Agreement, known == live, || {
+        format!("{known} admissions are valid by the ledger, {live} by the engine")
     });
 }
 

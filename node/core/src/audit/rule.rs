@@ -27,11 +27,12 @@ pub(super) enum Rule {
     Exchanges,
     Tickets,
     CheckIns,
+    Admissions,
 }
 
 impl Rule {
     /// All rules, in the order in which they are reported.
-    pub(super) const ALL: [Self; 24] = [
+    pub(super) const ALL: [Self; 25] = [
         Self::OneClaim,
         Self::StaysSold,
         Self::Money,
@@ -56,6 +57,7 @@ impl Rule {
         Self::Exchanges,
         Self::Tickets,
         Self::CheckIns,
+        Self::Admissions,
     ];
 
     /// The id of the invariant, and a description of the check.
@@ -126,6 +128,10 @@ impl Rule {
             Self::CheckIns => (
                 "I19",
                 "a ticket enters once, and once more after each exit; every other uploaded entry is a conflict",
+            ),
+            Self::Admissions => (
+                "I20",
+                "in a phase with a waiting room, only buyers whom it has admitted hold seats or join waitlists",
             ),
             Self::Limits => ("I13", "no buyer, hold or waitlist exceeds the limits of the performance"),
         }

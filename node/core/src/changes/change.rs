@@ -258,7 +258,7 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
             scan.conflict.map(|_| describe_scan(performance, Type::ScanConflict, scan))?
         }
         Event::ScanUndone { scan } => describe_scan(performance, Type::CheckInUndone, scan),
-        Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } => return None,
+        Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } | Event::Admitted { .. } => return None,
         Event::TermsChanged { .. } => of_type(Type::Updated),
         Event::PerformanceDeleted => of_type(Type::Deleted),
         // An order that waits for this has been told as PAYING.

@@ -163,6 +163,7 @@ impl HistorySearch {
             | Event::SaleResumed
             | Event::ScannerCreated { .. }
             | Event::ScannerRevoked { .. }
+            | Event::Admitted { .. }
             | Event::TermsChanged { .. }
             | Event::AllotmentReleased { .. }
             | Event::PerformanceDeleted => return None,

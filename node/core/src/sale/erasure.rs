@@ -320,7 +320,7 @@ fn has_business(shard: &Shard, buyer: &BuyerId) -> bool {
     let buyer = earlybird_engine::BuyerId::from(buyer.as_str());
     // A performance without a start time may still be to come, also when its sale is over.
     let has_begun = shard.start_time().is_some_and(|start_time| start_time <= shard.now());
-    shard.read_state(|state| state.has_business(&buyer, has_begun))
+    shard.read_state(|state| state.has_business(shard.now(), &buyer, has_begun))
 }
 
 /// Adds the rows behind an entry that name the buyer. Returns the first entry of the last row that was looked at.

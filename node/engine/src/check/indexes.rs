@@ -19,6 +19,10 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
     }
     let (answers, keys) = state.requests.lengths();
     findings.require(answers == keys, "I8", || format!("{answers} answered requests and {keys} keys"));
+    let (admitted, lengths) = (state.admissions.len(), state.admissions.lengths());
+    findings.require(lengths == (admitted, admitted), "index", || {
+        format!("{admitted} admissions have {lengths:?} records and keys")
+    });
     check_orders(state, findings);
 }
 

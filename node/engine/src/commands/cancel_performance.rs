@@ -87,13 +87,13 @@ mod tests {
     #[test]
     fn buyers_need_their_names_until_their_money_is_back() {
         let (mut stage, cat) = (cancelled(), BuyerId::from("cat"));
-        assert!(stage.state.has_business(&cat, true), "nobody has begun the refund");
+        assert!(stage.state.has_business(stage.now, &cat, true), "nobody has begun the refund");
         stage.must(refund_all(RefundBy::Cancellation, 2));
         stage.must(Action::FailRefund { refund: RefundId(1), reason: "closed card".into() });
-        assert!(stage.state.has_business(&cat, true), "it was refused");
+        assert!(stage.state.has_business(stage.now, &cat, true), "it was refused");
         stage.must(refund_all(RefundBy::Cancellation, 2));
         stage.must(Action::CompleteRefund { refund: RefundId(2) });
-        assert!(!stage.state.has_business(&cat, true));
+        assert!(!stage.state.has_business(stage.now, &cat, true));
     }
 
     #[test]

@@ -16,11 +16,14 @@ use crate::{BuyerId, Event, LimitKind, Rejection, RequestId, SeatIndex, SeatList
 pub(super) fn decide(
     state: &State,
     now: Timestamp,
+    true_time: Timestamp,
     buyer: &BuyerId,
     seats: &Seats,
     allotment: Option<usize>,
 ) -> Result<Events, Rejection> {
     require_available(state, seats, |seat| state.seats.tags().of(seat) == allotment)?;
+    // After the seats, so that the most frequent rejection needs no look-up of the buyer.
+    state.require_admission(now, true_time, buyer)?;
     require_wheelchair_places(state, now, buyer, seats, &[])?;
     let known = state.buyers.find(buyer);
     require_buyer_quota(state, known, seats.len() as u32)?;

@@ -11,10 +11,12 @@ use crate::{BuyerId, Rejection, State, Timestamp};
 pub(super) fn decide(
     state: &State,
     now: Timestamp,
+    true_time: Timestamp,
     buyer: &BuyerId,
     wish: &Wish,
     allotment: Option<usize>,
 ) -> Result<Events, Rejection> {
+    state.require_admission(now, true_time, buyer)?;
     let candidates = Candidates::new(state, now, state.seats.free_map_of(allotment), wish);
     let free = candidates.count();
     if free < wish.count {

@@ -48,13 +48,15 @@ pub(super) fn decide(
     }
     state.require_form(Form::V9)?;
     match &request.seats {
-        SeatChoice::Named(seats) => hold::decide(state, now, buyer, seats, Some(position)),
-        SeatChoice::Best(wish) => hold_best_available::decide(state, now, buyer, wish, Some(position)),
+        SeatChoice::Named(seats) => hold::decide(state, now, true_time, buyer, seats, Some(position)),
+        SeatChoice::Best(wish) => {
+            hold_best_available::decide(state, now, true_time, buyer, wish, Some(position))
+        }
     }
 }
 
-/// Checks or chooses free seats of an allotment, or public ones if `allotment` is empty. Phases, a pause and the limits of buyers do not
-/// apply. For best available, it also returns whether the seats are side by side.
+/// Checks or chooses free seats of an allotment, or public ones if `allotment` is empty. Phases, admissions, a pause and the limits of
+/// buyers do not apply. For best available, it also returns whether the seats are side by side.
 pub(super) fn choose_for_box_office(
     state: &State,
     now: Timestamp,

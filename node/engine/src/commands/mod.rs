@@ -1,5 +1,6 @@
 //! Commands: what can be asked of a performance. One file per command, with its tests beneath it.
 
+mod admit;
 mod await_deposit;
 mod begin_outside_payment;
 mod begin_payment;
@@ -43,6 +44,7 @@ pub(crate) mod shape;
 mod unblock;
 mod undo_check_in;
 
+pub use admit::{ADMISSIONS_MAX, AdmissionBatch};
 pub use check_in::{ScanBatch, ScanInput};
 pub use exchange_seats::SeatSwap;
 pub use forget_orders::OldOrders;
@@ -139,6 +141,20 @@ pub fn find_unmet_wish(state: &State, action: &Action) -> Option<Wish> {
     (state.seats.free_map_of(position).free_count_for(wish.category, wish.zone) < wish.count).then_some(wish)
 }
 
+/// Whether a command asks for a hold or a place in a waitlist that its buyer has no admission for. Then [`decide`] ends before any search.
+#[must_use]
+pub fn lacks_admission(state: &State, now: Timestamp, true_time: Timestamp, action: &Action) -> bool {
+    let buyer = match action {
+        Action::HoldWithAccess { request, .. } if request.origin.is_box_office => return false,
+        Action::Hold { buyer, .. }
+        | Action::HoldBestAvailable { buyer, .. }
+        | Action::HoldWithAccess { buyer, .. }
+        | Action::JoinWaitlist { buyer, .. } => buyer,
+        _ => return false,
+    };
+    state.find_barring_room(now, true_time, buyer).is_some()
+}
+
 /// The fields that format 9 adds to an entry. None if all have their defaults.
 fn write_extension(
     state: &State,
@@ -151,14 +167,15 @@ fn write_extension(
     if state.next_form() < Form::V9 {
         return None;
     }
-    let closes_early = true_time < now
-        && sale_end::is_over(state, now, events)
-        && !sale_end::is_over(state, true_time, events);
+    let closes_early =
+        || sale_end::is_over(state, now, events) && !sale_end::is_over(state, true_time, events);
+    // The audit needs the true time to know which phase, and so which waiting room, was open.
+    let tells_lead = true_time < now && (state.settings().has_waiting_room() || closes_early());
     let tells_deadline =
         |event: &Event| matches!(event, Event::Offered { .. } | Event::Extended { .. } | Event::SaleResumed);
     let extension = EntryExtension {
         withholds_offers,
-        clock_lead_ms: if closes_early { now.since(true_time).0 } else { 0 },
+        clock_lead_ms: if tells_lead { now.since(true_time).0 } else { 0 },
         holds_waited_ms: if events.iter().any(tells_deadline) {
             now.since(state.hold_time(now)).0
         } else {
@@ -193,12 +210,12 @@ fn decide_events(
     match &command.action {
         Action::Hold { buyer, grade, seats } => {
             state.require_open_phase(true_time, grade.as_ref())?;
-            hold::decide(state, now, buyer, seats, None)
+            hold::decide(state, now, true_time, buyer, seats, None)
         }
         Action::HoldBestAvailable { buyer, grade, count, category, zone } => {
             let wish = Wish { count: *count, category: *category, zone: *zone };
             state.require_open_phase(true_time, grade.as_ref())?;
-            hold_best_available::decide(state, now, buyer, &wish, None)
+            hold_best_available::decide(state, now, true_time, buyer, &wish, None)
         }
         Action::HoldWithAccess { buyer, grade, request } => {
             hold_with_access::decide(state, now, true_time, buyer, grade.as_ref(), request)
@@ -262,6 +279,7 @@ fn decide_events(
         Action::FailRefund { refund, reason } => fail_refund::decide(state, *refund, reason),
         Action::JoinWaitlist { buyer, grade, seat } => {
             let phase = state.require_open_phase(true_time, grade.as_ref())?;
+            state.require_admission(now, true_time, buyer)?;
             join_waitlist::decide(state, now, buyer, phase, *seat)
         }
         Action::LeaveWaitlist { buyer, seat } => {
@@ -281,6 +299,7 @@ fn decide_events(
         Action::UndoCheckIn { scanner, scan } => undo_check_in::decide(state, now, *scanner, *scan),
         Action::CreateScanner(scanner) => scanners::create(state, now, scanner),
         Action::RevokeScanner { number } => scanners::revoke(state, *number),
+        Action::Admit(batch) => admit::decide(state, now, true_time, batch),
     }
 }
 
@@ -504,6 +523,9 @@ pub enum Action {
     CreateScanner(Box<NewScanner>),
     /// Stop trusting a scanner.
     RevokeScanner { number: u32 },
+    /// Let buyers hold seats and join waitlists in the phases that name a waiting room. A retry changes nothing while the admissions are
+    /// valid, so the command needs no request. [`State::admission_remaining`] tells how long each one lasts.
+    Admit(Box<AdmissionBatch>),
 }
 
 /// The buyer of an action, borrowed or owned as the action is.
@@ -573,6 +595,7 @@ impl Action {
             | Action::UndoCheckIn { .. }
             | Action::CreateScanner(_)
             | Action::RevokeScanner { .. }
+            | Action::Admit(_)
             | Action::Unblock { .. } => Urgency::Urgent,
             Action::Hold { .. }
             | Action::HoldBestAvailable { .. }
@@ -595,7 +618,7 @@ pub enum Urgency {
     /// or the queue is full, since a lost outcome would leave an order unsettled. Their number is limited by the payments under
     /// way.
     Internal,
-    /// Pays, gives seats back, comes from the door, or is an administrator's who interrupts the sale or puts it off.
+    /// Pays, gives seats back, comes from the door or a waiting room, or is an administrator's who interrupts the sale or puts it off.
     Urgent,
     /// Wants seats.
     Normal,

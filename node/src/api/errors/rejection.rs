@@ -59,6 +59,11 @@ impl Problem {
                 Self::new(Reason::PresaleOnly, "only members of the presale may buy now"),
                 opens_at,
             ),
+            Rejection::NotAdmitted { room } => Self::new(
+                Reason::NotAdmitted,
+                "the buyer has no valid admission: enter the waiting room, and take a turn",
+            )
+            .with_fact("waiting_room", format!("waitingRooms/{room}")),
             Rejection::LimitReached { limit, max } => limit_reached(limit, max),
             Rejection::LimitReachedForNow { limit, max, wait } => {
                 limit_reached_for_now(limit, max).retry_after(Duration::from_millis(wait.0))
@@ -293,6 +298,7 @@ fn limit_reached(limit: LimitKind, max: u64) -> Problem {
         LimitKind::Scans => ("scans", "scans of this performance"),
         LimitKind::ScansPerBatch => ("scans", "scans in one request"),
         LimitKind::Scanners => ("scanners", "scanners of one performance"),
+        LimitKind::Admissions => ("admissions", "admitted buyers of one performance"),
     };
     Problem::limit_reached(subject, format!("at most {max} {what}")).with_fact("max", max.to_string())
 }

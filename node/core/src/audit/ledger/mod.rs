@@ -4,6 +4,7 @@
 //! ```text
 //!  Entry ──► holds      claims on seats, deadlines      I1 I5 I10 I13
 //!       ├──► allotments who may hold which seat         I15
+//!       ├──► admissions who may hold seats at all       I20
 //!       ├──► orders     payments and refunds            I2 I3 I4
 //!       ├──► coupons    which order uses which          I14
 //!       ├──► exchanges  seats that replace others       I2 I17
@@ -17,6 +18,7 @@
 //!
 //! After a violation the ledger goes on as well as it can, so one fault may cause several violations.
 
+mod admissions;
 mod allotments;
 mod buyers;
 mod coupons;
@@ -44,6 +46,7 @@ use hashbrown::HashMap;
 use super::findings::Findings;
 use super::report::Lateness;
 use super::rule::Rule;
+use admissions::AdmissionBook;
 use allotments::AllotmentBook;
 use buyers::{BuyerBook, BuyerNumber};
 use coupons::CouponBook;
@@ -67,6 +70,7 @@ pub(super) struct Ledger {
     settings: Arc<Settings>,
     seats: SeatBook,
     allotments: AllotmentBook,
+    admissions: AdmissionBook,
     holds: HashMap<HoldId, Hold>,
     holds_accepted: u64,
     /// By number.
@@ -110,6 +114,7 @@ impl Ledger {
         Self {
             seats: SeatBook::new(&layout),
             allotments: AllotmentBook::new(&settings),
+            admissions: AdmissionBook::default(),
             layout,
             settings,
             holds: HashMap::new(),
@@ -199,6 +204,7 @@ impl Ledger {
             Event::Held { hold, buyer, seats, deadline, .. } => {
                 if !self.allotments.origin.is_box_office {
                     self.require_no_pause(findings);
+                    self.require_admission(buyer, findings);
                 }
                 let buyer = self.buyers.number_of(buyer);
                 self.require_access(buyer, seats, findings);
@@ -231,6 +237,7 @@ impl Ledger {
             }
             Event::WaitlistJoined { seat, buyer } => {
                 self.require_no_pause(findings);
+                self.require_admission(buyer, findings);
                 self.join_waitlist(*seat, buyer, findings);
             }
             Event::WaitlistLeft { seat, buyer } => self.leave_waitlist(*seat, buyer, findings),
@@ -256,6 +263,7 @@ impl Ledger {
             Event::PerformanceDeleted => {
                 let is_unused = self.holds_accepted == 0;
                 findings.require(Rule::Journal, is_unused, || "somebody has held seats of it".to_owned());
+                self.admissions = AdmissionBook::default();
             }
             Event::TermsChanged { terms } => {
                 self.require_open(findings);
@@ -274,6 +282,7 @@ impl Ledger {
             Event::ScanUndone { scan } => self.undo_scan(scan, findings),
             Event::ScannerCreated { scanner } => self.add_scanner(scanner),
             Event::ScannerRevoked { number } => self.revoke_scanner(*number, findings),
+            Event::Admitted { buyer, room, deadline } => self.admit_buyer(buyer, room, *deadline, findings),
             money => {
                 self.apply_money_event(money, findings);
                 self.follow_tickets(money, findings);
@@ -347,6 +356,9 @@ impl Ledger {
     fn resume_sale(&mut self, findings: &mut Findings) {
         let pause = self.pause.take();
         findings.require(Rule::Journal, pause.is_some(), || "the sale was not paused".to_owned());
+        if let Some(pause) = &pause {
+            self.admissions.prolong(self.at.since(pause.since));
+        }
         if let Some(SalePause { since, holds_wait: true, .. }) = pause {
             self.prolong_holds(self.at.since(since));
         }

@@ -15,6 +15,7 @@
 //!
 //! Invariant: only the actor changes the state, but for the name of a buyer who is erased.
 
+mod admissions;
 mod coupon_changes;
 mod figures;
 mod free_seats;

@@ -2,7 +2,7 @@
 
 use earlybird_engine::{
     Action, Command, Millis, Rejection, RequestId, SeatIndex, SeatList, State, Timestamp, decide,
-    find_taken_seats, find_unmet_wish,
+    find_taken_seats, find_unmet_wish, lacks_admission,
 };
 use parking_lot::RwLockReadGuard;
 
@@ -69,14 +69,17 @@ impl HoldPreview<'_> {
         self.waiting.contains(&request) || self.state.has_answered(request)
     }
 
-    /// Why a hold of named seats, or of more best available seats than are free, is rejected now. None if the actor has to answer it,
-    /// and for all other commands.
+    /// Why a hold of named seats, or of more best available seats than are free, is rejected now, or a command of a buyer who is
+    /// not admitted. None if the actor has to answer it, and for all other commands.
     ///
     /// Commands that the same caller sent before may still be undecided. Only those that give seats back could turn a rejection
     /// into a success, so a caller with one of them in flight asks [`Self::allow_for_returns`] first.
     #[must_use]
     pub fn find_rejection(&self, command: &Command) -> Option<Rejection> {
-        if !holds_named_seats(&command.action) && !self.is_sold_out(&command.action) {
+        if !holds_named_seats(&command.action)
+            && !self.is_sold_out(&command.action)
+            && !self.is_unadmitted(&command.action)
+        {
             return None;
         }
         if command.request.is_some_and(|stamp| self.waiting.contains(&stamp.id)) {
@@ -100,12 +103,21 @@ impl HoldPreview<'_> {
         }
         // A release also changes what its buyer may hold, so only other seats are certain to stay taken.
         if let Some(returning) = &self.returning
-            && !matches!(rejection, Rejection::NotEnoughSeats { .. })
+            && !matches!(rejection, Rejection::NotEnoughSeats { .. } | Rejection::NotAdmitted { .. })
             && !matches!(&rejection, Rejection::SeatTaken(seats) if !seats.iter().any(|seat| returning.contains(seat)))
         {
             return None;
         }
         self.shard.may_be_told(&self.state, &rejection).then_some(rejection)
+    }
+
+    /// Whether a command needs an admission that its buyer does not have. Such buyers must not fill the inbox.
+    #[inline(never)]
+    fn is_unadmitted(&self, action: &Action) -> bool {
+        self.state.settings().has_waiting_room() && {
+            let true_time = Timestamp(self.now.0.saturating_sub(self.shard.clock_lead().0));
+            lacks_admission(&self.state, self.now, true_time, action)
+        }
     }
 
     /// Whether best available has too few free seats for a command, and neither an undecided release nor an allotment that is due
