@@ -23,6 +23,7 @@ mod drain;
 mod draw;
 pub(crate) mod house;
 mod kills;
+mod late_refunds;
 mod outage;
 mod own_payments;
 mod panics;

@@ -170,12 +170,23 @@ impl<'a> Director<'a> {
                 self.ask_waiters();
             }
             match choose_round(self.shared.view.counts()) {
-                Round::SoldOut => return,
+                Round::SoldOut if self.stays_sold_out().await => return,
                 // Every other tick: what was asked for in the last one shows on the map by then.
                 Round::Sell(count) if self.ticks.is_multiple_of(2) => self.sell_some(count),
-                Round::Sell(_) | Round::Wait => {}
+                Round::SoldOut | Round::Sell(_) | Round::Wait => {}
             }
         }
+    }
+
+    /// Whether no refund can still free a seat. The view may lag behind the last refund, so this asks the server.
+    async fn stays_sold_out(&self) -> bool {
+        if self.shared.refunds_open.load(Ordering::Relaxed) > 0 {
+            return false;
+        }
+        let map = seat_map_now(&self.wire, &self.shared.names, TICK).await;
+        map.ok()
+            .and_then(|map| map.counts)
+            .is_some_and(|counts| counts.free + counts.held + counts.paying == 0)
     }
 
     fn sell_some(&mut self, count: u32) {
@@ -408,6 +419,7 @@ fn make_shared(
         members,
         stop: AtomicBool::new(false),
         settling: AtomicBool::new(false),
+        refunds_open: AtomicUsize::new(0),
         finish: AtomicBool::new(false),
         lanes_done: AtomicUsize::new(0),
         desk,

@@ -32,8 +32,10 @@ pub(crate) struct Shared {
     pub(crate) presale_end: Moment,
     /// No more tries: the user asked to stop.
     pub(crate) stop: AtomicBool,
-    /// From now on every hold is paid.
+    /// From now on every hold is paid, and no new order is refunded.
     pub(crate) settling: AtomicBool,
+    /// Refunds that are planned or unanswered. Each will free seats that look sold.
+    pub(crate) refunds_open: AtomicUsize,
     /// Answer what is in flight, then end.
     pub(crate) finish: AtomicBool,
     /// Lanes that have sent all their tries.

@@ -77,6 +77,7 @@ pub(super) fn general(opens_s: i64, closes_s: i64) -> v1::SalePhase {
         open_time: Some(from_now(opens_s)),
         close_time: Some(from_now(closes_s)),
         waitlist_open: true,
+        ..Default::default()
     }
 }
 

@@ -1,6 +1,7 @@
 //! What answers do to buyers, the ledger and the counts.
 
 use std::cmp::Reverse;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use earlybird_proto::Reason;
@@ -56,6 +57,9 @@ impl Lane {
     fn settle_request(&mut self, stats: &mut Stats, key: Key, answer: Answer, now: Moment) {
         let Some(pending) = self.pending.remove(key) else { return };
         let kind = pending.command.kind();
+        if matches!(pending.command.action, Action::Refund(_)) {
+            self.shared.refunds_open.fetch_sub(1, Ordering::Relaxed);
+        }
         let sent = pending.first_sent.unwrap_or(now);
         let outcome = match answer {
             Answer::Refused(cause, _) => {
@@ -109,7 +113,9 @@ impl Lane {
             }
             (Action::Pay { hold, .. }, Answer::Order(order)) => {
                 self.close_about(about, Doing::Done, false);
-                if self.rng.random_bool(self.shared.options.refund) && !self.stopped() {
+                let is_ending = self.stopped() || self.shared.settling.load(Ordering::Relaxed);
+                if self.rng.random_bool(self.shared.options.refund) && !is_ending {
+                    self.shared.refunds_open.fetch_add(1, Ordering::Relaxed);
                     let at = now.after(self.draw_think_time(Duration::from_secs(60)));
                     self.timers.push(Reverse((at, Due::Refund(buyer, order.order))));
                 }
