@@ -67,6 +67,12 @@ pub fn of_show(id: impl Display) -> String {
     format!("shows/{id}")
 }
 
+/// `waitingRooms/{room}`.
+#[must_use]
+pub fn of_waiting_room(id: impl Display) -> String {
+    format!("waitingRooms/{id}")
+}
+
 /// `campaigns/{campaign}`.
 #[must_use]
 pub fn of_campaign(id: impl Display) -> String {

@@ -29,6 +29,7 @@ use earlybird_proto::v1::orders_server::OrdersServer;
 use earlybird_proto::v1::payments_server::PaymentsServer;
 use earlybird_proto::v1::shows_server::ShowsServer;
 use earlybird_proto::v1::tickets_server::TicketsServer;
+use earlybird_proto::v1::waiting_rooms_server::WaitingRoomsServer;
 use earlybird_proto::v1::waitlist_server::WaitlistServer;
 use earlybird_proto::v1::webhooks_server::WebhooksServer;
 use tokio::net::TcpListener;
@@ -116,6 +117,7 @@ impl GrpcServer {
         let seating = seating_service(&services);
         api.add(AllotmentsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(WaitlistServer::new(services.clone()).max_decoding_message_size(max));
+        api.add(WaitingRoomsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(OrdersServer::new(services.clone()).max_decoding_message_size(max));
         api.add(BoxOfficeServer::new(services.clone()).max_decoding_message_size(max));
         api.add(CheckInsServer::new(services.clone()).max_decoding_message_size(max));

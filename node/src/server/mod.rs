@@ -194,7 +194,7 @@ async fn start_api(
     health.report_serving().await;
     let mut running: Vec<BoxFuture<'static, ()>> = Vec::new();
     if let Some(listener) = ports.browsers {
-        let browsers = BrowserServer::new(&config.browsers, &server, Arc::clone(&node.catalog), sessions);
+        let browsers = BrowserServer::new(&config.browsers, &server, node, sessions);
         running.push(Box::pin(browsers.run(listener, tls.clone(), stop.clone())));
     }
     if let Some(listener) = ports.console {

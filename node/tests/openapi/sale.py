@@ -113,6 +113,17 @@ class Sale:
         return name
 
     @cached_property
+    def room(self):
+        """A waiting room that the performance has joined, and that ann has entered. Its draw is due."""
+        name = f"waitingRooms/{new_id()}"
+        self.server.call("WaitingRooms/CreateWaitingRoom", name=name, waitingRoom={"drawTime": in_days(-1)})
+        [phase] = self.describe_performance()["phases"]
+        terms = {"name": self.performance, "phases": [phase | {"waitingRoom": name}]}
+        self.change("Admin/UpdatePerformance", performance=terms, updateMask="phases")
+        self.server.call("WaitingRooms/EnterWaitingRoom", name=name, buyerIds=["ann"])
+        return name
+
+    @cached_property
     def job(self):
         return self.change("Jobs/StartJob", kind="coupon-expiry")["name"]
 
@@ -229,6 +240,16 @@ class Sale:
             case "RedeemAccessCode" | "RevokeAccessCode":
                 [listed] = self.server.call("AccessCodes/ListAccessCodes", parent=self.set)["accessCodes"][:1]
                 return {"code": listed["code"]}
+            case "CreateWaitingRoom":
+                return {"name": f"waitingRooms/{new_id()}", "waitingRoom": {"displayName": "Lobby", "tick": "1s"}}
+            case "UpdateWaitingRoom":
+                return {"waitingRoom": {"paused": True}, "updateMask": "displayName,grades,paused,admissionTtl,tick"}
+            case "DeleteWaitingRoom":
+                # A room that a phase names cannot be deleted.
+                unused = self.server.call("WaitingRooms/CreateWaitingRoom", name=f"waitingRooms/{new_id()}")
+                return {"name": unused["name"]}
+            case "EnterWaitingRoom":
+                return {"buyerIds": ["ann"]}
             case "IssueCoupons":
                 return {"everyone": True}
             case "StartJob":

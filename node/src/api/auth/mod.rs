@@ -125,6 +125,11 @@ impl Caller {
         self.identity.as_ref().map(|identity| identity.subject.as_str())
     }
 
+    /// The `{performance}` that a browser session or a scanner is limited to.
+    pub(super) fn only_performance(&self) -> Option<&str> {
+        self.identity.as_ref()?.performance.as_deref()
+    }
+
     pub(super) fn token(&self) -> Option<&Arc<TokenLife>> {
         self.token.as_ref()
     }

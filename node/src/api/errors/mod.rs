@@ -15,6 +15,7 @@ mod coupon;
 mod failure;
 mod rejection;
 mod render;
+mod waiting_room;
 
 use std::borrow::Cow;
 use std::fmt::Display;

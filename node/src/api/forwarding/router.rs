@@ -1,4 +1,4 @@
-//! Forwards unary calls about a performance to the node that owns it. A client may call any node.
+//! Forwards unary calls about a performance or a waiting room to the node that owns it. A client may call any node.
 //!
 //! ```text
 //!  call ──► {performance} ──► bucket ──► owner in the view ──┬─ this node ──► served here
@@ -73,7 +73,7 @@ impl Router {
             }
         };
         // The service of this node refuses a request without a valid name, with the right error.
-        let Some(bucket) = performance_of(&body, field).and_then(|id| Bucket::new(bucket_of(&id))) else {
+        let Some(bucket) = routed_id_of(&body, field).and_then(|id| Bucket::new(bucket_of(&id))) else {
             return serve_here(inner, rebuild_request(&parts, &body)).await;
         };
         let deadline = Instant::now() + OWNER_WAIT_MAX;
@@ -155,13 +155,15 @@ fn says_owner_changed(response: &Response<Body>) -> bool {
     reason.is_some_and(|reason| is_owner_change(&reason))
 }
 
-/// Reads the `{performance}` from a field of an encoded request; none when it has no valid one.
-fn performance_of(frame: &[u8], field: RoutingField) -> Option<String> {
+/// Reads the `{performance}` or `{room}` from a field of an encoded request; none when it has no valid one. Both kinds of id
+/// give a bucket in the same way.
+fn routed_id_of(frame: &[u8], field: RoutingField) -> Option<String> {
     // A gRPC frame begins with a byte that says whether the message is compressed, and four bytes with its length.
     let (&[0, _, _, _, _], message) = frame.split_first_chunk::<5>()? else { return None };
     let named = Fields(message).bytes(field.number)?;
     let name = if field.is_performance { Fields(named).bytes(1)? } else { named };
-    names::performance_in(std::str::from_utf8(name).ok()?).map(str::to_owned)
+    let name = std::str::from_utf8(name).ok()?;
+    names::performance_in(name).or_else(|| names::waiting_room_in(name)).map(str::to_owned)
 }
 
 /// A service behind a [`Router`].
@@ -243,14 +245,14 @@ mod tests {
             seats: vec![1, 2],
             ..v1::HoldSeatsRequest::default()
         };
-        let found = performance_of(&frame(&hold), field("/earlybird.v1.Seating/HoldSeats"));
+        let found = routed_id_of(&frame(&hold), field("/earlybird.v1.Seating/HoldSeats"));
         assert_eq!(found.as_deref(), Some("carmen"));
         let order = v1::GetOrderRequest { name: "performances/aida/orders/7".into() };
-        let found = performance_of(&frame(&order), field("/earlybird.v1.Orders/GetOrder"));
+        let found = routed_id_of(&frame(&order), field("/earlybird.v1.Orders/GetOrder"));
         assert_eq!(found.as_deref(), Some("aida"));
         let performance = v1::Performance { name: "performances/tosca".into(), ..Default::default() };
         let update = v1::UpdatePerformanceRequest { performance: Some(performance), ..Default::default() };
-        let found = performance_of(&frame(&update), field("/earlybird.v1.Admin/UpdatePerformance"));
+        let found = routed_id_of(&frame(&update), field("/earlybird.v1.Admin/UpdatePerformance"));
         assert_eq!(found.as_deref(), Some("tosca"));
         for served_anywhere in [
             "/earlybird.v1.Seating/Session",
@@ -263,6 +265,15 @@ mod tests {
     }
 
     #[test]
+    fn calls_about_a_waiting_room_go_to_its_bucket() {
+        let field = find_method("/earlybird.v1.WaitingRooms/TakeTurn").unwrap().routing_field.unwrap();
+        let (name, performance) = ("waitingRooms/lobby".into(), "performances/carmen".into());
+        let turn = v1::TakeTurnRequest { name, buyer_id: "ann".into(), performance };
+        let bucket = routed_id_of(&frame(&turn), field).and_then(|id| Bucket::new(bucket_of(&id)));
+        assert_eq!(bucket, Some(earlybird_core::waiting_rooms::bucket_of_room("lobby")));
+    }
+
+    #[test]
     fn what_cannot_be_read_is_left_to_the_service() {
         let hold = v1::HoldSeatsRequest { performance: "performances/".into(), ..Default::default() };
         let mut compressed = frame(&hold);
@@ -272,7 +283,7 @@ mod tests {
         for nonsense in [&frame(&hold)[..], &compressed[..], cut, b"", b"\0\0\0\0\x02\xff\xff"] {
             for is_performance in [false, true] {
                 let field = RoutingField { number: 1, is_performance };
-                assert_eq!(performance_of(nonsense, field), None, "{nonsense:?}");
+                assert_eq!(routed_id_of(nonsense, field), None, "{nonsense:?}");
             }
         }
     }

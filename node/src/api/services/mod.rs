@@ -23,5 +23,6 @@ mod report_journals;
 mod scanner_table;
 pub(crate) mod seating;
 mod tickets;
+mod waiting_rooms;
 mod waitlist;
 mod webhooks;

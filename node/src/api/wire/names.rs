@@ -4,7 +4,7 @@ use earlybird_engine::{HoldId, OrderId};
 use earlybird_persistence::{CouponId, NewNode};
 pub use earlybird_proto::names::{
     of_campaign, of_coupon, of_hold, of_job, of_node, of_order, of_performance, of_receiver, of_show,
-    of_venue, organiser_prefix,
+    of_venue, of_waiting_room, organiser_prefix,
 };
 
 use crate::api::errors::Problem;
@@ -60,6 +60,23 @@ pub fn receiver<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Probl
         Some(id) if is_id(id) => Ok(id),
         _ => Err(malformed_name(field, name, "receivers/{receiver}")),
     }
+}
+
+/// The `{room}` of `waitingRooms/{room}`.
+///
+/// # Errors
+/// `INVALID_FIELD` for `field` when the name has another form.
+pub fn waiting_room<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
+    match name.strip_prefix("waitingRooms/") {
+        Some(id) => chosen_id(field, id).map(|()| id),
+        None => Err(malformed_name(field, name, "waitingRooms/{room}")),
+    }
+}
+
+/// The `{room}` of a valid name of a waiting room.
+#[must_use]
+pub fn waiting_room_in(name: &str) -> Option<&str> {
+    name.strip_prefix("waitingRooms/").filter(|id| is_id(id))
 }
 
 /// The `{node}` of `nodes/{node}`.

@@ -25,7 +25,7 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 19] = [
+const METHODS: [(&str, &[(&str, For)]); 20] = [
     (
         "AccessCodes",
         &[
@@ -195,6 +195,22 @@ const METHODS: [(&str, &[(&str, For)]); 19] = [
         ],
     ),
     (
+        "WaitingRooms",
+        &[
+            ("CreateWaitingRoom", Administrators),
+            ("GetWaitingRoom", Frontends),
+            ("ListWaitingRooms", Frontends),
+            ("UpdateWaitingRoom", Administrators),
+            ("DeleteWaitingRoom", Administrators),
+            ("GetWaitingRoomStatus", Buyers),
+            ("EnterWaitingRoom", Buyers),
+            ("TakeTurn", Buyers),
+            ("LeaveWaitingRoom", Buyers),
+            ("AdmitBuyer", Administrators),
+            ("DrawLocally", Administrators),
+        ],
+    ),
+    (
         "Waitlist",
         &[
             ("JoinWaitlist", Buyers),
@@ -297,7 +313,8 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 10] = [
+const OPEN_TO_ORGANISERS: [&str; 11] = [
+    "ListWaitingRooms",
     "ListTicketKeys",
     "ListVenues",
     "ListPerformances",
@@ -339,6 +356,8 @@ fn house_body(method: &str) -> Vec<u8> {
             "campaigns/summer"
         }
         "GetOrder" | "EndRefund" | "SettlePayment" | "SettleRefund" => "performances/night/orders/1",
+        "TakeTurn" | "AdmitBuyer" | "DrawLocally" => "waitingRooms/lobby",
+        _ if method.contains("WaitingRoom") => "waitingRooms/lobby",
         _ => "performances/night",
     };
     // It is the first field of the request, or of what is to be changed.

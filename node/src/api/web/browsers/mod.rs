@@ -5,19 +5,21 @@
 //!                    │                        the session, and what
 //!                    │                        browsers may call
 //!                    └─ GET ───► resources.rs: seat maps and venues ──┘
+//!                                room_status.rs
 //!                                scanner_page.rs
 //! ```
 
 mod entrance;
 mod places;
 mod resources;
+mod room_status;
 mod scanner_page;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_core::catalog::Catalog;
 use earlybird_core::config::{BrowsersConfig, GrpcConfig};
+use earlybird_core::node::Node;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, ETAG};
 use http::{HeaderName, HeaderValue, Method, Request};
 use tokio::net::TcpListener;
@@ -36,6 +38,7 @@ use crate::api::pipeline::Pipeline;
 use crate::tls::Tls;
 use entrance::Entrance;
 use resources::Resources;
+use room_status::{RoomStatuses, room_in_path};
 use scanner_page::find_scanner_file;
 
 /// How long a browser remembers what it may send. Chromium does so for two hours at most.
@@ -54,6 +57,7 @@ pub(crate) struct BrowserServer {
     pipeline: Pipeline,
     sessions: Arc<BrowserSessions>,
     resources: Arc<Resources>,
+    rooms: Arc<RoomStatuses>,
 }
 
 impl BrowserServer {
@@ -61,15 +65,17 @@ impl BrowserServer {
     pub(crate) fn new(
         config: &BrowsersConfig,
         server: &GrpcServer,
-        catalog: Arc<Catalog>,
+        node: &Node,
         sessions: Arc<BrowserSessions>,
     ) -> Self {
         let memory = ResourceMemory::new(&server.pipeline.gate.memory);
+        let resources = Arc::new(Resources::new(Arc::clone(&node.catalog), Arc::clone(&sessions), memory));
         Self {
             config: limit_connections(&server.config, config),
             cors: allow_origins(&config.origins),
             pipeline: server.pipeline.clone(),
-            resources: Arc::new(Resources::new(catalog, Arc::clone(&sessions), memory)),
+            rooms: Arc::new(RoomStatuses::new(Arc::clone(&resources), node.store.clone())),
+            resources,
             sessions,
         }
     }
@@ -80,11 +86,15 @@ impl BrowserServer {
             let calls = self.pipeline.open(Arc::clone(&connection));
             let entrance = Entrance { sessions: Arc::clone(&self.sessions), calls: calls.clone() };
             let (resources, reader) = (Arc::clone(&self.resources), Arc::clone(&connection));
+            let rooms = Arc::clone(&self.rooms);
             let read = move |request: Request<()>| {
                 // Who waits for what another reads makes no call. If there is no place for it, it is closed as strangers are.
                 reader.admit(Visitor::Client);
-                let (resources, calls) = (Arc::clone(&resources), calls.clone());
+                let (resources, rooms, calls) = (Arc::clone(&resources), Arc::clone(&rooms), calls.clone());
                 async move {
+                    if let Some(room) = room_in_path(request.uri().path()) {
+                        return rooms.send_status(room, request.headers(), calls).await;
+                    }
                     match find_scanner_file(&request) {
                         Some(file) => file,
                         None => resources.find_resource(&request, calls).await,

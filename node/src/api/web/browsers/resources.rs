@@ -63,14 +63,14 @@ pub(super) struct Resources {
 
 /// A resource, and the version by which it is known.
 #[derive(Clone)]
-struct Found {
-    tag: String,
-    packing: Packing,
-    body: Bytes,
+pub(super) struct Found {
+    pub(super) tag: String,
+    pub(super) packing: Packing,
+    pub(super) body: Bytes,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Packing {
+pub(super) enum Packing {
     Json,
     Binary,
 }
@@ -153,7 +153,7 @@ impl Resources {
     }
 
     /// Only a name that the node does not know needs a place, so that made-up ones keep nobody from the others.
-    fn begin_waiting(&self, is_known: bool) -> Result<Option<SemaphorePermit<'_>>, Problem> {
+    pub(super) fn begin_waiting(&self, is_known: bool) -> Result<Option<SemaphorePermit<'_>>, Problem> {
         let place = (!is_known).then(|| self.waiting.try_acquire()).transpose();
         place.map_err(|_| Problem::new(Reason::Overloaded, "too many lookups are in progress; retry later"))
     }
@@ -222,7 +222,7 @@ impl Resources {
         Ok(Found { tag, packing, body })
     }
 
-    fn write_body(&self, body: &impl Serialize) -> Result<Bytes, Status> {
+    pub(super) fn write_body(&self, body: &impl Serialize) -> Result<Bytes, Status> {
         self.count_body(serde_json::to_vec(body).map_err(|error| Status::internal(error.to_string()))?)
     }
 
@@ -254,7 +254,7 @@ impl Resources {
     }
 
     /// Whether the store has something of a name, which may be made up. It waits while others are looked up.
-    async fn look_up<T>(
+    pub(super) async fn look_up<T>(
         &self,
         read: impl Future<Output = Result<Option<T>, StoreError>>,
     ) -> Result<bool, Problem> {
@@ -265,7 +265,7 @@ impl Resources {
     }
 
     /// A request of the node's own. Where another node owns the performance, that one is shown a session without a buyer.
-    fn build_own_request<T>(&self, message: T) -> tonic::Request<T> {
+    pub(super) fn build_own_request<T>(&self, message: T) -> tonic::Request<T> {
         let mut request = tonic::Request::new(message);
         request.extensions_mut().insert(Caller::default());
         let (token, _) = self.sessions.open_session(String::new(), String::new(), String::new(), CALL_MAX);
@@ -302,7 +302,7 @@ fn describe_venue<'a>(summary: &'a v1::Venue, venue: &'a Venue) -> VenueBody<'a>
     VenueBody { name, display_name, categories: &venue.layout.0.categories, rows }
 }
 
-fn send_resource(Found { tag, packing, body }: Found, request: &HeaderMap) -> Response<Bytes> {
+pub(super) fn send_resource(Found { tag, packing, body }: Found, request: &HeaderMap) -> Response<Bytes> {
     let known = request.get(IF_NONE_MATCH).and_then(|known| known.to_str().ok()).unwrap_or_default();
     let is_known = known.split(',').any(|known| known.trim().trim_start_matches("W/") == tag);
     let mut response = if is_known {
@@ -326,7 +326,7 @@ fn send_resource(Found { tag, packing, body }: Found, request: &HeaderMap) -> Re
 }
 
 /// An error, with its message as text.
-fn send_error(status: &Status) -> Response<Bytes> {
+pub(super) fn send_error(status: &Status) -> Response<Bytes> {
     let code = match status.code() {
         Code::NotFound => StatusCode::NOT_FOUND,
         Code::InvalidArgument => StatusCode::BAD_REQUEST,
