@@ -102,7 +102,11 @@ impl GrpcServer {
         let max = config.grpc.max_message_bytes;
         let router = Arc::new(Router::new(Arc::clone(&node.cluster), max + FRAME_BYTES));
         let recorder = Arc::new(Recorder::new(node.store.clone(), Arc::clone(&node.clock)));
-        let peer = PeerService::new(Arc::clone(&node.cluster), Arc::clone(&node.directory));
+        let peer = PeerService::new(
+            Arc::clone(&node.cluster),
+            Arc::clone(&node.directory),
+            node.waiting_rooms.clone(),
+        );
         let browsers = BrowsersService { node: Arc::clone(&node), sessions, config: config.browsers.clone() };
         let catalog = CatalogService::new(node);
         let shows = ShowsServer::new(catalog.clone());

@@ -41,6 +41,7 @@ const PERSISTENCE_LAYERS: Layers = &[
         "payments",
         "receivers",
         "ticket_keys",
+        "waiting_rooms",
     ],
     &["base"],
 ];

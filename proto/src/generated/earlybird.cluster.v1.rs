@@ -80,6 +80,206 @@ pub struct PerformanceLoad {
     #[prost(uint64, tag = "5")]
     pub entries_behind: u64,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReadDateRequest {
+    /// Id of the performance.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Id of the room.
+    #[prost(string, tag = "2")]
+    pub room: ::prost::alloc::string::String,
+    /// How long an admitted buyer without a hold counts as choosing, in milliseconds.
+    #[prost(uint64, tag = "3")]
+    pub choosing_span_ms: u64,
+}
+/// Times are in milliseconds since 1970.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReadDateResponse {
+    /// If it is set, no other field is.
+    #[prost(enumeration = "DateFault", tag = "1")]
+    pub fault: i32,
+    /// The stage.
+    #[prost(enumeration = "DateStage", tag = "2")]
+    pub stage: i32,
+    /// The performance's name for people.
+    #[prost(string, tag = "3")]
+    pub display_name: ::prost::alloc::string::String,
+    /// Id of its venue.
+    #[prost(string, tag = "4")]
+    pub venue: ::prost::alloc::string::String,
+    /// When it starts.
+    #[prost(uint64, optional, tag = "5")]
+    pub start_ms: ::core::option::Option<u64>,
+    /// When the current or next phase with the room opens.
+    #[prost(uint64, optional, tag = "6")]
+    pub opens_ms: ::core::option::Option<u64>,
+    /// When the last phase with the room closes.
+    #[prost(uint64, tag = "7")]
+    pub closes_ms: u64,
+    /// The currency of its prices.
+    #[prost(string, tag = "8")]
+    pub currency: ::prost::alloc::string::String,
+    /// The categories that have seats in the public sale.
+    #[prost(message, repeated, tag = "9")]
+    pub categories: ::prost::alloc::vec::Vec<DateCategory>,
+    /// Admitted buyers who are choosing.
+    #[prost(uint32, tag = "10")]
+    pub choosing: u32,
+    /// Holds that admitted buyers have made.
+    #[prost(uint64, tag = "11")]
+    pub holds: u64,
+    /// Seats in those holds.
+    #[prost(uint64, tag = "12")]
+    pub held_seats: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DateCategory {
+    /// The name of the category.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The price of an ordinary ticket, in minor units.
+    #[prost(int64, tag = "2")]
+    pub amount_minor: i64,
+    /// Seats that can be held now.
+    #[prost(uint32, tag = "3")]
+    pub free: u32,
+    /// Seats that may come back.
+    #[prost(uint32, tag = "4")]
+    pub held: u32,
+    /// Seats that are sold.
+    #[prost(uint32, tag = "5")]
+    pub sold: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AdmitRequest {
+    /// Id of the performance.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Id of the room.
+    #[prost(string, tag = "2")]
+    pub room: ::prost::alloc::string::String,
+    /// Ids of the buyers.
+    #[prost(string, repeated, tag = "3")]
+    pub buyers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// How long a new admission is valid, in milliseconds.
+    #[prost(uint64, tag = "4")]
+    pub ttl_ms: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReadAdmissionRequest {
+    /// Id of the performance.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Id of the room.
+    #[prost(string, tag = "2")]
+    pub room: ::prost::alloc::string::String,
+    /// Id of the buyer.
+    #[prost(string, tag = "3")]
+    pub buyer: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AdmissionsResponse {
+    /// If it is set, no other field is.
+    #[prost(enumeration = "DateFault", tag = "1")]
+    pub fault: i32,
+    /// For each buyer of the request, how long the admission is still valid, in milliseconds; 0 if there is no valid one.
+    #[prost(uint64, repeated, tag = "2")]
+    pub remaining_ms: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ForgetEntrantRequest {
+    /// Id of the buyer.
+    #[prost(string, tag = "1")]
+    pub buyer: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ForgetEntrantResponse {}
+/// The reason why a call of a waiting room to a performance has failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DateFault {
+    /// The call has succeeded.
+    Unspecified = 0,
+    /// The performance does not exist.
+    NotFound = 1,
+    /// No phase with the room is on sale.
+    NotOnSale = 2,
+    /// The node does not own the performance. Nothing has changed.
+    NotOwner = 3,
+    /// Nothing has changed, and a retry may succeed.
+    Unavailable = 4,
+    /// The buyers may have been admitted.
+    Unknown = 5,
+}
+impl DateFault {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "DATE_FAULT_UNSPECIFIED",
+            Self::NotFound => "DATE_FAULT_NOT_FOUND",
+            Self::NotOnSale => "DATE_FAULT_NOT_ON_SALE",
+            Self::NotOwner => "DATE_FAULT_NOT_OWNER",
+            Self::Unavailable => "DATE_FAULT_UNAVAILABLE",
+            Self::Unknown => "DATE_FAULT_UNKNOWN",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DATE_FAULT_UNSPECIFIED" => Some(Self::Unspecified),
+            "DATE_FAULT_NOT_FOUND" => Some(Self::NotFound),
+            "DATE_FAULT_NOT_ON_SALE" => Some(Self::NotOnSale),
+            "DATE_FAULT_NOT_OWNER" => Some(Self::NotOwner),
+            "DATE_FAULT_UNAVAILABLE" => Some(Self::Unavailable),
+            "DATE_FAULT_UNKNOWN" => Some(Self::Unknown),
+            _ => None,
+        }
+    }
+}
+/// The stage of a performance's sale, for one waiting room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DateStage {
+    /// No phase names the room.
+    Unspecified = 0,
+    /// A phase with the room is still to open.
+    BeforeSale = 1,
+    /// A phase with the room is open.
+    OnSale = 2,
+    /// Such a phase is open, but the sale is paused.
+    Paused = 3,
+    /// All phases with the room have closed.
+    Closed = 4,
+}
+impl DateStage {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "DATE_STAGE_UNSPECIFIED",
+            Self::BeforeSale => "DATE_STAGE_BEFORE_SALE",
+            Self::OnSale => "DATE_STAGE_ON_SALE",
+            Self::Paused => "DATE_STAGE_PAUSED",
+            Self::Closed => "DATE_STAGE_CLOSED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DATE_STAGE_UNSPECIFIED" => Some(Self::Unspecified),
+            "DATE_STAGE_BEFORE_SALE" => Some(Self::BeforeSale),
+            "DATE_STAGE_ON_SALE" => Some(Self::OnSale),
+            "DATE_STAGE_PAUSED" => Some(Self::Paused),
+            "DATE_STAGE_CLOSED" => Some(Self::Closed),
+            _ => None,
+        }
+    }
+}
 /// Generated client implementations.
 pub mod peer_client {
     #![allow(
@@ -271,6 +471,107 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "Loads"));
             self.inner.unary(req, path, codec).await
         }
+        /// Reads the figures of a performance for a waiting room, on the performance's owner node.
+        pub async fn read_date(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadDateRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReadDateResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.cluster.v1.Peer/ReadDate",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "ReadDate"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Admits buyers for a waiting room, on the performance's owner node. It answers when the admissions are durable. After any error that
+        /// is not in the response, they may have happened.
+        pub async fn admit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AdmitRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AdmissionsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.cluster.v1.Peer/Admit",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "Admit"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Reads the durable admission of one buyer, on the performance's owner node.
+        pub async fn read_admission(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadAdmissionRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AdmissionsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.cluster.v1.Peer/ReadAdmission",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "ReadAdmission"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Removes an erased buyer from the memory of all waiting rooms of the node. Their logs have lost the id before.
+        pub async fn forget_entrant(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ForgetEntrantRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ForgetEntrantResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.cluster.v1.Peer/ForgetEntrant",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "ForgetEntrant"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -310,6 +611,39 @@ pub mod peer_server {
             &self,
             request: tonic::Request<super::LoadsRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::LoadsResponse>, tonic::Status>> + Send;
+        /// Reads the figures of a performance for a waiting room, on the performance's owner node.
+        fn read_date(
+            &self,
+            request: tonic::Request<super::ReadDateRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::ReadDateResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Admits buyers for a waiting room, on the performance's owner node. It answers when the admissions are durable. After any error that
+        /// is not in the response, they may have happened.
+        fn admit(
+            &self,
+            request: tonic::Request<super::AdmitRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::AdmissionsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Reads the durable admission of one buyer, on the performance's owner node.
+        fn read_admission(
+            &self,
+            request: tonic::Request<super::ReadAdmissionRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::AdmissionsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Removes an erased buyer from the memory of all waiting rooms of the node. Their logs have lost the id before.
+        fn forget_entrant(
+            &self,
+            request: tonic::Request<super::ForgetEntrantRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::ForgetEntrantResponse>,
+            tonic::Status,
+        >> + Send;
     }
     /// A node, as the others know it. Calls prove that they know the cluster's key.
     #[derive(Debug)]
@@ -545,6 +879,182 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = LoadsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.cluster.v1.Peer/ReadDate" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReadDateSvc<T: Peer>(pub Arc<T>);
+                    impl<T: Peer> tonic::server::UnaryService<super::ReadDateRequest>
+                    for ReadDateSvc<T> {
+                        type Response = super::ReadDateResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReadDateRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::read_date(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReadDateSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.cluster.v1.Peer/Admit" => {
+                    #[allow(non_camel_case_types)]
+                    struct AdmitSvc<T: Peer>(pub Arc<T>);
+                    impl<T: Peer> tonic::server::UnaryService<super::AdmitRequest>
+                    for AdmitSvc<T> {
+                        type Response = super::AdmissionsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AdmitRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::admit(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AdmitSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.cluster.v1.Peer/ReadAdmission" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReadAdmissionSvc<T: Peer>(pub Arc<T>);
+                    impl<
+                        T: Peer,
+                    > tonic::server::UnaryService<super::ReadAdmissionRequest>
+                    for ReadAdmissionSvc<T> {
+                        type Response = super::AdmissionsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReadAdmissionRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::read_admission(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReadAdmissionSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.cluster.v1.Peer/ForgetEntrant" => {
+                    #[allow(non_camel_case_types)]
+                    struct ForgetEntrantSvc<T: Peer>(pub Arc<T>);
+                    impl<
+                        T: Peer,
+                    > tonic::server::UnaryService<super::ForgetEntrantRequest>
+                    for ForgetEntrantSvc<T> {
+                        type Response = super::ForgetEntrantResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ForgetEntrantRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::forget_entrant(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ForgetEntrantSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -175,7 +175,8 @@ async fn a_new_form_waits_for_an_older_node_that_is_gone() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refused_move_has_the_same_reason_for_each_bucket() {
     let (node, _) = House::new().start(&Config::default()).await;
-    let peer = PeerService::new(Arc::clone(&node.cluster), Arc::clone(&node.directory));
+    let peer =
+        PeerService::new(Arc::clone(&node.cluster), Arc::clone(&node.directory), node.waiting_rooms.clone());
     let mut reasons = Vec::new();
     for number in [1, 2] {
         let bucket = Bucket::new(number).expect("a bucket");

@@ -140,7 +140,11 @@ async fn an_epoch_that_is_given_twice_has_one_owner() {
 async fn nothing_is_left_of_a_lost_owner_when_the_bucket_comes_back() {
     let Some(moved) = Moved::new().await else { return };
     moved.fail_over().await;
-    let service = PeerService::new(Arc::clone(&moved.new.cluster), Arc::clone(&moved.new.directory));
+    let service = PeerService::new(
+        Arc::clone(&moved.new.cluster),
+        Arc::clone(&moved.new.directory),
+        moved.new.waiting_rooms.clone(),
+    );
     let bucket = u32::from(moved.shard.performance().bucket.number());
     let request = || Request::new(PrepareRequest { bucket, performances: Vec::new() });
     until_ok(async || service.prepare(request()).await).await;

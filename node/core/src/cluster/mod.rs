@@ -12,6 +12,7 @@
 //! owner compares the epoch in the store, and so does every write (I9). A node without peers runs the same code.
 
 mod drain;
+pub(crate) mod entrants;
 mod handoff;
 mod key;
 mod membership;

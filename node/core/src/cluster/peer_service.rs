@@ -1,4 +1,4 @@
-//! The gRPC service for other nodes of the cluster: handoffs and loads.
+//! The gRPC service for other nodes of the cluster: handoffs, loads, and the calls of waiting rooms.
 
 use std::sync::Arc;
 
@@ -6,23 +6,26 @@ use earlybird_engine::Timestamp;
 use earlybird_persistence::{Bucket, Epoch, NodeId, PerformanceId};
 use earlybird_proto::cluster::peer_server::Peer;
 use earlybird_proto::cluster::{
-    HandOverRequest, HandOverResponse, LoadsRequest, LoadsResponse, PrepareRequest, PrepareResponse,
-    ReceiveRequest, ReceiveResponse,
+    AdmissionsResponse, AdmitRequest, ForgetEntrantRequest, ForgetEntrantResponse, HandOverRequest,
+    HandOverResponse, LoadsRequest, LoadsResponse, PrepareRequest, PrepareResponse, ReadAdmissionRequest,
+    ReadDateRequest, ReadDateResponse, ReceiveRequest, ReceiveResponse,
 };
 use tonic::{Request, Response, Status};
 
 use super::Cluster;
 use crate::sale::directory::{Directory, SealedBucket};
+use crate::sale::entrant_erasure::EntrantMemory;
 
 /// Only nodes with the key of the cluster can call this service: `api/listener/gate.rs` checks it.
 pub struct PeerService {
     cluster: Arc<Cluster>,
     directory: Arc<Directory>,
+    rooms: Arc<dyn EntrantMemory>,
 }
 
 impl PeerService {
-    pub fn new(cluster: Arc<Cluster>, directory: Arc<Directory>) -> Self {
-        Self { cluster, directory }
+    pub fn new(cluster: Arc<Cluster>, directory: Arc<Directory>, rooms: Arc<dyn EntrantMemory>) -> Self {
+        Self { cluster, directory, rooms }
     }
 }
 
@@ -80,5 +83,32 @@ impl Peer for PeerService {
     async fn loads(&self, _: Request<LoadsRequest>) -> Result<Response<LoadsResponse>, Status> {
         let loads = self.cluster.own_loads();
         Ok(Response::new(loads.ok_or_else(|| Status::unavailable("the node is shutting down"))?))
+    }
+
+    async fn read_date(
+        &self,
+        request: Request<ReadDateRequest>,
+    ) -> Result<Response<ReadDateResponse>, Status> {
+        Ok(Response::new(self.directory.read_date(request.into_inner()).await))
+    }
+
+    async fn admit(&self, request: Request<AdmitRequest>) -> Result<Response<AdmissionsResponse>, Status> {
+        Ok(Response::new(self.directory.admit(request.into_inner()).await))
+    }
+
+    async fn read_admission(
+        &self,
+        request: Request<ReadAdmissionRequest>,
+    ) -> Result<Response<AdmissionsResponse>, Status> {
+        Ok(Response::new(self.directory.read_admission(request.into_inner()).await))
+    }
+
+    async fn forget_entrant(
+        &self,
+        request: Request<ForgetEntrantRequest>,
+    ) -> Result<Response<ForgetEntrantResponse>, Status> {
+        let buyer = request.into_inner().buyer.into();
+        self.rooms.forget_entrant(&buyer).await.map_err(Status::unavailable)?;
+        Ok(Response::new(ForgetEntrantResponse {}))
     }
 }

@@ -18,6 +18,7 @@ use crate::audit::seals::keep_sealing;
 use crate::audit::{AuditReport, LiveAuditError, audit_live};
 use crate::catalog::Catalog;
 use crate::changes::{Changes, measure_stalls};
+use crate::cluster::entrants::ClusterEntrants;
 use crate::cluster::{Cluster, StoreContact};
 use crate::config::Config;
 use crate::coupons::Coupons;
@@ -36,7 +37,6 @@ use crate::sale::directory::{Directory, DirectoryParts};
 use crate::sale::erasure::BuyerErasureJob;
 use crate::sale::lane::{Committer, CommitterHooks, Lane};
 use crate::sale::old_orders::keep_forgetting_orders;
-use crate::sale::ownership::JournalForm;
 use crate::sale::shard::{Shard, SnapshotRequest};
 use crate::shows::Shows;
 use crate::tickets::{ScannerTokens, TicketKeys};
@@ -166,8 +166,9 @@ impl Node {
         let access_codes = AccessCodes::new(store.clone());
         let redeeming = Arc::clone(&access_codes);
         tasks.spawn(async move { redeeming.decide_uses().await });
+        let waiting_rooms = Arc::new(WaitingRooms);
         let reconciliation = Reconciliation::new(Arc::clone(&payments));
-        let mut kinds = job_kinds(&store, &directory, &payments, &reconciliation, cluster.journal_form());
+        let mut kinds = job_kinds(&store, &directory, &payments, &reconciliation, &cluster, &waiting_rooms);
         kinds.extend(coupons.job_kinds(store.clone(), config));
         let id = NodeId::from(config.node.id.as_str());
         let jobs = Jobs::new(id, store.clone(), Arc::clone(&clock), config.jobs.clone(), kinds);
@@ -189,7 +190,7 @@ impl Node {
             coupons,
             ticket_keys,
             scanner_tokens,
-            waiting_rooms: Arc::new(WaitingRooms),
+            waiting_rooms,
             jobs,
             ack_timeout: config.lane.ack_timeout,
             _ticker: ticker,
@@ -242,15 +243,22 @@ fn job_kinds(
     directory: &Arc<Directory>,
     payments: &Arc<Payments>,
     reconciliation: &Reconciliation,
-    journal_form: Arc<JournalForm>,
+    cluster: &Arc<Cluster>,
+    waiting_rooms: &Arc<WaitingRooms>,
 ) -> Vec<Arc<dyn JobKind>> {
     let cancellation = PerformanceCancellationJob {
         directory: Arc::downgrade(directory),
         store: store.clone(),
         payments: Arc::clone(payments),
     };
-    let erasure =
-        BuyerErasureJob { directory: Arc::downgrade(directory), store: store.clone(), journal_form };
+    let own = Arc::downgrade(waiting_rooms);
+    let rooms = Arc::new(ClusterEntrants { cluster: Arc::clone(cluster), own });
+    let erasure = BuyerErasureJob {
+        directory: Arc::downgrade(directory),
+        store: store.clone(),
+        journal_form: cluster.journal_form(),
+        rooms,
+    };
     vec![Arc::new(ReconciliationJob::new(reconciliation.clone())), Arc::new(cancellation), Arc::new(erasure)]
 }
 

@@ -8,6 +8,8 @@
 //! Callers wait meanwhile, and notice nothing else. Whoever replays the journal meanwhile would know the buyer by two names, so the store counts
 //! erasures, and those who compare the count begin again.
 //!
+//! Waiting rooms come first, so that none admits the buyer to a performance whose journal has been searched already.
+//!
 //! From form 5 on, the store knows where names are. In older entries the engine has to look for them, and writes them anew.
 
 use std::collections::BTreeSet;
@@ -20,12 +22,14 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use earlybird_engine::{Action, CodecError, Form, OrderView, RefundState, rename_buyer};
 use earlybird_persistence::{
-    BuyerErasureStore, BuyerId, Erasure, JobProgress, JobRow, PerformanceId, Sequence, StoreError, new_alias,
+    BuyerErasureStore, BuyerId, Erasure, JobProgress, JobRow, PerformanceId, RoomLogCursor, RoomLogId,
+    Sequence, StoreError, new_alias,
 };
 use earlybird_proto::names;
 use earlybird_proto::v1::payment_difference::Kind;
 
 use super::directory::{ActivateError, Directory};
+use super::entrant_erasure::{EntrantMemory, erase_in_rooms};
 use super::ownership::JournalForm;
 use super::reply::{Failure, Unavailable};
 use super::shard::Shard;
@@ -48,6 +52,8 @@ pub(crate) struct BuyerErasureJob {
     pub directory: Weak<Directory>,
     pub store: Arc<dyn BuyerErasureStore>,
     pub journal_form: Arc<JournalForm>,
+    /// The waiting rooms of all nodes.
+    pub rooms: Arc<dyn EntrantMemory>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,6 +74,8 @@ struct ErasureCursor {
     named_in: BTreeSet<PerformanceId>,
     /// Where the buyer still needs it.
     needed_in: BTreeSet<PerformanceId>,
+    /// The position in the logs of waiting rooms; `None` once the rooms are done.
+    rooms: Option<RoomLogCursor>,
 }
 
 impl ErasureCursor {
@@ -81,13 +89,22 @@ impl ErasureCursor {
             parts.next().unwrap_or_default().split_whitespace().map(PerformanceId::from).collect()
         };
         let (named_in, needed_in) = (next_names(), next_names());
-        Ok(Self { performance: performance.into(), first, named_in, needed_in })
+        let rooms = match parts.next().map(|rooms| rooms.split_once(' ')) {
+            None => Some(RoomLogCursor::default()),
+            Some(None) => None,
+            Some(Some((log, sequence))) => Some(RoomLogCursor {
+                log: RoomLogId(log.parse().map_err(damaged)?),
+                sequence: Sequence(sequence.parse().map_err(damaged)?),
+            }),
+        };
+        Ok(Self { performance: performance.into(), first, named_in, needed_in, rooms })
     }
 
     fn encode(&self) -> Box<str> {
         let [named_in, needed_in] =
             [&self.named_in, &self.needed_in].map(|performances| join_names(performances, " "));
-        format!("{} {}/{named_in}/{needed_in}", self.first, self.performance).into()
+        let rooms = self.rooms.map(|rooms| format!("{} {}", rooms.log, rooms.sequence)).unwrap_or_default();
+        format!("{} {}/{named_in}/{needed_in}/{rooms}", self.first, self.performance).into()
     }
 }
 
@@ -117,6 +134,13 @@ impl JobKind for BuyerErasureJob {
         let mut cursor = ErasureCursor::parse(&job.progress.cursor)?;
         let progress =
             |cursor: &ErasureCursor, done| JobProgress { cursor: cursor.encode(), done, total: None };
+
+        if let Some(after) = cursor.rooms {
+            cursor.rooms = erase_in_rooms(&*self.store, &*self.rooms, &buyer, after).await?;
+            if cursor.rooms.is_some() {
+                return Ok(Step::More(progress(&cursor, job.progress.done)));
+            }
+        }
 
         // 1. Erase the name in a performance of this node where it was found.
         if let Some(performance) = self.find_own(&cursor.named_in)? {

@@ -12,6 +12,7 @@
 pub(crate) mod actor;
 pub mod directory;
 mod due;
+pub mod entrant_erasure;
 pub mod erasure;
 pub mod lane;
 pub(crate) mod old_orders;

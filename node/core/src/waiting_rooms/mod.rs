@@ -1,6 +1,7 @@
 //! Waiting rooms: queue numbers for buyers, and admission to performances as fast as their free seats allow.
 
 pub mod beacon;
+pub mod dates;
 mod error;
 mod rooms;
 

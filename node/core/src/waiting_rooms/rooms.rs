@@ -11,6 +11,7 @@ use earlybird_persistence::{AccessCodeUse, Bucket, BuyerId, PerformanceId};
 use earlybird_proto::v1;
 
 use super::error::WaitingRoomError;
+use crate::sale::entrant_erasure::EntrantMemory;
 
 type RoomResult<T> = Result<T, WaitingRoomError>;
 
@@ -102,5 +103,13 @@ impl WaitingRooms {
     /// Completes a due draw without the beacon.
     pub async fn draw_locally(&self, room: &str) -> RoomResult<v1::QueueDraw> {
         Err(WaitingRoomError::NotFound)
+    }
+}
+
+/// The job that erases a buyer calls this on every node, after it has blanked the id in all logs.
+#[async_trait::async_trait]
+impl EntrantMemory for WaitingRooms {
+    async fn forget_entrant(&self, buyer: &BuyerId) -> Result<(), String> {
+        Ok(())
     }
 }

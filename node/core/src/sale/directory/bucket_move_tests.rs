@@ -8,8 +8,9 @@ use std::time::Duration;
 use earlybird_engine::{Action, BuyerId, Command, HoldId, LimitsOverTime, OrderId, SeatIndex};
 use earlybird_proto::cluster::peer_server::{Peer, PeerServer};
 use earlybird_proto::cluster::{
-    HandOverRequest, HandOverResponse, LoadsRequest, LoadsResponse, PrepareRequest, PrepareResponse,
-    ReceiveRequest, ReceiveResponse,
+    AdmissionsResponse, AdmitRequest, ForgetEntrantRequest, ForgetEntrantResponse, HandOverRequest,
+    HandOverResponse, LoadsRequest, LoadsResponse, PrepareRequest, PrepareResponse, ReadAdmissionRequest,
+    ReadDateRequest, ReadDateResponse, ReceiveRequest, ReceiveResponse,
 };
 use parking_lot::Mutex;
 use tokio::net::TcpListener;
@@ -113,6 +114,31 @@ impl Peer for Troubled {
     async fn loads(&self, request: Request<LoadsRequest>) -> Result<Response<LoadsResponse>, Status> {
         self.service.loads(request).await
     }
+
+    async fn read_date(
+        &self,
+        request: Request<ReadDateRequest>,
+    ) -> Result<Response<ReadDateResponse>, Status> {
+        self.service.read_date(request).await
+    }
+
+    async fn admit(&self, request: Request<AdmitRequest>) -> Result<Response<AdmissionsResponse>, Status> {
+        self.service.admit(request).await
+    }
+
+    async fn read_admission(
+        &self,
+        request: Request<ReadAdmissionRequest>,
+    ) -> Result<Response<AdmissionsResponse>, Status> {
+        self.service.read_admission(request).await
+    }
+
+    async fn forget_entrant(
+        &self,
+        request: Request<ForgetEntrantRequest>,
+    ) -> Result<Response<ForgetEntrantResponse>, Status> {
+        self.service.forget_entrant(request).await
+    }
 }
 
 /// A node that sells a performance, and another that is to own it.
@@ -144,7 +170,11 @@ impl Stage {
         let new =
             Node::start_for_tests(&config, Arc::clone(&old.store)).await.expect("the other node starts");
         let service = Troubled {
-            service: PeerService::new(Arc::clone(&new.cluster), Arc::clone(&new.directory)),
+            service: PeerService::new(
+                Arc::clone(&new.cluster),
+                Arc::clone(&new.directory),
+                new.waiting_rooms.clone(),
+            ),
             node: Arc::clone(&new),
             trouble: Mutex::new(Some(trouble(&shard))),
         };

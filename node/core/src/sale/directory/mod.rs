@@ -13,6 +13,7 @@ mod bucket_move;
 mod buckets;
 mod read_ahead;
 pub(crate) mod recovery;
+mod room_calls;
 pub mod snapshots;
 mod supervisor;
 mod suspension;
@@ -44,6 +45,7 @@ use activation::TURNS;
 pub(crate) use bucket_move::SealedBucket;
 pub(crate) use read_ahead::READ_AHEAD_MAX;
 use read_ahead::ReadAheadStates;
+pub(crate) use room_calls::ROOM_CALL_MAX;
 use supervisor::SupervisorMessage;
 use unreadable::UnreadablePerformances;
 
