@@ -15,12 +15,13 @@ def import_venue(client, name):
 def create_performance(client, name, venue, **terms):
     now, day = datetime.now(timezone.utc), timedelta(days=1)
     categories = client.catalog.get_venue(name=f"venues/{venue}").categories
+    general = {"kind": "GENERAL", "waitlist_open": True, "open_time": now - day, "close_time": now + day}
+    terms.setdefault("phases", [general])
     performance = v1.Performance(
         display_name=name,
         venue=f"venues/{venue}",
         currency_code="KRW",
         prices=[{"category": category, "amount_minor": PRICE} for category in categories],
-        phases=[{"kind": "GENERAL", "waitlist_open": True, "open_time": now - day, "close_time": now + day}],
         **terms,
     )
     return client.catalog.create_performance(performance_id=name, performance=performance).name

@@ -16,6 +16,7 @@ import { Payments } from "./generated/earlybird/v1/payments_pb.js";
 import { Seating } from "./generated/earlybird/v1/seating_pb.js";
 import { Shows } from "./generated/earlybird/v1/shows_pb.js";
 import { Tickets } from "./generated/earlybird/v1/tickets_pb.js";
+import { WaitingRooms } from "./generated/earlybird/v1/waiting_rooms_pb.js";
 import { Waitlist } from "./generated/earlybird/v1/waitlist_pb.js";
 import { Webhooks } from "./generated/earlybird/v1/webhooks_pb.js";
 import { createService, type ServiceClient } from "./service.js";
@@ -40,6 +41,7 @@ export class Earlybird {
   readonly seating: ServiceClient<typeof Seating>;
   readonly shows: ServiceClient<typeof Shows>;
   readonly tickets: ServiceClient<typeof Tickets>;
+  readonly waitingRooms: ServiceClient<typeof WaitingRooms>;
   readonly waitlist: ServiceClient<typeof Waitlist>;
   readonly webhooks: ServiceClient<typeof Webhooks>;
   /** Holds, payments, refunds and waitlist commands over one shared stream, which is faster than unary calls. */
@@ -67,6 +69,7 @@ export class Earlybird {
     this.seating = createService(Seating, caller);
     this.shows = createService(Shows, caller);
     this.tickets = createService(Tickets, caller);
+    this.waitingRooms = createService(WaitingRooms, caller);
     this.waitlist = createService(Waitlist, caller);
     this.webhooks = createService(Webhooks, caller);
     this.session = createSession(caller);

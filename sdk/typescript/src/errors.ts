@@ -95,6 +95,10 @@ export class PromoCodeInvalid extends EarlybirdError {}
 export class ExchangeNotAllowed extends EarlybirdError {}
 /** The ticket type is only for the box office, or for other grades. */
 export class TicketTypeRestricted extends EarlybirdError {}
+/** The buyer has no valid admission from the room in `metadata.waiting_room`. */
+export class NotAdmitted extends EarlybirdError {}
+/** Buyers cannot enter the waiting room yet. */
+export class WaitingRoomNotOpen extends EarlybirdError {}
 
 const CLASSES: Partial<Record<ReasonName, typeof EarlybirdError>> = {
   SEAT_TAKEN: SeatTaken,
@@ -117,6 +121,8 @@ const CLASSES: Partial<Record<ReasonName, typeof EarlybirdError>> = {
   PROMO_CODE_INVALID: PromoCodeInvalid,
   EXCHANGE_NOT_ALLOWED: ExchangeNotAllowed,
   TICKET_TYPE_RESTRICTED: TicketTypeRestricted,
+  NOT_ADMITTED: NotAdmitted,
+  WAITING_ROOM_NOT_OPEN: WaitingRoomNotOpen,
 };
 
 function createError(message: string, facts: ErrorFacts): EarlybirdError {

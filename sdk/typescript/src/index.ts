@@ -14,6 +14,7 @@ export {
   HoldExpired,
   HoldNotFound,
   LimitReached,
+  NotAdmitted,
   NotEnoughSeats,
   PaymentDeclined,
   PaymentInProgress,
@@ -27,6 +28,7 @@ export {
   SeatGivenBack,
   SeatTaken,
   TicketTypeRestricted,
+  WaitingRoomNotOpen,
 } from "./errors.js";
 export * from "./generated/earlybird/v1/access_codes_pb.js";
 export * from "./generated/earlybird/v1/admin_pb.js";
@@ -45,10 +47,12 @@ export * from "./generated/earlybird/v1/payments_pb.js";
 export * from "./generated/earlybird/v1/seating_pb.js";
 export * from "./generated/earlybird/v1/shows_pb.js";
 export * from "./generated/earlybird/v1/tickets_pb.js";
+export * from "./generated/earlybird/v1/waiting_rooms_pb.js";
 export * from "./generated/earlybird/v1/waitlist_pb.js";
 export * from "./generated/earlybird/v1/webhooks_pb.js";
 export type { Items, ServiceClient } from "./service.js";
 export type { Session } from "./session.js";
 export { type TicketRefusal, type TicketVerification, verifyTicket } from "./tickets.js";
 export type { TokenSource } from "./tokens.js";
+export { type Turn, type TurnOptions, type TurnRequest, waitForTurn } from "./waiting-room.js";
 export { verifyWebhook, type WebhookEvent, WebhookVerificationError } from "./webhooks.js";

@@ -7,6 +7,7 @@ import { AccessCodes } from "./generated/earlybird/v1/access_codes_pb.js";
 import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
 import { rules } from "./generated/earlybird/v1/options_pb.js";
 import { Reason } from "./generated/earlybird/v1/reason_pb.js";
+import { WaitingRooms } from "./generated/earlybird/v1/waiting_rooms_pb.js";
 
 /**
  * - `final`: a retry would fail in the same way.
@@ -50,6 +51,12 @@ const REPEATABLE: readonly DescMethod[] = [
   CheckIns.method.checkIn,
   CheckIns.method.undoCheckIn,
   CheckIns.method.revokeScanner,
+  WaitingRooms.method.createWaitingRoom,
+  WaitingRooms.method.enterWaitingRoom,
+  WaitingRooms.method.takeTurn,
+  WaitingRooms.method.leaveWaitingRoom,
+  WaitingRooms.method.admitBuyer,
+  WaitingRooms.method.drawLocally,
 ];
 
 export const isRepeatable = (method: DescMethod): boolean => isReadOnly(method) || REPEATABLE.includes(method);

@@ -15,6 +15,9 @@ from earlybird._sync.client import Session as Session
 from earlybird._tickets import GenuineTicket as GenuineTicket
 from earlybird._tickets import RefusedCode as RefusedCode
 from earlybird._tickets import verify_ticket as verify_ticket
+from earlybird._turns import Turn as Turn
+from earlybird._turns import wait_for_turn as wait_for_turn
+from earlybird._turns import wait_for_turn_async as wait_for_turn_async
 from earlybird._webhooks import WebhookEvent as WebhookEvent
 from earlybird._webhooks import verify_webhook as verify_webhook
 from earlybird.generated.reasons import *  # noqa: F403

@@ -16,6 +16,12 @@ REPEATABLE = {
     "earlybird.v1.CheckIns.CheckIn",
     "earlybird.v1.CheckIns.UndoCheckIn",
     "earlybird.v1.CheckIns.RevokeScanner",
+    "earlybird.v1.WaitingRooms.CreateWaitingRoom",
+    "earlybird.v1.WaitingRooms.EnterWaitingRoom",
+    "earlybird.v1.WaitingRooms.TakeTurn",
+    "earlybird.v1.WaitingRooms.LeaveWaitingRoom",
+    "earlybird.v1.WaitingRooms.AdmitBuyer",
+    "earlybird.v1.WaitingRooms.DrawLocally",
 }
 
 
