@@ -18,6 +18,7 @@ mod ctl_box_office;
 mod ctl_counter;
 mod ctl_door;
 mod ctl_sale;
+mod ctl_waiting_rooms;
 mod door_rush;
 mod drain;
 mod draw;
