@@ -9,7 +9,7 @@ mod track;
 use std::sync::Arc;
 
 use self::track::{Found, track_buyers};
-use crate::state::admissions::Admission;
+use crate::state::admissions::AdmissionRecord;
 use crate::state::holds::Hold;
 use crate::state::orders::Refund;
 use crate::state::requests::Answered;
@@ -192,7 +192,7 @@ impl Application<'_> {
 
     fn admit_buyer(&mut self, buyer: &BuyerId, room: &str, deadline: Timestamp) -> Answer {
         let (buyer, room, admitted_at) = (buyer.clone(), room.into(), self.at);
-        self.state.admissions.push(Admission { buyer, room, admitted_at, deadline, has_held: false });
+        self.state.admissions.push(AdmissionRecord { buyer, room, admitted_at, deadline, has_held: false });
         Answer::Done
     }
 

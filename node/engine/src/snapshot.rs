@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::state::admissions::Admission;
+use crate::state::admissions::AdmissionRecord;
 use crate::state::holds::Hold;
 use crate::state::orders::{Order, Refund};
 use crate::state::requests::Answered;
@@ -452,7 +452,7 @@ impl Restoration {
                 mentioned += 1;
             }
             ensure(self.state.admissions.find(buyer).is_none(), "a buyer has two admissions")?;
-            self.state.admissions.push(Admission {
+            self.state.admissions.push(AdmissionRecord {
                 buyer: buyer.clone(),
                 room: stored.room.as_str().into(),
                 admitted_at: Timestamp(stored.admitted_at_ms),
@@ -514,7 +514,7 @@ impl<'s> BuyerNumbers<'s> {
     }
 
     /// The stored form of an admission. A buyer without a record gets the next number.
-    fn number_admission(&mut self, admission: &Admission) -> SnapshotAdmission {
+    fn number_admission(&mut self, admission: &AdmissionRecord) -> SnapshotAdmission {
         let buyer = match self.state.buyers.slot_of(&admission.buyer) {
             Some(slot) => self.number_of(slot).0,
             None => {

@@ -2,7 +2,7 @@
 
 use earlybird_core::catalog::PerformanceInfo;
 use earlybird_core::changes::seat_numbers;
-use earlybird_core::sale::shard::{FreeSeats, SeatMapSnapshot, Shard};
+use earlybird_core::sale::shard::{FreeSeats, PublishedPhase, SeatMapSnapshot, Shard};
 use earlybird_engine::{
     Answer, Audience, BuyerId, HoldId, HoldView, Layout, SalePause, SalePhase, Scanner, SeatIndex, Settings,
     TermsInForce, TicketRules, TicketType, Timestamp,
@@ -138,7 +138,7 @@ pub(crate) fn wire_seat_map(performance: &str, layout: &Layout, snapshot: &SeatM
         pause: snapshot.pause.as_ref().map(wire_pause),
         performance_etag: snapshot.terms_revision.to_string(),
         free_seats: snapshot.free_seats.iter().map(|counts| wire_free_seats(layout, counts)).collect(),
-        phases: snapshot.phases.iter().map(wire_phase).collect(),
+        phases: wire_published_phases(&snapshot.phases),
         cancelled: snapshot.is_cancelled,
     }
 }
@@ -198,7 +198,11 @@ pub(crate) fn wire_pause(pause: &SalePause) -> v1::SalePause {
     }
 }
 
-pub(crate) fn wire_phase(phase: &SalePhase) -> v1::SalePhase {
+pub(crate) fn wire_published_phases(phases: &[PublishedPhase]) -> Vec<v1::SalePhase> {
+    phases.iter().map(|(phase, room)| wire_phase(phase, room.as_deref())).collect()
+}
+
+pub(crate) fn wire_phase(phase: &SalePhase, room: Option<&str>) -> v1::SalePhase {
     let (kind, grades) = match &phase.audience {
         Audience::General => (Kind::General, Vec::new()),
         Audience::Presale(grades) => {
@@ -211,6 +215,6 @@ pub(crate) fn wire_phase(phase: &SalePhase) -> v1::SalePhase {
         open_time: Some(wire_time(phase.opens_at)),
         close_time: Some(wire_time(phase.closes_at)),
         waitlist_open: phase.waitlist_open,
-        ..Default::default()
+        waiting_room: room.map(names::of_waiting_room).unwrap_or_default(),
     }
 }

@@ -32,6 +32,8 @@ pub fn invariants() -> impl Iterator<Item = &'static str> {
 }
 
 #[cfg(test)]
+mod admission_tests;
+#[cfg(test)]
 mod allotment_tests;
 #[cfg(test)]
 mod claims_tests;

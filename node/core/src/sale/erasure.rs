@@ -173,8 +173,7 @@ impl JobKind for BuyerErasureJob {
         // 4. After the last one, erase what is kept beside performances, unless the name is still needed.
         if !cursor.needed_in.is_empty() {
             let names = join_names(&cursor.needed_in, ", ");
-            let what =
-                "the buyer has a ticket, a hold or a refund there: start the job again when that is over";
+            let what = "the buyer has a ticket, a hold, an admission or a refund there: start the job again when that is over";
             return Err(StepError::Fatal(format!("{names}: {what}")));
         }
         self.store

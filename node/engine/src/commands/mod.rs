@@ -658,6 +658,8 @@ pub enum Decision {
 }
 
 #[cfg(test)]
+mod admission_tests;
+#[cfg(test)]
 mod allotment_tests;
 #[cfg(test)]
 mod decide_tests;

@@ -13,7 +13,7 @@ use crate::{BuyerId, Millis, Timestamp};
 
 /// The right of one buyer to hold seats and join waitlists in the phases that name a room.
 #[derive(Clone, Debug)]
-pub(crate) struct Admission {
+pub(crate) struct AdmissionRecord {
     pub(crate) buyer: BuyerId,
     pub(crate) room: CompactString,
     /// A pause moves this time and the deadline by its length.
@@ -26,7 +26,7 @@ pub(crate) struct Admission {
 /// At most one admission for each buyer. Some may have expired.
 #[derive(Clone, Debug)]
 pub(crate) struct Admissions {
-    records: Slab<Admission>,
+    records: Slab<AdmissionRecord>,
     index: KeyIndex,
     /// The slots of all records, oldest first.
     queue: VecDeque<u32>,
@@ -52,16 +52,16 @@ impl Admissions {
     }
 
     /// All admissions, oldest first.
-    pub(crate) fn iter(&self) -> impl DoubleEndedIterator<Item = &Admission> {
+    pub(crate) fn iter(&self) -> impl DoubleEndedIterator<Item = &AdmissionRecord> {
         self.queue.iter().map(|&slot| self.records.get(slot))
     }
 
-    pub(crate) fn find(&self, buyer: &BuyerId) -> Option<&Admission> {
+    pub(crate) fn find(&self, buyer: &BuyerId) -> Option<&AdmissionRecord> {
         self.slot_of(buyer).map(|slot| self.records.get(slot))
     }
 
     /// Adds the newest admission. It replaces an earlier one of the same buyer.
-    pub(crate) fn push(&mut self, admission: Admission) {
+    pub(crate) fn push(&mut self, admission: AdmissionRecord) {
         if let Some(earlier) = self.slot_of(&admission.buyer) {
             self.queue.retain(|&slot| slot != earlier);
             self.remove(earlier);

@@ -244,6 +244,9 @@ fn terms(random: &mut StdRng, model: &Model) -> Terms {
     if model.form >= Form::V9 && random.random_bool(0.8) {
         settings.extension.get_or_insert_default().exchanges_max = random.random_range(1..=3);
     }
+    if model.form >= Form::V9 && random.random_bool(0.15) {
+        crate::model_admissions::add_rooms(random, &mut settings);
+    }
     let revision = model.revision + u64::from(random.random_bool(0.95));
     let start_time = random.random_bool(0.3).then(|| Timestamp(OPENS + random.random_range(1_000..15_000)));
     Terms { revision, display_name: "Carmen".into(), start_time, settings }
@@ -269,6 +272,9 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
     };
     if random.random_bool(0.005) || (random.random_bool(0.05) && model.queue.iter().any(is_withheld)) {
         return Action::ChangeTerms { terms: Box::new(terms(random, model)) };
+    }
+    if random.random_bool(if model.settings.has_waiting_room() { 0.1 } else { 0.001 }) {
+        return crate::model_admissions::admit(random, buyers);
     }
     let buyer = buyers.choose(random).expect("there are buyers").clone();
     if random.random_bool(0.04) {

@@ -13,7 +13,7 @@ use rand::{Rng, SeedableRng};
 use crate::audit::Audit;
 use crate::model::{Model, Outcome};
 use crate::model_returns::Luck;
-use crate::{generate, observe};
+use crate::{generate, model_admissions, observe};
 
 const COMMANDS_DEFAULT: u64 = 1_000_000;
 const COMMANDS_PER_WORLD: u64 = 1_000;
@@ -69,7 +69,7 @@ fn engine_model_and_audit_agree() {
     }
     println!("events: {:?}\nrejections: {:?}", tally.events, tally.rejections);
     if commands >= COMMANDS_DEFAULT {
-        assert_eq!(tally.events.len(), 28, "some kind of event never happened");
+        assert_eq!(tally.events.len(), 29, "some kind of event never happened");
         let is_rare = |(kind, count): &(&&str, &u64)| match **kind {
             "performance_cancelled" => **count < CANCELLED_WORLDS_MIN,
             "performance_deleted" => **count < DELETED_WORLDS_MIN,
@@ -86,7 +86,7 @@ fn engine_model_and_audit_agree() {
         );
         assert!(tally.replays > EVENTS_OF_EACH_KIND_MIN, "I8 was tried {} times", tally.replays);
         // All but AmountOverflow, which small prices cannot reach: `begin_payment` has a test of it.
-        assert_eq!(tally.rejections.len(), 57, "some rejection never happened");
+        assert_eq!(tally.rejections.len(), 58, "some rejection never happened");
     }
 }
 
@@ -183,7 +183,10 @@ impl World {
                 assert_eq!(Err(&rejection), expected.as_ref(), "{command:?}");
                 *tally.rejections.entry(reason(&rejection)).or_default() += 1;
             }
-            Ok(Decision::Replay(Answer::Done)) if self.model.is_cancelled_already(&command.action) => {
+            Ok(Decision::Replay(Answer::Done))
+                if self.model.is_cancelled_already(&command.action)
+                    || self.model.is_admitted_already(self.now, &command.action) =>
+            {
                 assert_eq!(Ok(Outcome::Replay(Answer::Done)), expected, "{command:?}");
             }
             Ok(Decision::Replay(answer)) => {
@@ -208,6 +211,7 @@ impl World {
                     *tally.events.entry(event.kind()).or_default() += 1;
                 }
                 observe::assert_same(&self.state, &self.model, &self.buyers);
+                model_admissions::assert_same(&self.state, &self.model, self.now, &self.buyers);
             }
         }
         self.sent.push(command);

@@ -10,6 +10,7 @@ mod generate_box_office;
 mod histories;
 mod model;
 mod model_act;
+mod model_admissions;
 mod model_best;
 mod model_box_office;
 mod model_money;

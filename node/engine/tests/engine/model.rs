@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use earlybird_engine::*;
 
+use crate::model_admissions::Turn;
 use crate::model_over_time::TrackRecord;
 use crate::model_returns::Luck;
 use crate::model_standing::seats_of_waitlist;
@@ -112,6 +113,8 @@ pub(crate) struct Model {
     pub(crate) track_records: Vec<TrackRecord>,
     /// What chance has decided in that entry.
     pub(crate) luck: Luck,
+    /// The last admission of each buyer.
+    pub(crate) turns: Vec<Turn>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -145,6 +148,7 @@ impl Model {
             form,
             track_records,
             luck: Luck::default(),
+            turns: Vec::new(),
         }
     }
 
@@ -159,7 +163,7 @@ impl Model {
         if let Some(answer) = self.answer_of_order(command) {
             return Ok(Outcome::Replay(answer));
         }
-        if self.is_cancelled_already(&command.action) {
+        if self.is_cancelled_already(&command.action) || self.is_admitted_already(now, &command.action) {
             return Ok(Outcome::Replay(Answer::Done));
         }
         let answer = match self.act(now, &command.action) {

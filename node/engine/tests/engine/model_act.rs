@@ -26,6 +26,7 @@ impl Model {
             Action::Hold { buyer, grade, seats } => self.hold_seats(now, buyer, grade.as_ref(), seats),
             Action::HoldBestAvailable { buyer, grade, count, category, zone } => {
                 self.phase(now, grade.as_ref())?;
+                self.require_admission(now, buyer)?;
                 self.hold_best(now, buyer, *count, *category, *zone)
             }
             Action::ExtendHold { buyer, hold } => self.extend(now, buyer, *hold),
@@ -91,6 +92,7 @@ impl Model {
             }
             Action::CompleteRefund { refund } => self.complete_refund(now, *refund),
             Action::FailRefund { refund, reason } => self.fail_refund(now, *refund, reason),
+            Action::Admit(batch) => self.admit(now, batch),
             Action::CancelPerformance => self.cancel(now),
             Action::HoldWithAccess { .. } | Action::ReleaseAllotment { .. } => {
                 unreachable!("allotments.rs has their model")
@@ -180,6 +182,9 @@ impl Model {
         for hold in &mut self.holds {
             hold.was_paused = self.form >= Form::V6;
         }
+        for turn in &mut self.turns {
+            turn.deadline.0 += now.0 - pause.since.0;
+        }
         if pause.holds_wait {
             let length = now.0 - pause.since.0;
             for hold in &mut self.holds {
@@ -202,6 +207,7 @@ impl Model {
     ) -> Result<Answer, Rejection> {
         self.phase(now, grade)?;
         self.require_free(seats)?;
+        self.require_admission(now, buyer)?;
         self.room(buyer, seats.len())?;
         self.require_moderation(now, buyer)?;
         self.require_none_barred(now, buyer, |seat| seats.contains(&seat), |_| true)?;
@@ -306,7 +312,9 @@ impl Model {
         seat: SeatIndex,
     ) -> Result<Answer, Rejection> {
         let limits = self.settings.limits;
-        if !self.phase(now, grade)?.waitlist_open {
+        let phase = self.phase(now, grade)?;
+        self.require_admission(now, buyer)?;
+        if !phase.waitlist_open {
             return Err(Rejection::WaitlistNotOpen);
         }
         let (seat, is_standing) = (self.layout.waitlist_of(seat), self.layout.entry_number(seat).is_some());

@@ -63,7 +63,7 @@ impl Problem {
                 Reason::NotAdmitted,
                 "the buyer has no valid admission: enter the waiting room, and take a turn",
             )
-            .with_fact("waiting_room", format!("waitingRooms/{room}")),
+            .with_fact("waiting_room", names::of_waiting_room(room)),
             Rejection::LimitReached { limit, max } => limit_reached(limit, max),
             Rejection::LimitReachedForNow { limit, max, wait } => {
                 limit_reached_for_now(limit, max).retry_after(Duration::from_millis(wait.0))

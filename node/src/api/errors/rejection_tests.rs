@@ -62,6 +62,12 @@ fn table() -> Vec<(Rejection, Reason, Code, Metadata)> {
             FailedPrecondition,
             &[("pause_reason", "a lamp has fallen")],
         ),
+        (
+            Rejection::NotAdmitted { room: "fans".into() },
+            Reason::NotAdmitted,
+            FailedPrecondition,
+            &[("waiting_room", "waitingRooms/fans")],
+        ),
         (Rejection::SaleNotPaused, Reason::SaleNotPaused, FailedPrecondition, &[]),
         (Rejection::TermsChanged, Reason::EtagMismatch, Aborted, &[]),
         (Rejection::OlderNodes, Reason::OlderNodes, FailedPrecondition, &[]),

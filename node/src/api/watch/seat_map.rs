@@ -15,7 +15,7 @@ use super::{Watch, Watcher};
 use crate::api::Api;
 use crate::api::forwarding::Origin;
 use crate::api::metrics::StreamKind;
-use crate::api::response::{wire_pause, wire_phase, wire_seat_map};
+use crate::api::response::{wire_pause, wire_published_phases, wire_seat_map};
 use crate::api::wire::names;
 
 /// The largest message from another node: a whole seat map, with a few bytes for each seat.
@@ -68,7 +68,7 @@ impl Watch for SeatMapNews {
                 pause: delta.pause.as_ref().map(wire_pause),
                 performance_etag: delta.terms_revision.to_string(),
                 free_seats_changes: delta.free_seats_changes.clone(),
-                phases: delta.new_phases.as_deref().unwrap_or_default().iter().map(wire_phase).collect(),
+                phases: wire_published_phases(delta.new_phases.as_deref().unwrap_or_default()),
                 cancelled: delta.is_cancelled,
             }),
         };

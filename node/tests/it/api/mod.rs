@@ -1,6 +1,7 @@
 //! The API over gRPC: every method, every reason, on unary calls and sessions.
 
 mod access_codes;
+mod admissions;
 mod allotments;
 mod bank_refunds;
 mod batch_session;

@@ -66,7 +66,7 @@ use sale_changes::SaleChanges;
 use scanner_table::ScannerTable;
 pub use scanner_table::{SEATS_PER_LOCK, TableTicket, TableUpdate};
 use seat_map::SeatMapFeed;
-pub use seat_map::{SeatMapDelta, SeatMapSnapshot, SeatMapUpdate, SeatMapWatch};
+pub use seat_map::{PublishedPhase, SeatMapDelta, SeatMapSnapshot, SeatMapUpdate, SeatMapWatch};
 pub(crate) use shard_clock::ShardClock;
 use snapshot_request::SnapshotPace;
 pub(crate) use snapshot_request::SnapshotRequest;

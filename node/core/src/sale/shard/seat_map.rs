@@ -46,9 +46,16 @@ pub struct SeatMapSnapshot {
     /// How often the terms were changed.
     pub terms_revision: u64,
     /// When seats are sold.
-    pub phases: Arc<[SalePhase]>,
+    pub phases: Arc<[PublishedPhase]>,
     /// Whether the performance was cancelled.
     pub is_cancelled: bool,
+}
+
+/// A sale phase, and the id of its waiting room if it has one.
+pub type PublishedPhase = (SalePhase, Option<Box<str>>);
+
+fn copy_phases(state: &State) -> Arc<[PublishedPhase]> {
+    state.settings().phases_with_rooms().map(|(phase, room)| (phase.clone(), room.map(Box::from))).collect()
 }
 
 /// What changed from one version to the next.
@@ -67,7 +74,7 @@ pub struct SeatMapDelta {
     /// How often the terms were changed until then.
     pub terms_revision: u64,
     /// When seats are sold, if the terms have changed since `from_version`.
-    pub new_phases: Option<Arc<[SalePhase]>>,
+    pub new_phases: Option<Arc<[PublishedPhase]>>,
     /// Whether the performance was cancelled by then.
     pub is_cancelled: bool,
 }
@@ -161,7 +168,7 @@ impl SeatMapFeed {
             counts: state.public_counts(),
             pause: state.pause().cloned(),
             terms_revision: state.terms_revision(),
-            phases: state.settings().phases.as_slice().into(),
+            phases: copy_phases(state),
             is_cancelled: state.cancelled_at().is_some(),
         };
         Self {
@@ -196,8 +203,7 @@ impl SeatMapFeed {
         }
         let free_seats =
             recount_free_seats(&before.free_seats, state.layout(), changed, [&before.states, &states]);
-        let new_phases: Option<Arc<[SalePhase]>> =
-            has_new_terms.then(|| state.settings().phases.as_slice().into());
+        let new_phases: Option<Arc<[PublishedPhase]>> = has_new_terms.then(|| copy_phases(state));
         let version = before.version + 1;
         let delta = Arc::new(SeatMapDelta {
             from_version: before.version,
@@ -338,7 +344,7 @@ mod tests {
     #[test]
     fn small_deltas_that_were_missed_come_as_one() {
         let mut recent = RecentDeltas::default();
-        let phases: Arc<[SalePhase]> = Arc::default();
+        let phases: Arc<[PublishedPhase]> = Arc::default();
         let first = delta(1, &[(3, 1), (9, 1)], &[(0, 8), (2, 5)]);
         recent.add_delta(Arc::new(SeatMapDelta { new_phases: Some(phases.clone()), ..first }));
         recent.add_delta(Arc::new(delta(2, &[(1, 3), (9, 0)], &[(2, 6)])));

@@ -315,3 +315,31 @@ async fn invented_offers_cost_no_more_where_much_was_sold() {
     assert!(after < before * 20, "{before:?} without orders, {after:?} with 3,000");
     node.drain().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_buyer_who_is_not_admitted_is_rejected_before_the_inbox() {
+    let (node, shard) = House::new().start(&Config::default()).await;
+    held(shard.submit_and_wait(hold(1, "ben", 0), None).await);
+    let mut settings = shard.terms().settings().clone();
+    settings.extension.get_or_insert_default().waiting_rooms.insert(0, "fans".into());
+    let terms = Box::new(earlybird_engine::Terms {
+        revision: 1,
+        display_name: "Carmen".into(),
+        start_time: None,
+        settings,
+    });
+    shard.submit_and_wait(Action::ChangeTerms { terms }.into(), None).await.expect("they are good");
+    let best =
+        Action::HoldBestAvailable { buyer: "ann".into(), grade: None, count: 1, category: None, zone: None };
+    let commands = [hold(2, "ann", 1), command(3, best), join(4, "ann", 0)];
+    for command in &commands {
+        assert_eq!(preview(&shard, command), Some(Rejection::NotAdmitted { room: "fans".into() }));
+    }
+    let ttl = Millis(3_600_000);
+    let batch = earlybird_engine::AdmissionBatch { room: "fans".into(), buyers: vec!["ann".into()], ttl };
+    let remaining = shard.admit_buyers(batch, None).await.expect("the phase is open");
+    assert!(Millis(0) < remaining[0] && remaining[0] <= ttl, "{remaining:?}");
+    assert_eq!(shard.durable_sequence(), shard.read_state(State::sequence));
+    assert!(commands.iter().all(|command| preview(&shard, command).is_none()));
+    node.drain().await;
+}

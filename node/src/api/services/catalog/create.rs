@@ -16,6 +16,7 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 use super::hints::{changed_hints, read_front};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
+use super::rooms::{join_rooms, named_rooms};
 use super::venue::wire_venue;
 use super::{CatalogService, venue_not_found};
 use crate::api::errors::{Problem, Reason};
@@ -139,6 +140,11 @@ impl CatalogService {
             return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
         }
         let Some(request_id) = request_id else { return Err(internal_error()) };
+        let (id, rooms) = (PerformanceId::from(request.performance_id.as_str()), named_rooms(&spec.settings));
+        // If the id is taken, the call is a retry or fails, and must not change a room.
+        if !rooms.is_empty() && self.node.catalog.performance(&id).await.map_err(Problem::from)?.is_none() {
+            join_rooms(&self.node, &id, &rooms).await?;
+        }
         let fingerprint = Fingerprint(xxh3_64(&request.encode_to_vec()));
         self.store_performance(request.performance_id, venue, spec, request_id, fingerprint, now).await
     }

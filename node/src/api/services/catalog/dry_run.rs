@@ -1,5 +1,7 @@
 //! Checks venues and performances as their mutations do, without changing anything.
 //!
+//! A waiting room that a phase names does not have to exist yet, because a sale file is checked before any part of it is created.
+//!
 //! These are methods, not a `validate_only` field: a node of an earlier release would ignore the field and make the change.
 
 use earlybird_core::catalog::{PerformanceInfo, PerformanceSpec};
@@ -12,6 +14,7 @@ use tonic::Status;
 
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_in_zone;
+use super::rooms::{check_organiser, named_rooms};
 use super::update_venue::change_fields;
 use super::{CatalogService, update};
 use crate::api::errors::{Problem, Reason};
@@ -70,6 +73,7 @@ impl CatalogService {
         let mut spec =
             check_spec(&wanted, &stand_in_layout(&venue, &wanted), self.node.clock.now(), &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
+        check_organiser(id, &named_rooms(&spec.settings))?;
         if stored.is_some() {
             let message = format!("there is a performance named performances/{id} already, or there was one");
             return Err(Problem::new(Reason::PerformanceExists, message).into());
@@ -102,6 +106,7 @@ impl CatalogService {
         }
         let terms = update::change_terms(&present, &wanted, &fields, &stored.layout)?;
         wrong.into_result(Reason::InvalidPerformance)?;
+        check_organiser(id, &named_rooms(&terms.settings))?;
         let spec = PerformanceSpec { settings: terms.settings, ..stored.spec.clone() };
         self.require_form(spec.oldest_form())
     }

@@ -12,6 +12,7 @@ mod prices;
 mod refund_steps;
 mod refunds;
 mod returns;
+mod rooms;
 mod seat_prices;
 mod seats;
 mod shows;

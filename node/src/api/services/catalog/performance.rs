@@ -41,7 +41,7 @@ pub(super) fn check_spec(
     let ticket_types = check_ticket_types(&wire.ticket_types, &layout.categories, wrong);
     let seat_prices = check_seat_prices(&wire.seat_prices, layout, wrong);
     let booking_fee_minor = check_booking_fee(wire.booking_fee_minor, wrong);
-    let phases = check_phases(&wire.phases, wrong);
+    let (phases, waiting_rooms) = check_phases(&wire.phases, wrong);
     let limits = check_limits(wire.limits.as_ref(), wrong);
     let refunds = check_refund_policy(wire.refund_policy.as_ref(), start_time, wrong);
     let returns = check_return_policy(wire.return_policy.as_ref(), wrong);
@@ -60,6 +60,7 @@ pub(super) fn check_spec(
             .and_then(|time| Some(wrong.check_value("performance.companion_release_time", time)?.0)),
         exchanges_max: wire.exchanges_max,
         reveal_before_start_ms: check_reveal_before_start(wire, wrong).map(|span| span.0),
+        waiting_rooms,
         ..TermsExtension::default()
     };
     let mut spec = PerformanceSpec {
@@ -141,7 +142,7 @@ fn show_terms(
     shown.ticket_types = wire_ticket_types(settings, categories);
     shown.seat_prices = wire_seat_prices(&settings.seat_prices, categories);
     shown.booking_fee_minor = settings.booking_fee_minor;
-    shown.phases = settings.phases.iter().map(wire_phase).collect();
+    shown.phases = settings.phases_with_rooms().map(|(phase, room)| wire_phase(phase, room)).collect();
     shown.limits = Some(wire_limits(&settings.limits));
     shown.refund_policy = Some(wire_refund_policy(&settings.refunds));
     shown.return_policy = wire_return_policy(settings.returns);

@@ -1,9 +1,12 @@
 //! The sale phases of a performance.
 
+use std::collections::BTreeMap;
+
 use earlybird_engine::{Audience, Grade, SalePhase, Timestamp};
 use earlybird_proto::v1;
 use earlybird_proto::v1::sale_phase::Kind;
 
+use crate::api::wire::names;
 use crate::api::wire::time::parse_time;
 use crate::api::wire::validate::{self, GRADE_BYTES_MAX};
 use crate::api::wire::violations::Violations;
@@ -11,11 +14,14 @@ use crate::api::wire::violations::Violations;
 const PHASES_MAX: usize = 16;
 const GRADES_MAX: usize = 32;
 
-/// Checks the sale phases, and returns the valid ones in the order in which they open.
-pub(super) fn check_phases(wire: &[v1::SalePhase], wrong: &mut Violations) -> Vec<SalePhase> {
+/// Checks the sale phases, and returns the valid ones in the order in which they open, and the ids of their waiting rooms by position.
+pub(super) fn check_phases(
+    wire: &[v1::SalePhase],
+    wrong: &mut Violations,
+) -> (Vec<SalePhase>, BTreeMap<u32, String>) {
     if wire.is_empty() || wire.len() > PHASES_MAX {
         wrong.add("performance.phases", format!("has {} entries; 1 to {PHASES_MAX} are needed", wire.len()));
-        return Vec::new();
+        return Default::default();
     }
     let mut phases: Vec<(usize, SalePhase)> = Vec::with_capacity(wire.len());
     for (index, given) in wire.iter().enumerate() {
@@ -33,11 +39,17 @@ pub(super) fn check_phases(wire: &[v1::SalePhase], wrong: &mut Violations) -> Ve
             );
         }
     }
-    phases.into_iter().map(|(_, phase)| phase).collect()
+    let room_of = |index: usize| names::waiting_room_in(&wire[index].waiting_room).map(str::to_owned);
+    let rooms =
+        (0..).zip(&phases).filter_map(|(position, (index, _))| Some((position, room_of(*index)?))).collect();
+    (phases.into_iter().map(|(_, phase)| phase).collect(), rooms)
 }
 
 fn check_phase(path: &str, wire: &v1::SalePhase, wrong: &mut Violations) -> Option<SalePhase> {
     let audience = check_audience(path, wire, wrong);
+    if !wire.waiting_room.is_empty() && names::waiting_room_in(&wire.waiting_room).is_none() {
+        wrong.add(format!("{path}.waiting_room"), "must be empty, or have the form waitingRooms/{room}");
+    }
     let opens_at = check_time(&format!("{path}.open_time"), wire.open_time.as_ref(), wrong);
     let closes_at = check_time(&format!("{path}.close_time"), wire.close_time.as_ref(), wrong);
     let (opens_at, closes_at) = (opens_at?, closes_at?);

@@ -6,15 +6,18 @@
 //!          └───────────── somebody else was faster, and the caller has named no etag ◄────────┘
 //! ```
 
+use std::collections::BTreeSet;
+
 use earlybird_core::catalog::{PerformanceChanges, PerformanceInfo, PerformanceSpec};
 use earlybird_core::sale::reply::Failure;
-use earlybird_engine::{Action, Command, Layout, Rejection, RequestStamp, State, Terms, Timestamp};
+use earlybird_engine::{Action, Command, Layout, Rejection, RequestStamp, Settings, State, Terms, Timestamp};
 use earlybird_proto::{time, v1};
 use tokio::time::Instant;
 use tonic::Status;
 
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
+use super::rooms::{join_rooms, named_rooms};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
@@ -72,6 +75,10 @@ impl Api {
             let (wanted_now, fields_now) =
                 if is_repeated { (&present, &[][..]) } else { (&wanted, fields.as_slice()) };
             let terms = change_terms(&present, wanted_now, fields_now, &info.layout)?;
+            if fields_now.iter().any(|field| field == "phases" || field == "start_time") {
+                join_rooms(&self.node, &info.id, &rooms_to_join(&present, &terms.settings, shard.now()))
+                    .await?;
+            }
             // 3. Have the shard decide it. It refuses terms that were not made from the present ones. Past the deadline it decides
             //    nothing, so this comes to an end.
             let by = caller.name_in_journal(None).into();
@@ -88,6 +95,17 @@ impl Api {
         }
         Ok(self.read_durably(&shard, |state| wire_present(info, state)).await?)
     }
+}
+
+/// The rooms of the new phases, except those that the performance has named before and needs no more: they may have been deleted.
+fn rooms_to_join<'s>(present: &v1::Performance, settings: &'s Settings, now: Timestamp) -> BTreeSet<&'s str> {
+    let mut rooms = named_rooms(settings);
+    rooms.retain(|room| {
+        let is_new =
+            present.phases.iter().all(|phase| names::waiting_room_in(&phase.waiting_room) != Some(room));
+        is_new || settings.phases_of_room(room).any(|phase| now < phase.closes_at)
+    });
+    rooms
 }
 
 /// The performance as it is now.

@@ -1,0 +1,64 @@
+//! Adds a performance to the waiting rooms that its phases name.
+//!
+//! This comes before the terms are stored, so a room knows every performance that needs it. If storing them then fails, the room ignores
+//! the performance.
+
+use std::collections::BTreeSet;
+
+use earlybird_core::node::Node;
+use earlybird_engine::{Form, Rejection, Settings};
+use earlybird_persistence::{PerformanceId, ROOM_PERFORMANCES_MAX, RoomJoinOutcome};
+use earlybird_proto::names::organiser_of;
+
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::names;
+
+/// The ids of the rooms that the phases name.
+pub(super) fn named_rooms(settings: &Settings) -> BTreeSet<&str> {
+    settings.phases_with_rooms().filter_map(|(_, room)| room).collect()
+}
+
+/// Refuses a room of another organiser. The ids tell the organiser, so the answer does not reveal whether the room exists.
+pub(super) fn check_organiser(performance: &PerformanceId, rooms: &BTreeSet<&str>) -> Result<(), Problem> {
+    match rooms.iter().find(|room| organiser_of(room) != organiser_of(performance.as_str())) {
+        Some(room) => Err(other_organiser(room)),
+        None => Ok(()),
+    }
+}
+
+/// Safe to repeat.
+pub(super) async fn join_rooms(
+    node: &Node,
+    performance: &PerformanceId,
+    rooms: &BTreeSet<&str>,
+) -> Result<(), Problem> {
+    check_organiser(performance, rooms)?;
+    if !rooms.is_empty() && node.cluster.journal_form().form_to_write() < Form::V9 {
+        return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
+    }
+    let organiser = organiser_of(performance.as_str()).unwrap_or_default();
+    for &room in rooms {
+        let name = names::of_waiting_room(room);
+        match node.store.join_waiting_room(&room.into(), performance, organiser).await? {
+            RoomJoinOutcome::Joined => {}
+            RoomJoinOutcome::NotFound => {
+                let message = format!("there is no waiting room named {name}: create it first");
+                return Err(
+                    Problem::new(Reason::WaitingRoomNotFound, message).with_fact("waiting_room", name)
+                );
+            }
+            RoomJoinOutcome::OtherOrganiser => return Err(other_organiser(room)),
+            RoomJoinOutcome::Full => {
+                let description = format!("at most {ROOM_PERFORMANCES_MAX} performances can join {name}");
+                return Err(Problem::limit_reached("performances", description)
+                    .with_fact("max", ROOM_PERFORMANCES_MAX.to_string()));
+            }
+        }
+    }
+    Ok(())
+}
+
+fn other_organiser(room: &str) -> Problem {
+    let cause = format!("{} and the performance must have the same organiser", names::of_waiting_room(room));
+    Problem::new(Reason::InvalidPerformance, "").with_field("performance.phases", cause)
+}
