@@ -3,13 +3,14 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
 
-// Four builds: the element as one module for any page, the page of the demo, the console, and the scanner. Names are fixed, since they are committed.
+// Five builds: the seat map and the waiting room, each as one module for any page, the page of the demo, the console, and the scanner.
+// Names are fixed, since they are committed.
 const output = { entryFileNames: "[name].js", assetFileNames: "[name][extname]" };
 
 /** The style of the element is a text in a script, whose spaces no minifier touches. */
 const squeezeStyle: Plugin = {
   name: "squeeze-style",
-  transform: { filter: { id: /src\/element\/style\.ts$/ }, handler: code => code.replaceAll("; }", "}").replace(/ ?([{:;]) /g, "$1") },
+  transform: { filter: { id: /src\/(element|waiting-room)\/style\.ts$/ }, handler: code => code.replaceAll("; }", "}").replace(/ ?([{:;]) /g, "$1") },
 };
 
 /** Decodes the descriptors of protocol files now. In the browser that needs the descriptor of descriptors: a tenth of what each buyer downloads and waits for. */
@@ -41,6 +42,11 @@ const element: UserConfig = {
   build: { outDir: "dist/element", rolldownOptions: { input: { "earlybird-seat-map": "src/element/index.ts" }, output: { ...output, postBanner: COMPILE_AT_ONCE } } },
 };
 
+const waitingRoom: UserConfig = {
+  plugins: [squeezeStyle],
+  build: { outDir: "dist/waiting-room", rolldownOptions: { input: { "earlybird-waiting-room": "src/waiting-room/index.ts" }, output } },
+};
+
 const page = (name: string): UserConfig => ({
   root: `src/${name}`,
   base: "./",
@@ -54,4 +60,6 @@ const scanner: UserConfig = {
   build: { ...page("scanner").build, rolldownOptions: { input: { scanner: "src/scanner/index.html", "service-worker": "src/scanner/service-worker.ts" }, output } },
 };
 
-export default defineConfig(({ mode }) => (mode === "production" ? element : mode === "scanner" ? scanner : page(mode)));
+const builds: Record<string, UserConfig> = { production: element, "waiting-room": waitingRoom, scanner };
+
+export default defineConfig(({ mode }) => builds[mode] ?? page(mode));

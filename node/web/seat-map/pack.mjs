@@ -19,6 +19,8 @@ const staging = await mkdtemp(join(tmpdir(), "earlybird-seat-map-"));
 try {
   await build({ logLevel: "warn", build: { outDir: staging, emptyOutDir: true, license: { fileName: "THIRD-PARTY-LICENSES.md" } } });
   await cp("src/element/contract.ts", join(staging, "earlybird-seat-map.d.ts"));
+  await build({ mode: "waiting-room", logLevel: "warn", build: { outDir: staging, emptyOutDir: false } });
+  await cp("src/waiting-room/contract.ts", join(staging, "earlybird-waiting-room.d.ts"));
   await cp("seat-map/package", staging, { recursive: true });
   await cp("../../LICENSE", join(staging, "LICENSE"));
   const tarball = execFileSync("npm", ["pack", "--loglevel=error", "--pack-destination", destination], { cwd: staging, encoding: "utf8" });

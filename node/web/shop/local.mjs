@@ -68,6 +68,19 @@ export async function sell({ catalog }, plan, performanceId, displayName, settin
   return (await catalog.createPerformance({ performanceId, performance })).name;
 }
 
+/**
+ * Sells two dates in the club through one waiting room. The sale opens with a draw in two minutes, so that a single visitor has to wait too.
+ * @type {(api: Earlybird) => Promise<void>}
+ */
+export async function sellThroughRoom(api) {
+  const openTime = secondsFromNow(120);
+  const { name } = await api.waitingRooms.createWaitingRoom({ name: "waitingRooms/encore", waitingRoom: { displayName: "Encore", drawTime: openTime } });
+  for (const [id, days] of [["encore-first-night", 92], ["encore-second-night", 93]]) {
+    const phases = [{ kind: 2, openTime, closeTime: eveningIn(days - 1), waitlistOpen: true, waitingRoom: name }];
+    await sell(api, join(ROOT, "venues/club.json"), id, "Encore (with a waiting room)", { startTime: eveningIn(days), phases });
+  }
+}
+
 /** A campaign of which each buyer may take a coupon. */
 export const giveCoupons = ({ coupons }) => coupons.createCampaign({
   campaignId: "welcome",
@@ -127,12 +140,14 @@ async function main(plans) {
       show: { title: "First Light", genre: "Concert", posterUrl: `${house.url}/posters/first-light.svg`, runningTime: { seconds: 7_800n, nanos: 0 }, ageMin: 8, dates: [{ performance: first }, { performance: second }] },
     });
     await sell(house.api, join(ROOT, "venues/club.json"), "late-set", "Late set at the club", drawnConcert);
+    await sellThroughRoom(house.api);
     await applySamples(house, folder, programs);
   }
   await giveCoupons(house.api);
   console.log(`The shop is open: ${house.url}`);
   console.log(`Watch its sales:  ${house.console}`);
   if (!plans.length) console.log((await describeCodes(house.api)).join("\n"));
+  if (!plans.length) console.log("Waiting room:     Encore goes on sale in two minutes. Open it before then to take part in the draw.");
   console.log("To check tickets in, open a performance in the console, select “Door”, then “Pair a scanner”.");
   console.log("Open the pairing link in a browser on this machine, and show its camera a ticket: printed, or photographed with your phone.");
   console.log(`To build your own page, use ${house.browsers} from the browser and ${house.node} from your backend.`);

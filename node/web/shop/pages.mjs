@@ -122,7 +122,7 @@ export const seatMap = (words, { performance, buyer, server, token, lastsS, code
     time-zone="${words.timeZone}" ${code && html`access-code="${code}"`} ${attributes}><div slot="head">${head(words)}${belowHead}</div></earlybird-seat-map>`;
 
 /** The field is folded unless a presale is running, to leave the map its room on a phone. */
-function accessCode(words, { performance, code, failure, isPresale }) {
+export function accessCode(words, { performance, code, failure, isPresale }) {
   const form = body => html`<form class="code" method="post" action="/code/${performance.name}">${body}</form>`;
   if (code) return html`<div class="access">${form(html`<p role="status">${words.codeApplied(code)}</p><button class="link">${words.removeCode}</button>`)}</div>`;
   return html`<details class="access" ${(isPresale || failure !== null) && "open"}><summary>${isPresale ? words.presaleCode : words.haveCode}</summary>
@@ -130,13 +130,23 @@ function accessCode(words, { performance, code, failure, isPresale }) {
     ${notice(words, failure)}</details>`;
 }
 
+/**
+ * The time in which a buyer from the waiting room can reserve seats, or else the way back to the room.
+ * @type {(words: import("./visit.mjs").Words, sale: { performance: { name: string }, timeLeftMs: number }) => object}
+ */
+const turn = (words, { performance, timeLeftMs }) => html`
+  <div class="turn" data-time-left="${timeLeftMs}">
+    <p ${!timeLeftMs && "hidden"}><b role="timer"></b> ${words.toChoose}</p>
+    <div role="status"><p ${timeLeftMs > 0 && "hidden"}>${words.noTurn} <a href="/queue/${performance.name}">${words.toWaitingRoom}</a></p></div>
+  </div>`;
+
 export const seats = (visit, sale) =>
   layout(visit, {
     title: sale.performance.displayName,
     isWide: true,
-    script: MAP_SCRIPTS,
+    script: html`${MAP_SCRIPTS}${sale.timeLeftMs !== null && html`<script type="module" src="/turn.js"></script>`}`,
     body: html`<main class="seats"><h1 class="spoken">${sale.performance.displayName}</h1>
-      ${seatMap(visit.words, sale, "", sale.asksForCode && accessCode(visit.words, sale))}</main>`,
+      ${seatMap(visit.words, sale, "", [sale.timeLeftMs !== null && turn(visit.words, sale), sale.asksForCode && accessCode(visit.words, sale)])}</main>`,
   });
 
 const money = (words, { performance }, amount) => formatMoney(amount, performance.currencyCode, words.language);

@@ -19,18 +19,22 @@ import * as pages from "./pages.mjs";
 import { SimulatedBank } from "./simulated-bank.mjs";
 import { sendCalendarFile, showTickets } from "./tickets.mjs";
 import { createToken, createUuid, goTo, hash } from "./visit.mjs";
+import { findTurn, sendTimeLeft, showWaitingRoom } from "./waiting-room.mjs";
 import { WORDS } from "./words.mjs";
 
 const here = path => new URL(path, import.meta.url);
 const FILES = {
   "/shop.css": ["text/css", here("public/shop.css")],
   "/seats.js": ["text/javascript", here("public/seats.js")],
+  "/queue.js": ["text/javascript", here("public/queue.js")],
+  "/turn.js": ["text/javascript", here("public/turn.js")],
   "/pay.js": ["text/javascript", here("public/pay.js")],
   "/exchange.js": ["text/javascript", here("public/exchange.js")],
   "/print.js": ["text/javascript", here("public/print.js")],
   ...Object.fromEntries((await readdir(here("public/posters"))).map(name => [`/posters/${name}`, ["image/svg+xml", here(`public/posters/${name}`)]])),
   "/icon.svg": ["image/svg+xml", here("../dist/demo/icon.svg")],
   "/earlybird-seat-map.js": ["text/javascript", here("../dist/element/earlybird-seat-map.js")],
+  "/earlybird-waiting-room.js": ["text/javascript", here("../dist/waiting-room/earlybird-waiting-room.js")],
 };
 const FORM_BYTES_MAX = 10_000;
 /** Longer answers are packed: the script of the seat map shrinks to a third. */
@@ -54,6 +58,8 @@ const policy = (shop, withToss) => [
 const ROUTES = [
   ["GET", /^\/$/, listPerformances],
   ["GET", /^\/(performances\/[^/]+)$/, showSeats],
+  ["GET", /^\/queue\/(performances\/[^/]+)$/, showWaitingRoom],
+  ["GET", /^\/turn\/(performances\/[^/]+)$/, sendTimeLeft],
   ["POST", /^\/code\/(performances\/[^/]+)$/, enterCode],
   ["GET", /^\/session\/(performances\/[^/]+)$/, openSession],
   ["GET", /^\/pay\/(performances\/[^/]+\/holds\/\d+)$/, showPayment],
@@ -245,10 +251,12 @@ async function listPerformances({ shop, words, form }) {
 async function showSeats(visit, name) {
   const { shop, words, buyer, visited, form } = visit;
   const performance = await shop.api.catalog.getPerformance({ name });
-  const [session, { code, failure = form.get("failure"), cookies = [] }] = await Promise.all([createToken(visit, name), findAccess(visit, performance)]);
+  const [session, { code, grade, failure = form.get("failure"), cookies = [] }] = await Promise.all([createToken(visit, name), findAccess(visit, performance)]);
+  const { mustQueue, timeLeftMs } = await findTurn(visit, performance, grade);
+  if (mustQueue) return { ...goTo(`/queue/${name}${failure === null ? "" : `?${new URLSearchParams({ failure })}`}`), cookies };
   const now = BigInt(Math.floor(Date.now() / 1000));
   const isPresale = performance.phases.some(({ kind, openTime, closeTime }) => kind === SalePhase_Kind.PRESALE && openTime.seconds <= now && now < closeTime.seconds);
-  const body = pages.seats({ words }, { performance, buyer, server: shop.browsers, ...session, code, failure, isPresale, asksForCode: takesCodes(performance) });
+  const body = pages.seats({ words }, { performance, buyer, server: shop.browsers, ...session, code, failure, isPresale, timeLeftMs, asksForCode: takesCodes(performance) });
   return { body, cookies: [writeVisited([performance.name, ...visited]), ...cookies] };
 }
 

@@ -37,6 +37,9 @@ const MISTAKES = [
 
 /** Further correct uses, which the examples do not show. */
 const VARIANTS = [
+  ["dom", "return map;", 'document.createElement("earlybird-waiting-room").addEventListener("earlybird-admitted", event => event.detail.remainingMs.toFixed()); return import("@earlybird/seat-map/waiting-room");'],
+  ["react", "isMounted && (", '!isMounted ? <earlybird-waiting-room room="r" performance="p" buyer="b" onearlybird-date={event => event.detail.performance} /> : ('],
+  ["vue", "<template>", '<template><earlybird-waiting-room room="r" performance="p" buyer="b" @earlybird-date="event => event.detail.performance" />'],
   ["dom", "return map;", 'map.setAttribute("class", "wide"); document.addEventListener("earlybird-error", event => event.detail.reason); return map satisfies HTMLElement;'],
   ["react", "buyer={buyer}", 'className="wide" key="a" theme="dark" time-zone="Asia/Seoul" token-lasts={60} ref={map => void map?.refresh()}'],
   ["vue", ':buyer="buyer"', 'class="wide" id="a" ref="map" theme="dark" time-zone="Asia/Seoul" :token-lasts="60" @click="() => {}"'],
@@ -88,7 +91,7 @@ test("the type check accepts the examples and reports each mistake", async () =>
 });
 
 test("a server without a DOM can import each entry point", async () => {
-  const imports = ["", "/react", "/vue"].map(entry => `import "@earlybird/seat-map${entry}";`).join("");
+  const imports = ["", "/react", "/vue", "/waiting-room"].map(entry => `import "@earlybird/seat-map${entry}";`).join("");
   const { stdout } = await run(process.execPath, "--input-type=module", "--eval", `${imports} console.log(typeof HTMLElement);`);
   assert.equal(stdout.trim(), "undefined");
 });

@@ -330,3 +330,22 @@ test("a phone shows the legend, which explains the waitlist position on a seat",
     assert.ok(x >= 0 && x + width <= 360, text);
   }
 });
+
+test("after SEAT_TAKEN, one click holds as many best seats of the same category", async () => {
+  await open({ browser: PHONE });
+  const { hall, seats } = await element().evaluate(map => {
+    const { category, count, categories } = map.state.sale.hall;
+    const last = [1, 2, 3].map(back => count - back);
+    for (const seat of last) map.press(seat);
+    return { hall: { category: [...category], categories }, seats: last };
+  });
+  // The other buyer wins while the request is on its way.
+  await page.route("**/HoldSeats", route => holdFor("bob", [seats[0]]).then(() => route.continue()));
+  await press("Reserve 3 seats");
+  await shows("Just taken by another customer");
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/seat-taken.png`, scale: "css" });
+  await press(`Get the best 3 seats in ${hall.categories[hall.category[seats[0]]]}`);
+  await shows("to pay");
+  const { holds } = await house.seating.listHolds({ parent: house.performance, buyerId: "ann" });
+  assert.deepEqual(holds.map(hold => hold.seats.map(seat => hall.category[seat])), [Array(3).fill(hall.category[seats[0]])]);
+});

@@ -11,3 +11,4 @@ map.addEventListener("earlybird-token", async () => {
   map.setAttribute("token", token);
 });
 map.addEventListener("earlybird-pay", event => location.assign(`/pay/${event.detail.hold}`));
+map.addEventListener("earlybird-not-admitted", () => location.assign(`/queue/${map.getAttribute("performance")}`));

@@ -31,7 +31,8 @@ export interface Claim {
 
 /** Something that the buyer should know, until their next step. */
 export type Notice =
-  | { kind: "lost"; seats: number[]; at: number }
+  /** `wanted` is the size of the selection before the loss. */
+  | { kind: "lost"; seats: number[]; wanted: number; at: number }
   | { kind: "lapsed" }
   /** It lapsed or was paid for while nobody looked. */
   | { kind: "over" }
@@ -328,8 +329,9 @@ export class Buyer {
   }
 
   private lose(seats: number[]) {
+    const wanted = this.notice?.kind === "lost" ? this.notice.wanted : this.chosen.size;
     for (const seat of seats) this.chosen.delete(seat);
-    this.notice = { kind: "lost", seats, at: performance.now() };
+    this.notice = { kind: "lost", seats, wanted, at: performance.now() };
     this.onChange();
   }
 

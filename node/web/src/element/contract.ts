@@ -77,6 +77,8 @@ export interface SeatMapEventMap {
   "earlybird-pay": SeatMapEvent<SeatMapPayDetail>;
   /** With `mode="pick"`: the selection has changed, also because another buyer took a chosen seat. */
   "earlybird-pick": SeatMapEvent<SeatMapPickDetail>;
+  /** A hold or a waitlist request was refused, because the buyer has no admission from `waitingRoom`. Show that room. */
+  "earlybird-not-admitted": SeatMapEvent<{ waitingRoom: string }>;
   /** The element needs a token. Set the attribute `token`. */
   "earlybird-token": SeatMapEvent<Record<never, never>>;
   /** The performance cannot be shown, or two token requests brought no valid token. */

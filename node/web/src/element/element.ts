@@ -10,7 +10,7 @@ import { readTheme, spreadPrices, THEMES } from "../tokens";
 import { Allotments } from "./allotments";
 import { connect, createTransport, sleep, type Failure } from "./api";
 import { describeBar, describeZoom } from "./bar";
-import { Buyer } from "./buyer";
+import { Buyer, type Notice } from "./buyer";
 import { namePartner } from "./companions";
 import type { SeatMapAttributes, SeatMapElement, SeatMapEventMap } from "./contract";
 import { colorOf, money, nameSeat, nameState, partyOf, seatsMaxOf, type PanelState } from "./describe";
@@ -82,6 +82,8 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
   private allotments: Allotments | null = null;
   /** The selection that `earlybird-pick` last told, joined by commas. */
   private picked = "";
+  /** The notice at the last change, so that each refusal fires one event. */
+  private notice: Notice | null = null;
   private looks = new Uint8Array();
   private pointed = NOWHERE;
   private reached = NOWHERE;
@@ -328,6 +330,10 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     this.map?.redraw();
     this.tell("earlybird-change", { seats: [...buyer.chosen], hold: buyer.hold?.name ?? null, offers: buyer.offers.map(offer => offer.name) });
     this.tellPicked();
+    const { notice } = buyer;
+    const isRefused = notice !== this.notice && notice?.kind === "failed" && notice.failure.reason === "NOT_ADMITTED";
+    this.notice = notice;
+    if (isRefused) this.tell("earlybird-not-admitted", { waitingRoom: notice.failure.metadata.waiting_room });
   }
 
   /** Also after a restart, which empties the selection. */
@@ -482,7 +488,8 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       more: () => this.changeParty(state, 1),
       area: () => this.openArea(Number(target.dataset.block)),
       stand: () => buyer?.takeStanding(partyOf(state), state.area),
-      best: () => this.findBest(),
+      best: () => this.findBest(partyOf(state), state.category),
+      replace: () => this.findBest(Number(target.dataset.count), Number(target.dataset.category)),
       row: () => (state.openRow = state.openRow === seats[0] ? -1 : seats[0]),
       toggle: () => seats.forEach(seat => (isStanding(state.sale.hall, seat) ? buyer?.toggle(seat) : this.press(seat))),
       hold: () => buyer?.holdChosen(),
@@ -512,10 +519,10 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     this.follow(null);
   }
 
-  private async findBest() {
+  private async findBest(count: number, category: number) {
     const { state, map } = this;
     if (!state?.buyer || !map) return;
-    await state.buyer.holdBest(partyOf(state), state.sale.prices[state.category]?.category ?? "");
+    await state.buyer.holdBest(count, state.sale.prices[category]?.category ?? "");
     const seat = state.buyer.hold?.seats[0];
     if (seat === undefined) return;
     this.openBlock = state.sale.hall.block[seat];

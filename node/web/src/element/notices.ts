@@ -8,7 +8,7 @@ import { isOpen } from "./allotments";
 import type { Failure } from "./api";
 import type { Notice } from "./buyer";
 import { explainCompanionRule } from "./companions";
-import { button, formatTime, nameSeat, type PanelState } from "./describe";
+import { button, formatTime, mainButton, nameSeat, type PanelState } from "./describe";
 import { h } from "./dom";
 import type { Sale } from "./sale";
 import { describeTickets } from "./tickets";
@@ -69,8 +69,21 @@ export function describeNotice(state: PanelState) {
     h("h3", {}, sale.states[seats[0]] === SeatState.BLOCKED ? words.withdrawn : words.lost),
     describeTickets(state, seats, "gone"),
     buyer.chosen.size > 0 && h("p", {}, words.othersFree),
+    offerBest(state, seats, notice.wanted),
     others.length > 0 && button("toggle", words.instead(others.map(nameOther).join(", ")), { "data-seat": others.join() }),
     !buyer.isPicking && sale.states[seats[0]] !== SeatState.BLOCKED && button("wait", words.wait(seats.length), { "data-seat": seats.join() }));
+}
+
+/** Neighbouring seats are often gone too by the next click. The node's own choice fails only if the category is empty. */
+function offerBest(state: PanelState, gone: number[], wanted: number) {
+  const { sale, buyer, words } = state;
+  const { hall } = sale;
+  const { category, free } = sale.prices[hall.category[gone[0]]];
+  const needsWheelchair = [...gone, ...(buyer?.chosen ?? [])].some(seat => hall.wheelchair.has(seat));
+  if (buyer?.isPicking || buyer?.hold || needsWheelchair || free < wanted) return null;
+  const attributes = { "data-count": wanted, "data-category": hall.category[gone[0]], disabled: isClosed(sale) };
+  const text = words.holdBest(wanted, category);
+  return buyer?.chosen.size ? button("replace", text, attributes) : mainButton(state, "replace", text, attributes);
 }
 
 /** For each seat that is gone the nearest free one of its row, if there is one. */

@@ -110,6 +110,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .sum b { font-size: 22px; line-height: 28px; letter-spacing: -.02em; }
 .notice, .offer { border: 1px solid var(--edge); border-radius: 14px; padding: 16px; }
 .notice button { margin: 12px 8px 0 0; }
+.notice [data-do=replace] { position: static; height: auto; min-height: 44px; white-space: normal; }
 .notice .tickets { margin: 12px 0; }
 .offer, .sale { border-color: var(--amber); background: color-mix(in srgb, var(--amber) 10%, var(--panel)); }
 .offer .clock { margin-top: 12px; }

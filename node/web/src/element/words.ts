@@ -74,6 +74,7 @@ export interface Words {
   /** Beside others of its kind. */
   rowSeat(row: string, seat: string): string;
   instead(seats: string): string;
+  holdBest(count: number, category: string): string;
   othersFree: string;
   lapsed: string;
   over: string;
@@ -173,6 +174,7 @@ const en: Words = {
   withdrawn: "No longer for sale",
   rowSeat: (row, seat) => `${row} ${seat}`.trim(),
   instead: seats => `Select ${seats} instead`,
+  holdBest: (count, category) => `Get the best ${count === 1 ? "seat" : `${count} seats`} in ${category}`,
   othersFree: "Your other selected seats are still available.",
   lapsed: "Your reservation has expired and the seats were released.",
   over: "Your reservation has ended. If you completed the payment, your booking is confirmed.",
@@ -200,6 +202,7 @@ const en: Words = {
     SALE_NOT_OPEN: "Tickets are not on sale right now.",
     SALE_PAUSED: "Ticket sales are paused.",
     PRESALE_ONLY: "This presale is for members only.",
+    NOT_ADMITTED: "It is not your turn, or your turn has ended. Please join the queue in the waiting room.",
     SEAT_FREE: "This seat is available now. Select it to book.",
     ALREADY_HOLDER: "You already have this seat.",
     ALREADY_WAITING: "You are already on the waitlist for this seat.",
@@ -297,6 +300,7 @@ const ko: Words = {
   withdrawn: "판매가 중단된 좌석입니다",
   rowSeat: (row, seat) => `${row && `${row}열 `}${seat}번`,
   instead: seats => `대신 ${seats} 선택`,
+  holdBest: (count, category) => `${category} 등급 ${count}석 자동 배정`,
   othersFree: "선택하신 나머지 좌석은 아직 예매할 수 있습니다.",
   lapsed: "결제 가능 시간이 지나 좌석 선점이 해제되었습니다.",
   over: "좌석 선점 시간이 끝났습니다. 결제를 마치셨다면 예매가 완료된 상태입니다.",
@@ -324,6 +328,7 @@ const ko: Words = {
     SALE_NOT_OPEN: "예매 기간이 아닙니다.",
     SALE_PAUSED: "예매가 일시 중지되었습니다.",
     PRESALE_ONLY: "회원 선예매 기간입니다.",
+    NOT_ADMITTED: "아직 입장 순서가 아니거나 좌석 선택 시간이 끝났습니다. 대기실에서 대기해 주세요.",
     SEAT_FREE: "지금 예매할 수 있는 좌석입니다. 좌석을 선택해 주세요.",
     ALREADY_HOLDER: "이미 선점했거나 예매한 좌석입니다.",
     ALREADY_WAITING: "이미 예매 대기를 신청한 좌석입니다.",
