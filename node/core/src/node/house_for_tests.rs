@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use earlybird_engine::{
     Action, Answer, Audience, BuyerId, Command, HoldId, Limits, RefundPolicy, RequestId, RequestStamp,
-    ReturnPolicy, SalePhase, SeatIndex, Settings, Timestamp,
+    ReturnPolicy, SalePhase, SeatIndex, Settings, TermsExtension, Timestamp,
 };
 use earlybird_persistence::{
     Bucket, Fingerprint, NewPerformance, NewVenue, PerformanceId, Store, UnixMillis, VenueId,
@@ -34,7 +34,10 @@ pub struct House {
     pub returns: ReturnPolicy,
     pub hold_ack_memory: bool,
     pub opens_at: Timestamp,
+    pub closes_at: Timestamp,
     pub starts_at: Option<Timestamp>,
+    /// The id of the waiting room that the sale phase names.
+    pub waiting_room: Option<&'static str>,
 }
 
 impl House {
@@ -48,7 +51,9 @@ impl House {
             returns: ReturnPolicy::default(),
             hold_ack_memory: false,
             opens_at: Timestamp(0),
+            closes_at: Timestamp(u64::MAX),
             starts_at: None,
+            waiting_room: None,
         }
     }
 
@@ -92,7 +97,7 @@ impl House {
         let phase = SalePhase {
             audience: Audience::General,
             opens_at: self.opens_at,
-            closes_at: Timestamp(u64::MAX),
+            closes_at: self.closes_at,
             waitlist_open: true,
         };
         let spec = PerformanceSpec {
@@ -110,7 +115,10 @@ impl House {
                 refunds: RefundPolicy::default(),
                 returns: self.returns,
                 deposit_ttl_ms: None,
-                extension: None,
+                extension: self.waiting_room.map(|room| {
+                    let waiting_rooms = [(0, room.to_owned())].into();
+                    Box::new(TermsExtension { waiting_rooms, ..TermsExtension::default() })
+                }),
             },
             categories,
             hold_ack_memory: self.hold_ack_memory,

@@ -40,7 +40,7 @@ use crate::sale::old_orders::keep_forgetting_orders;
 use crate::sale::shard::{Shard, SnapshotRequest};
 use crate::shows::Shows;
 use crate::tickets::{ScannerTokens, TicketKeys};
-use crate::waiting_rooms::WaitingRooms;
+use crate::waiting_rooms::{WaitingRooms, WaitingRoomsSetup};
 pub use env::Env;
 
 /// How often idle performances are closed.
@@ -91,7 +91,7 @@ impl Node {
     /// # Errors
     /// When the store does not answer.
     pub async fn start(config: &Config, env: Env) -> anyhow::Result<Arc<Self>> {
-        let Env { store, machine, peers, gateway, receivers, beacon: _ } = env;
+        let Env { store, machine, peers, gateway, receivers, beacon } = env;
         let first_coupon = CouponId(config.shard.first_number);
         store.number_coupons_from(first_coupon).await.context("cannot number the coupons")?;
 
@@ -166,7 +166,18 @@ impl Node {
         let access_codes = AccessCodes::new(store.clone());
         let redeeming = Arc::clone(&access_codes);
         tasks.spawn(async move { redeeming.decide_uses().await });
-        let waiting_rooms = Arc::new(WaitingRooms);
+        let waiting_rooms = WaitingRooms::new(WaitingRoomsSetup {
+            store: store.clone(),
+            clock: Arc::clone(&clock),
+            cluster: Arc::clone(&cluster),
+            directory: Arc::clone(&directory),
+            catalog: Arc::clone(&catalog),
+            members: Arc::clone(&members),
+            access_codes: Arc::clone(&access_codes),
+            beacon,
+            ack_timeout: config.lane.ack_timeout,
+        });
+        tasks.spawn(Arc::clone(&waiting_rooms).keep_tidy());
         let reconciliation = Reconciliation::new(Arc::clone(&payments));
         let mut kinds = job_kinds(&store, &directory, &payments, &reconciliation, &cluster, &waiting_rooms);
         kinds.extend(coupons.job_kinds(store.clone(), config));
@@ -210,6 +221,7 @@ impl Node {
     /// also waits some seconds for payments under way; the next run settles the rest. The caller sets the time limit.
     pub async fn drain(&self) {
         self.jobs.drain().await;
+        self.waiting_rooms.drain().await;
         self.directory.refuse_commands();
         let payments_until = Instant::now() + DRAIN_PAYMENTS_MAX;
         loop {

@@ -2,9 +2,12 @@
 
 use earlybird_persistence::StoreError;
 
+use super::dates::DateError;
 use crate::access_codes::AccessCodeError;
 use crate::members::GradesBusy;
 use crate::sale::reply::Unavailable;
+
+pub(super) type RoomResult<T> = Result<T, WaitingRoomError>;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WaitingRoomError {
@@ -58,6 +61,15 @@ impl From<GradesBusy> for WaitingRoomError {
         match busy {
             GradesBusy::Overloaded => Self::Overloaded,
             GradesBusy::Unavailable => Self::Unavailable(Unavailable::Store),
+        }
+    }
+}
+
+impl From<DateError> for WaitingRoomError {
+    fn from(error: DateError) -> Self {
+        match error {
+            DateError::NotOnSale => Self::NotOnSale,
+            DateError::Unavailable | DateError::Unknown => Self::Unavailable(Unavailable::ShardRestarted),
         }
     }
 }

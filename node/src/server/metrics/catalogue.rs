@@ -126,6 +126,7 @@ pub(super) fn register_metrics() {
     metrics::gauge!("earlybird_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
     register_labelled();
     describe_api_metrics();
+    describe_room_metrics();
 }
 
 /// Metrics with a label whose values are all known.
@@ -208,6 +209,23 @@ fn describe_api_metrics() {
         "time from a command's arrival to its reply"
     );
     describe_gauge!("earlybird_streams", Unit::Count, "sessions and watches that are open, by method");
+}
+
+/// Describes the metrics of waiting rooms. The owner node registers them for a room when it loads the room.
+fn describe_room_metrics() {
+    describe_gauge!(
+        "earlybird_waiting_room_waiting",
+        Unit::Count,
+        "queue numbers that are not called yet, by room"
+    );
+    describe_gauge!("earlybird_waiting_room_ready", Unit::Count, "buyers in the ready lines, by room");
+    describe_gauge!(
+        "earlybird_waiting_room_stalled",
+        Unit::Count,
+        "1 while buyers wait and a fault of the beacon, the store or the seat counts stops the room, by room"
+    );
+    describe_counter!("earlybird_waiting_room_entered_total", Unit::Count, "arrivals of buyers, by room");
+    describe_counter!("earlybird_waiting_room_admitted_total", Unit::Count, "admitted buyers, by room");
 }
 
 fn register_counters(
