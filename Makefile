@@ -43,9 +43,9 @@ dist: sdk-typescript sdk-python seat-map-package ## Build the tarball, the Debia
 	packaging/pack.sh "$(TARGET)/$(if $(filter dev test,$(PROFILE)),debug,$(PROFILE))" "$(TARGET)/packages"
 
 .PHONY: demo
-demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/demo/
+demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/demo/. ROOM=1 shows the waiting room instead
 	$(CARGO) build --locked --profile quick --bin earlybird --bin rush
-	$(CARGO) run --locked --profile quick --bin rush -- demo --dir target/demo
+	$(CARGO) run --locked --profile quick --bin rush -- demo --dir target/demo $(if $(ROOM),--room)
 
 # Not for the demo: to prepare for changes makes a first build longer by half a minute.
 .PHONY: quick

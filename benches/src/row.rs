@@ -9,6 +9,8 @@ pub enum Unit {
     Milliseconds,
     Bytes,
     Count,
+    Percent,
+    Minutes,
 }
 
 /// A measured number.
@@ -71,6 +73,16 @@ impl Figure {
     #[must_use]
     pub fn count(value: f64) -> Self {
         Self { value, unit: Unit::Count }
+    }
+
+    #[must_use]
+    pub fn percent(value: f64) -> Self {
+        Self { value, unit: Unit::Percent }
+    }
+
+    #[must_use]
+    pub fn minutes(value: f64) -> Self {
+        Self { value, unit: Unit::Minutes }
     }
 }
 

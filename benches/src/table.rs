@@ -62,6 +62,8 @@ pub fn figure(figure: Figure) -> String {
         Unit::Milliseconds => format!("{number} ms"),
         Unit::Bytes => format!("{number} B"),
         Unit::Count => number,
+        Unit::Percent => format!("{number}%"),
+        Unit::Minutes => format!("{number} min"),
     }
 }
 

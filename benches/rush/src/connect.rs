@@ -7,6 +7,7 @@ use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
+use earlybird_proto::v1::waiting_rooms_client::WaitingRoomsClient;
 use earlybird_proto::v1::waitlist_client::WaitlistClient;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::service::Interceptor;
@@ -109,6 +110,10 @@ pub fn orders(wire: &Wire) -> OrdersClient<Wire> {
 
 pub fn waitlist(wire: &Wire) -> WaitlistClient<Wire> {
     WaitlistClient::new(wire.clone()).max_decoding_message_size(MESSAGE_BYTES_MAX)
+}
+
+pub fn waiting_rooms(wire: &Wire) -> WaitingRoomsClient<Wire> {
+    WaitingRoomsClient::new(wire.clone())
 }
 
 /// A request that says how long it may take; 0 says nothing.

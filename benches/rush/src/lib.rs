@@ -13,6 +13,7 @@ pub mod check;
 pub mod clock;
 pub mod command;
 pub mod connect;
+pub mod crowd;
 pub mod door;
 mod encoded;
 pub mod ids;

@@ -2,6 +2,9 @@
 
 mod cli;
 mod demo;
+mod rehearsal;
+mod server;
+mod signals;
 
 use std::process::ExitCode;
 

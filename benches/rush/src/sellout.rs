@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use earlybird_proto::v1::box_office_client::BoxOfficeClient;
 use earlybird_proto::v1::{
-    AuditPerformanceRequest, ImportVenueRequest, Order, SalesChannel, SellHoldRequest, StandingArea,
+    AuditPerformanceRequest, ImportVenueRequest, Order, SalesChannel, SellHoldRequest, StandingArea, Venue,
 };
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
@@ -31,21 +31,21 @@ pub(crate) async fn import_seats(wire: &Wire, seats: u32) -> anyhow::Result<Stri
     for seat in 0..seats {
         writeln!(list, "Stalls,{},{},A", seat / SEATS_PER_ROW + 1, seat % SEATS_PER_ROW + 1)?;
     }
-    import(wire, ImportVenueRequest { seating_plan: list.into(), ..Default::default() }).await
+    Ok(import(wire, ImportVenueRequest { seating_plan: list.into(), ..Default::default() }).await?.name)
 }
 
 /// Imports a venue of one standing area, and returns its name.
 pub(crate) async fn import_floor(wire: &Wire, places: u32) -> anyhow::Result<String> {
     let floor =
         StandingArea { zone: "Floor".into(), category: "A".into(), capacity: places, ..Default::default() };
-    import(wire, ImportVenueRequest { standing_areas: vec![floor], ..Default::default() }).await
+    Ok(import(wire, ImportVenueRequest { standing_areas: vec![floor], ..Default::default() }).await?.name)
 }
 
-async fn import(wire: &Wire, request: ImportVenueRequest) -> anyhow::Result<String> {
+pub(crate) async fn import(wire: &Wire, request: ImportVenueRequest) -> anyhow::Result<Venue> {
     let id = uuid::Uuid::new_v4();
     let venue_id = format!("rush-{:08x}", id.as_fields().0);
     let request = ImportVenueRequest { venue_id, request_id: id.to_string(), ..request };
-    Ok(catalog(wire).import_venue(request).await.context("the venue was not imported")?.into_inner().name)
+    Ok(catalog(wire).import_venue(request).await.context("the venue was not imported")?.into_inner())
 }
 
 /// Creates a performance at `venue`, and waits until its sale is open.

@@ -98,6 +98,18 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     Ok(rows)
 }
 
+/// The rate of the first row alone, on a node of its own.
+pub(super) async fn measure_rate(world: &World) -> anyhow::Result<f64> {
+    let node = world.node(&[]).await?;
+    let (mut scripts, mut rates) = (put_on_sale(&node).await?.1, Vec::new());
+    for _ in 0..world.rounds() {
+        let (rate, _, same) = closed(&node.dialer, scripts, IN_FLIGHT, world.span()).await?;
+        scripts = same;
+        rates.push(rate);
+    }
+    Ok(median(rates))
+}
+
 /// A database that has run for a while uses the files of its log again. A new one makes each of them while a commit waits.
 async fn make_log_files(world: &World, database: &str) -> anyhow::Result<()> {
     let files = if world.quick { 0 } else { LOG_FILES };

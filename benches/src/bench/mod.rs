@@ -19,6 +19,7 @@ mod seat_map;
 mod session;
 mod unary;
 mod viewers;
+mod waiting_room;
 mod watchers;
 
 use std::time::Duration;
@@ -40,7 +41,7 @@ const TURN: Span = Span { warm_up: Duration::from_millis(150), measured: Duratio
 type Run = for<'w> fn(&'w World) -> LocalBoxFuture<'w, anyhow::Result<Vec<Row>>>;
 
 /// All benchmarks by name.
-const ALL: [(&str, Run); 21] = [
+const ALL: [(&str, Run); 23] = [
     ("engine", |world| Box::pin(engine::run(world))),
     ("memory", |world| Box::pin(memory::run(world))),
     ("session", |world| Box::pin(session::run(world))),
@@ -57,6 +58,8 @@ const ALL: [(&str, Run); 21] = [
     ("payments", |world| Box::pin(payments::run(world))),
     ("birthday", |world| Box::pin(birthday::run(world))),
     ("claims", |world| Box::pin(claims::run(world))),
+    ("crowd", |world| Box::pin(waiting_room::run_crowd(world))),
+    ("entering", |world| Box::pin(waiting_room::run_entering(world))),
     ("handoff", |world| Box::pin(handoff::run(world))),
     ("drain", |world| Box::pin(drain::run(world))),
     ("failover", |world| Box::pin(failover::run(world))),

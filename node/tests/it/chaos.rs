@@ -12,6 +12,7 @@
 mod cancellation;
 mod cluster;
 pub(crate) mod crowd;
+mod crowd_rush;
 mod ctl;
 mod ctl_apply;
 mod ctl_box_office;

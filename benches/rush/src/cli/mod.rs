@@ -1,5 +1,6 @@
 //! The command line.
 
+mod crowd;
 mod door;
 mod loops;
 mod onsale;
@@ -28,6 +29,8 @@ Examples:
   rush postpone --plan arena.json --buyers 100000 --by 10m
   rush standing --places 50000
   rush door --people 50000 --scanners 40 --offline 10
+  rush crowd --seats 10000 --buyers 100000 --json crowd.json
+  rush rehearse sale.toml --buyers 30000
   rush churn --plan arena.json --in-flight 1024
   rush mix --venue hall --reject-share 0.995 --rate 50000 --json mix.json";
 
@@ -49,6 +52,10 @@ enum Scenario {
     Standing(standing::Standing),
     /// Admits a sold-out house through scanners, some offline; checks that no scan is lost and every double entry is reported.
     Door(door::Door),
+    /// Plays buyers who behave like people, with a waiting room and without; checks queue numbers and admissions.
+    Crowd(crowd::Crowd),
+    /// Plays the hall and terms of a sale file on a temporary node; reports how the sale would go with a waiting room and without.
+    Rehearse(crowd::Rehearse),
     /// Holds and releases seats in a loop.
     Churn(loops::Churn),
     /// Requests seats that are already taken, in a loop.
@@ -66,6 +73,8 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<ExitCode> {
         Scenario::Postpone(flags) => runtime.block_on(flags.run()),
         Scenario::Standing(flags) => runtime.block_on(flags.run()),
         Scenario::Door(flags) => runtime.block_on(flags.run()),
+        Scenario::Crowd(flags) => runtime.block_on(flags.run()),
+        Scenario::Rehearse(flags) => runtime.block_on(flags.run()),
         Scenario::Churn(flags) => runtime.block_on(flags.run()),
         Scenario::Reject(flags) => runtime.block_on(flags.run()),
         Scenario::Mix(flags) => runtime.block_on(flags.run()),

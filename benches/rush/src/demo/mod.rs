@@ -12,7 +12,6 @@ mod moments;
 mod page;
 mod provider;
 mod recording;
-mod server;
 
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
@@ -20,24 +19,30 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, bail};
+use anyhow::Context;
 use clap::Args;
+use rush::crowd::CrowdOptions;
+use rush::crowd::terms::SaleTerms;
 use rush::onsale::{House, OnsaleOptions, OnsaleOutcome};
 use rush::progress::{Bar, Progress as _, Update};
-use tokio::signal::unix::{SignalKind, signal};
+use tokio::process::Command;
 use tokio::sync::oneshot;
 use tokio_util::task::AbortOnDropHandle;
 
 use audit::Audit;
 use page::Page;
 use recording::Recording;
-use server::Server;
+
+use crate::rehearsal::{self, Rehearsal};
+use crate::server::{self, Server};
+use crate::signals::until_signal;
 
 /// The arena that comes with the program: 10,000 seats in four categories.
 const ARENA: &[u8] = include_bytes!("../../../../venues/arena.json");
 
 /// So many buyers leave no seat.
 const BUYERS: u32 = 100_000;
+const COMPRESS: f64 = 6.0;
 
 /// How long buyers hope for the dearest seats, and think before they pay, in the time of the five minutes.
 const DEAREST_FIRST: Duration = Duration::from_secs(150);
@@ -64,9 +69,12 @@ pub(crate) struct DemoArgs {
     /// Average requests per buyer.
     #[arg(long, default_value_t = 20.0)]
     tries: f64,
-    /// Speed-up factor for the five-minute sale.
-    #[arg(long, default_value_t = 6.0)]
-    compress: f64,
+    /// Speed-up factor for the sale [default: 6, or about 20 with --room]
+    #[arg(long)]
+    compress: Option<f64>,
+    /// Shows the waiting room instead: sells the arena to buyers who behave like people, with a room and without.
+    #[arg(long, conflicts_with = "tries")]
+    room: bool,
     /// Random seed; timing can still differ between runs.
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -82,16 +90,18 @@ fn choose_default_folder() -> PathBuf {
 /// # Errors
 /// When a part of it cannot run; what it finds wrong is printed, and told by the exit code.
 pub(crate) async fn run(args: &DemoArgs) -> anyhow::Result<ExitCode> {
-    let mut interrupt = signal(SignalKind::interrupt())?;
-    let mut terminate = signal(SignalKind::terminate())?;
-    let mut hangup = signal(SignalKind::hangup())?;
-    tokio::select! {
-        biased;
-        _ = interrupt.recv() => bail!("interrupted"),
-        _ = terminate.recv() => bail!("terminated"),
-        _ = hangup.recv() => bail!("the terminal is gone"),
-        played = play_onsale(args) => played,
-    }
+    if args.room { until_signal(show_room(args)).await } else { until_signal(play_onsale(args)).await }
+}
+
+async fn show_room(args: &DemoArgs) -> anyhow::Result<ExitCode> {
+    let options = CrowdOptions { compress: args.compress, seed: args.seed, ..CrowdOptions::new(args.buyers) };
+    options.validate()?;
+    let folder = &args.dir;
+    std::fs::create_dir_all(folder)
+        .with_context(|| format!("cannot make the folder {}", folder.display()))?;
+    let rehearsal = Rehearsal::start(args.server.as_deref()).await?;
+    let terms = SaleTerms::import_plan(&rehearsal.dialer.channel(0), ARENA.to_vec()).await?;
+    rehearsal::report(&rehearsal.play(&terms, options).await?, Some(&folder.join("room.json")))
 }
 
 async fn play_onsale(args: &DemoArgs) -> anyhow::Result<ExitCode> {
@@ -103,7 +113,8 @@ async fn play_onsale(args: &DemoArgs) -> anyhow::Result<ExitCode> {
 
     let store_url = format!("sqlite://{}", database.display());
     let provider = provider::start(args.seed).await?;
-    let server = Server::start(&program, &store_url, folder, provider::settings(&provider)).await?;
+    let server =
+        Server::start(Command::new(&program), &store_url, folder, provider::settings(&provider)).await?;
     let recording = Arc::new(Recording::new(args.buyers));
     let page = Page::serve(Arc::clone(&recording)).await?;
     eprintln!("Watch the seats go: {}", page.url);
@@ -175,7 +186,7 @@ fn options(args: &DemoArgs, endpoint: &str, provider: &str, plan: PathBuf) -> On
     OnsaleOptions {
         buyers: Some(args.buyers),
         tries: args.tries,
-        compress: args.compress,
+        compress: args.compress.unwrap_or(COMPRESS),
         seed: args.seed,
         hold_ttl: Duration::from_secs(5),
         // Buyers take their time, so that there is something to watch: they hope for good seats, and think before they pay.

@@ -1,4 +1,4 @@
-//! The node of the demo: the real program, as a process of its own.
+//! The node of the demo or of a rehearsal: the real program, as a process of its own.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ struct Ready {
 }
 
 /// The server's program: the one that is named, or else the one beside this program.
-pub(super) fn find_program(named: Option<&Path>) -> anyhow::Result<PathBuf> {
+pub(crate) fn find_program(named: Option<&Path>) -> anyhow::Result<PathBuf> {
     let program = match named {
         Some(path) => path.to_owned(),
         None => std::env::current_exe()
@@ -40,16 +40,16 @@ pub(super) fn find_program(named: Option<&Path>) -> anyhow::Result<PathBuf> {
 }
 
 /// A node that runs until it is stopped, or until this is dropped.
-pub(super) struct Server {
+pub(crate) struct Server {
     child: Child,
-    pub(super) endpoint: String,
+    pub(crate) endpoint: String,
     metrics_url: String,
 }
 
 impl Server {
     /// Starts a node on free ports, with its store and its log in `folder` and these variables.
-    pub(super) async fn start(
-        program: &Path,
+    pub(crate) async fn start(
+        mut program: Command,
         store_url: &str,
         folder: &Path,
         settings: impl IntoIterator<Item = (&'static str, String)>,
@@ -57,7 +57,7 @@ impl Server {
         let ready_file = folder.join("ready.json");
         let log_file = folder.join("node.log");
         let log = File::create(&log_file).with_context(|| format!("cannot write {}", log_file.display()))?;
-        let mut child = Command::new(program)
+        let mut child = program
             .args([
                 "serve",
                 "--grpc-listen",
@@ -75,7 +75,7 @@ impl Server {
             .stderr(log)
             .kill_on_drop(true)
             .spawn()
-            .with_context(|| format!("cannot start {}", program.display()))?;
+            .with_context(|| format!("cannot start {}", program.as_std().get_program().display()))?;
         let ready = wait_until_ready(&mut child, &ready_file)
             .await
             .with_context(|| format!("the node did not start; see {}", log_file.display()))?;
@@ -84,7 +84,7 @@ impl Server {
     }
 
     /// How late the machine has woken the thread of the node that expires holds, at most.
-    pub(super) async fn woken_late_ms(&self) -> anyhow::Result<u64> {
+    pub(crate) async fn woken_late_ms(&self) -> anyhow::Result<u64> {
         let client = reqwest::Client::builder().no_proxy().timeout(METRICS_MAX).build()?;
         let shown = client.get(&self.metrics_url).send().await?.text().await?;
         let late = shown.lines().find_map(|line| line.strip_prefix("earlybird_ticker_late_seconds "));
@@ -93,7 +93,7 @@ impl Server {
     }
 
     /// Asks the node to drain, and waits until it has.
-    pub(super) async fn stop(mut self) -> anyhow::Result<()> {
+    pub(crate) async fn stop(mut self) -> anyhow::Result<()> {
         let id = self.child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw);
         kill_process(id.context("the node has already exited")?, Signal::TERM)
             .context("cannot signal the node")?;

@@ -1,0 +1,643 @@
+//! The event loop of one sale: a heap of the buyers' next steps, one session for holds, and unary calls for the rest.
+//!
+//! Times are seconds of the sale from its opening, before compression. They are negative before the opening.
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+use std::time::{Duration, SystemTime};
+
+use anyhow::{Context, bail};
+use earlybird_proto::Reason;
+use earlybird_proto::v1::box_office_client::BoxOfficeClient;
+use earlybird_proto::v1::entrant::State;
+use earlybird_proto::v1::{
+    Entrant, SalesChannel, SellHoldRequest, TakeTurnRequest, WaitingRoomStatus, WatchSeatMapRequest,
+    WatchSeatMapResponse, session_request,
+};
+use futures::future::BoxFuture;
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt as _, StreamExt as _};
+use hdrhistogram::Histogram;
+use rand::rngs::SmallRng;
+use rand::{Rng as _, SeedableRng as _};
+use tokio::time::Instant;
+use tonic::{Status, Streaming};
+
+use super::hall::{Choice, SeatView};
+use super::outcome::CrowdOutcome;
+use super::people::{ABANDONED, CLICK_S, Fan, PAY_S, RECOVER_S, RELEASE_S, THINK_S, TRIES_MAX, draw_time_s};
+use super::queue::{CALL_TIMEOUT, read_status};
+use super::terms::{Production, SaleTerms};
+use crate::answer::{Answer, Cause, HoldAck};
+use crate::command::{Action, Command};
+use crate::connect::{Dialer, Wire, seating, timed, waiting_rooms};
+use crate::ids::{Buyer, HoldId, Seats, Serial};
+use crate::limits::{ANSWERS_PER_WAKE_MAX, SENDS_PER_WAKE_MAX, VIOLATIONS_LISTED_MAX};
+use crate::session::SessionClient;
+
+/// Real time between the announcement of the opening and the opening.
+const LEAD: Duration = Duration::from_millis(1_500);
+const SOLD_OUT_SHARE: f64 = 0.995;
+/// A sale ends when every seat has been free or sold for this long.
+const QUIET_S: f64 = 300.0;
+const HOUSEKEEPING_EVERY_S: f64 = 5.0;
+const PROGRESS_EVERY_S: f64 = 120.0;
+/// Delays that add up to a click's time change who gets the seats.
+const DELAY_MAX_S: f64 = CLICK_S;
+/// Session tags from this one on are for buyers without an admission.
+const FIRST_PROBE_TAG: u64 = 1 << 32;
+
+/// The inputs that both sales of a comparison share.
+#[derive(Clone, Copy)]
+pub(super) struct Script<'a> {
+    pub(super) people: &'a [Fan],
+    pub(super) terms: &'a SaleTerms,
+    pub(super) compress: f64,
+    pub(super) until: Duration,
+    pub(super) seed: u64,
+    pub(super) say: &'a (dyn Fn(&str) + Sync),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Cue {
+    PollStatus,
+    Housekeeping,
+    TakeTurn(Buyer),
+    Look(Buyer),
+    Hold(Buyer),
+    Pay(Buyer),
+    Release(Buyer),
+    Expire(Buyer),
+}
+
+/// The reply to a unary call.
+enum UnaryReply {
+    Status(Result<Box<WaitingRoomStatus>, Status>),
+    Turn(Buyer, Result<Entrant, Status>),
+    Sale(Buyer, Result<(), Status>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Miss {
+    FoundNothing,
+    Declined,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct OwnHold {
+    id: HoldId,
+    amount_minor: i64,
+}
+
+/// One buyer's progress.
+#[derive(Clone, Copy, Debug, Default)]
+struct Visit {
+    admitted_until_s: f64,
+    sent_s: f64,
+    tries: u8,
+    /// The seats that the buyer wants, and later holds.
+    choice: Option<Choice>,
+    /// Stays set after the hold has ended.
+    hold: Option<OwnHold>,
+    /// The first time that the buyer went without seats.
+    miss: Option<(Miss, f64)>,
+}
+
+pub(super) struct Play<'a> {
+    script: Script<'a>,
+    production: &'a Production,
+    view: SeatView,
+    /// By buyer; empty without a room.
+    numbers: &'a [u32],
+    /// The buyers in the order of their numbers.
+    queue: Vec<Buyer>,
+    visits: Vec<Visit>,
+    opening: Instant,
+    cues: BinaryHeap<Reverse<(Instant, Cue)>>,
+    rng: SmallRng,
+    serial: u64,
+    session: SessionClient,
+    map: Streaming<WatchSeatMapResponse>,
+    /// Turns have a connection of their own, so that they do not delay the status and the payments.
+    turn_wire: Wire,
+    wire: Wire,
+    calls: FuturesUnordered<BoxFuture<'static, UnaryReply>>,
+    called: u32,
+    /// Each new lowest `unlikely_from`, with its time.
+    warnings: Vec<(u32, f64)>,
+    /// The last time at which a seat was held.
+    busy_s: f64,
+    next_progress_s: f64,
+    late_ms: Histogram<u64>,
+    reply_ms: Histogram<u64>,
+    outcome: CrowdOutcome,
+}
+
+impl<'a> Play<'a> {
+    /// Connects, and sets the opening of the sale to a moment from now.
+    pub(super) async fn open(
+        dialer: &Dialer,
+        script: Script<'a>,
+        production: &'a Production,
+        view: SeatView,
+        numbers: &'a [u32],
+    ) -> anyhow::Result<Self> {
+        let mut queue: Vec<Buyer> = (0..numbers.len() as u32).map(Buyer).collect();
+        queue.sort_unstable_by_key(|buyer| numbers[buyer.0 as usize]);
+        let wire = dialer.channel(0);
+        let session =
+            SessionClient::open_batched(&dialer.channel(0)).await.context("cannot open a session")?;
+        let request =
+            WatchSeatMapRequest { performance: production.names.performance().into(), ..Default::default() };
+        let map =
+            seating(&wire).watch_seat_map(request).await.context("cannot watch the seat map")?.into_inner();
+        let opening = Instant::now() + LEAD;
+        production.move_opening(&wire, SystemTime::now() + LEAD).await?;
+        Ok(Self {
+            script,
+            production,
+            view,
+            numbers,
+            queue,
+            visits: vec![Visit::default(); script.people.len()],
+            opening,
+            cues: BinaryHeap::new(),
+            rng: SmallRng::seed_from_u64(!script.seed),
+            serial: 0,
+            session,
+            map,
+            turn_wire: dialer.channel(0),
+            wire,
+            calls: FuturesUnordered::new(),
+            called: 0,
+            warnings: Vec::new(),
+            busy_s: 0.0,
+            next_progress_s: PROGRESS_EVERY_S,
+            late_ms: Histogram::new(2)?,
+            reply_ms: Histogram::new(2)?,
+            outcome: CrowdOutcome::default(),
+        })
+    }
+
+    pub(super) async fn run(mut self) -> anyhow::Result<CrowdOutcome> {
+        self.schedule_at(HOUSEKEEPING_EVERY_S, Cue::Housekeeping);
+        if self.production.room.is_some() {
+            self.schedule_in(0.0, Cue::PollStatus);
+        } else {
+            for (buyer, _) in (0..).zip(self.script.people).filter(|(_, person)| person.shows_up()) {
+                self.admit(Buyer(buyer), 0.0, f64::INFINITY);
+            }
+        }
+        let mut answers = Vec::new();
+        while !self.is_over() {
+            let next = self.play_due_cues();
+            self.session.flush();
+            // A timer that is due would still wait for the next millisecond.
+            let wait = async {
+                if next > Instant::now() {
+                    tokio::time::sleep_until(next).await
+                } else {
+                    tokio::task::yield_now().await
+                }
+            };
+            tokio::select! {
+                received = self.session.receive(ANSWERS_PER_WAKE_MAX, |reply| answers.push(Answer::of_session(reply))) => {
+                    received.context("the session has ended")?;
+                }
+                Some(reply) = self.calls.next() => self.on_unary_reply(reply),
+                message = self.map.message() => {
+                    let Some(message) = message.context("the seat map stream failed")? else { bail!("the seat map stream has ended") };
+                    message.update.into_iter().for_each(|update| self.view.apply(update));
+                }
+                () = wait => {}
+            }
+            answers.drain(..).for_each(|(tag, answer)| self.on_answer(tag, answer));
+            while let Some(Some(reply)) = self.calls.next().now_or_never() {
+                self.on_unary_reply(reply);
+            }
+        }
+        Ok(self.sum_up())
+    }
+
+    fn is_over(&self) -> bool {
+        let end_s = self.script.until.as_secs_f64().min(self.busy_s + QUIET_S);
+        self.outcome.sold_out_s.is_some() || self.now_s() >= end_s
+    }
+
+    fn now_s(&self) -> f64 {
+        let now = Instant::now();
+        ((now - self.opening).as_secs_f64() - (self.opening - now).as_secs_f64()) * self.script.compress
+    }
+
+    fn schedule_at(&mut self, time_s: f64, cue: Cue) {
+        let offset = Duration::from_secs_f64(time_s.abs() / self.script.compress);
+        self.cues
+            .push(Reverse((if time_s < 0.0 { self.opening - offset } else { self.opening + offset }, cue)));
+    }
+
+    fn schedule_in(&mut self, delay_s: f64, cue: Cue) {
+        self.schedule_at(self.now_s() + delay_s, cue);
+    }
+
+    fn schedule_around(&mut self, median_s: f64, cue: Cue) {
+        let delay_s = draw_time_s(median_s, &mut self.rng);
+        self.schedule_in(delay_s, cue);
+    }
+
+    /// Returns when the next cue is due.
+    fn play_due_cues(&mut self) -> Instant {
+        let now = Instant::now();
+        for _ in 0..SENDS_PER_WAKE_MAX {
+            let Some(&Reverse((due, cue))) = self.cues.peek() else { break };
+            if due > now {
+                return due;
+            }
+            self.cues.pop();
+            record_seconds(&mut self.late_ms, (now - due).as_secs_f64() * self.script.compress);
+            match cue {
+                Cue::PollStatus => self.poll_status(),
+                Cue::Housekeeping => self.keep_house(),
+                Cue::TakeTurn(buyer) => self.take_turn(buyer),
+                Cue::Look(buyer) => self.look(buyer),
+                Cue::Hold(buyer) => self.hold(buyer),
+                Cue::Pay(buyer) => self.pay(buyer),
+                Cue::Release(buyer) => self.release(buyer),
+                Cue::Expire(buyer) => self.give_up_seats(buyer),
+            }
+        }
+        now
+    }
+
+    fn visit(&mut self, buyer: Buyer) -> &mut Visit {
+        &mut self.visits[buyer.0 as usize]
+    }
+
+    fn person(&self, buyer: Buyer) -> Fan {
+        self.script.people[buyer.0 as usize]
+    }
+
+    fn on_unary_reply(&mut self, reply: UnaryReply) {
+        match reply {
+            UnaryReply::Status(status) => {
+                match status {
+                    Ok(status) => self.on_status(&status),
+                    Err(status) => self.count_error(Answer::of_status(&status)),
+                }
+                self.schedule_at(self.now_s().floor() + 1.0, Cue::PollStatus);
+            }
+            UnaryReply::Turn(buyer, Ok(entrant)) => self.on_turn(buyer, &entrant),
+            UnaryReply::Turn(buyer, Err(status)) => {
+                self.count_error(Answer::of_status(&status));
+                self.schedule_in(1.0, Cue::TakeTurn(buyer));
+            }
+            UnaryReply::Sale(buyer, Ok(())) => self.on_sale(buyer),
+            UnaryReply::Sale(buyer, Err(status)) => {
+                self.count_error(Answer::of_status(&status));
+                self.give_up_seats(buyer);
+            }
+        }
+    }
+
+    fn count_error(&mut self, answer: Answer) {
+        let cause = match answer {
+            Answer::Refused(cause, _) | Answer::Unknown(cause) => cause,
+            Answer::Busy(_) => Cause::Told(Reason::Overloaded),
+            _ => Cause::Other,
+        };
+        self.outcome.is_saturated |= matches!(cause, Cause::TimedOut | Cause::Told(Reason::Overloaded));
+        *self.outcome.errors.entry(cause.name()).or_default() += 1;
+    }
+
+    fn record_fault(&mut self, fault: String) {
+        if self.outcome.faults.len() < VIOLATIONS_LISTED_MAX {
+            self.outcome.faults.push(fault);
+        }
+    }
+
+    fn record_reply_time(&mut self, buyer: Buyer) {
+        let reply_s = self.now_s() - self.visit(buyer).sent_s;
+        record_seconds(&mut self.reply_ms, reply_s);
+    }
+
+    fn keep_house(&mut self) {
+        let now_s = self.now_s();
+        self.schedule_in(HOUSEKEEPING_EVERY_S, Cue::Housekeeping);
+        let CrowdOutcome { admitted, seats_sold, .. } = self.outcome;
+        let held = self.view.capacity().saturating_sub(self.view.free() + seats_sold);
+        if held > 0 {
+            self.busy_s = now_s;
+        }
+        if self.production.room.is_some() {
+            self.probe_without_admission();
+        }
+        if now_s >= self.next_progress_s {
+            self.next_progress_s += PROGRESS_EVERY_S;
+            let mut line = format!(
+                "  minute {:2.0}: {seats_sold} seats sold, {held} held; {admitted} buyers admitted",
+                now_s / 60.0
+            );
+            if self.production.room.is_some() {
+                line += &format!(", {} numbers called", self.called);
+            }
+            if let Some((from, _)) = self.warnings.last() {
+                line += &format!(", warned from number {from} on");
+            }
+            (self.script.say)(&line);
+        }
+    }
+
+    // The waiting room
+
+    /// One poll per tick stands for a CDN, from which all pages read.
+    fn poll_status(&mut self) {
+        let status = read_status(self.wire.clone(), self.production.room.clone().unwrap_or_default());
+        self.calls.push(Box::pin(status.map(|status| UnaryReply::Status(status.map(Box::new)))));
+    }
+
+    fn on_status(&mut self, status: &WaitingRoomStatus) {
+        while self.called < status.called
+            && let Some(&buyer) = self.queue.get(self.called as usize)
+        {
+            self.called += 1;
+            if let Some(delay_s) = self.person(buyer).draw_answer_s(&mut self.rng) {
+                self.schedule_in(delay_s, Cue::TakeTurn(buyer));
+            }
+        }
+        let lowest = self.warnings.last().map_or(self.queue.len() as u32 + 1, |&(from, _)| from);
+        if (1..lowest).contains(&status.unlikely_from) {
+            self.warnings.push((status.unlikely_from, self.now_s()));
+        }
+    }
+
+    fn take_turn(&mut self, buyer: Buyer) {
+        self.visit(buyer).sent_s = self.now_s();
+        let request = TakeTurnRequest {
+            name: self.production.room.clone().unwrap_or_default(),
+            buyer_id: self.production.names.buyer(buyer),
+            performance: self.production.names.performance().to_owned(),
+        };
+        let mut client = waiting_rooms(&self.turn_wire);
+        self.calls.push(Box::pin(async move {
+            let reply = client.take_turn(timed(request, CALL_TIMEOUT)).await;
+            UnaryReply::Turn(buyer, reply.map(tonic::Response::into_inner))
+        }));
+    }
+
+    fn on_turn(&mut self, buyer: Buyer, entrant: &Entrant) {
+        self.record_reply_time(buyer);
+        let number = self.numbers[buyer.0 as usize];
+        if entrant.number != number {
+            self.record_fault(format!("the buyer with number {number} now has number {}", entrant.number));
+        }
+        if !self.person(buyer).shows_up() {
+            return;
+        }
+        match entrant.state() {
+            State::Admitted => {
+                let remaining = Duration::try_from(entrant.remaining.unwrap_or_default()).unwrap_or_default();
+                let now_s = self.now_s();
+                self.admit(buyer, now_s, now_s + remaining.as_secs_f64() * self.script.compress);
+            }
+            State::Waiting | State::Ready => {
+                let next_s = self.now_s().max(self.visit(buyer).sent_s + 1.0);
+                self.schedule_at(next_s, Cue::TakeTurn(buyer));
+            }
+            other => *self.outcome.errors.entry(other.as_str_name()).or_default() += 1,
+        }
+    }
+
+    /// Asks for a free seat as a buyer who has taken no turn: the last in the queue while that number is not called, or a stranger.
+    fn probe_without_admission(&mut self) {
+        let tiers = 0..=usize::from(self.view.find_tier_at(1.0));
+        let Some(choice) = tiers.rev().find_map(|tier| self.view.find_together(tier, 1, &mut self.rng))
+        else {
+            return;
+        };
+        let stranger = Buyer(self.queue.len() as u32);
+        let last = self.queue[self.called as usize..].last().copied();
+        let buyer = last.filter(|_| self.rng.random()).unwrap_or(stranger);
+        let action = if self.rng.random() { Action::Hold(choice.seats) } else { Action::HoldBest(1) };
+        self.send(FIRST_PROBE_TAG + u64::from(buyer.0), buyer, action, None);
+    }
+
+    // The seat map
+
+    fn admit(&mut self, buyer: Buyer, from_s: f64, until_s: f64) {
+        self.outcome.admitted += 1;
+        self.visit(buyer).admitted_until_s = until_s;
+        let think_s = draw_time_s(THINK_S, &mut self.rng);
+        self.schedule_at(from_s + think_s, Cue::Look(buyer));
+    }
+
+    fn look(&mut self, buyer: Buyer) {
+        let person = self.person(buyer);
+        let party = usize::from(person.party);
+        if self.view.free() < u32::from(person.party) {
+            return self.go_without(buyer, Miss::FoundNothing);
+        }
+        let mut choice = person.tiers().find_map(|tier| self.view.find_together(tier, party, &mut self.rng));
+        if choice.is_none() && person.splits {
+            choice = self.view.find_apart(person.tiers(), party, &mut self.rng);
+        }
+        let visit = self.visit(buyer);
+        visit.choice = choice;
+        match choice {
+            Some(_) => self.schedule_around(CLICK_S, Cue::Hold(buyer)),
+            None if visit.tries == 0 => self.go_without(buyer, Miss::Declined),
+            None => self.go_without(buyer, Miss::FoundNothing),
+        }
+    }
+
+    fn go_without(&mut self, buyer: Buyer, miss: Miss) {
+        let (now_s, lingers) = (self.now_s(), self.person(buyer).lingers);
+        let visit = self.visit(buyer);
+        visit.miss.get_or_insert((miss, now_s));
+        if lingers && visit.tries < TRIES_MAX && now_s + 90.0 < visit.admitted_until_s {
+            let delay_s = self.rng.random_range(30.0..90.0);
+            self.schedule_in(delay_s, Cue::Look(buyer));
+        }
+    }
+
+    /// After a rejection the page offers the best available seats, and every buyer takes the offer. Standing places are never picked.
+    fn hold(&mut self, buyer: Buyer) {
+        let now_s = self.now_s();
+        let visit = self.visit(buyer);
+        let Some(choice) = visit.choice else { return };
+        visit.tries += 1;
+        visit.sent_s = now_s;
+        let is_picked = visit.tries == 1 && self.view.tier(choice.tier).standing_zone.is_empty();
+        let party = self.person(buyer).party;
+        // Seats of several tiers cannot be asked for as the best of one.
+        let action =
+            if is_picked || choice.is_mixed { Action::Hold(choice.seats) } else { Action::HoldBest(party) };
+        self.send(buyer.0.into(), buyer, action, Some(choice.tier));
+    }
+
+    fn next_serial(&mut self) -> Serial {
+        self.serial += 1;
+        Serial(self.serial)
+    }
+
+    /// `tier` limits a request for the best available seats.
+    fn send(&mut self, tag: u64, buyer: Buyer, action: Action, tier: Option<usize>) {
+        let command = Command { serial: self.next_serial(), buyer, action };
+        let mut request =
+            self.production.names.session_request(tag, CALL_TIMEOUT.as_millis() as u32, &command);
+        if let (Some(session_request::Command::HoldBestAvailable(best)), Some(tier)) =
+            (&mut request.command, tier)
+        {
+            best.category.clone_from(&self.view.tier(tier).category);
+            best.zone.clone_from(&self.view.tier(tier).standing_zone);
+        }
+        self.session.push(request);
+    }
+
+    fn on_answer(&mut self, tag: u64, answer: Answer) {
+        let Ok(buyer) = u32::try_from(tag).map(Buyer) else { return self.on_probe_answer(answer) };
+        if self.visit(buyer).hold.is_some() {
+            // The answer to a release.
+            if !matches!(answer, Answer::Hold(_)) {
+                self.count_error(answer);
+            }
+            return self.give_up_seats(buyer);
+        }
+        self.record_reply_time(buyer);
+        // The reply that told the deadline was under way for a while.
+        let is_too_late = self.now_s() + THINK_S > self.visit(buyer).admitted_until_s;
+        match answer {
+            Answer::Hold(hold) => return self.on_hold(buyer, hold),
+            Answer::Refused(Cause::Told(Reason::SeatTaken | Reason::NotEnoughSeats), _) => {
+                self.outcome.hold_requests += 1
+            }
+            Answer::Refused(Cause::Told(Reason::NotAdmitted), _) if is_too_late => {
+                self.outcome.hold_requests += 1;
+                return self.go_without(buyer, Miss::FoundNothing);
+            }
+            other => self.count_error(other),
+        }
+        if self.visit(buyer).tries < TRIES_MAX {
+            self.schedule_around(RECOVER_S, Cue::Look(buyer));
+        } else {
+            self.go_without(buyer, Miss::FoundNothing);
+        }
+    }
+
+    fn on_probe_answer(&mut self, answer: Answer) {
+        match answer {
+            Answer::Hold(hold) => {
+                self.record_fault(format!(
+                    "a buyer without an admission holds seats {:?}",
+                    hold.seats.as_slice()
+                ));
+            }
+            Answer::Refused(Cause::Told(Reason::NotAdmitted), _) => self.outcome.unadmitted_refused += 1,
+            Answer::Refused(Cause::Told(Reason::SeatTaken | Reason::NotEnoughSeats), _) => {}
+            other => self.count_error(other),
+        }
+    }
+
+    // The checkout
+
+    fn on_hold(&mut self, buyer: Buyer, hold: HoldAck) {
+        self.outcome.hold_requests += 1;
+        self.outcome.holds += 1;
+        self.busy_s = self.now_s();
+        self.view.set_claimed(hold.seats, true);
+        let visit = self.visit(buyer);
+        visit.hold = Some(OwnHold { id: hold.hold, amount_minor: hold.amount_minor });
+        visit.choice = visit.choice.map(|choice| Choice { seats: hold.seats, ..choice });
+        let ttl_s = self.script.terms.hold_ttl().as_secs_f64();
+        let (median_s, cue) = match self.rng.random_bool(ABANDONED) {
+            false => (PAY_S, Cue::Pay(buyer)),
+            true if self.rng.random_ratio(1, 3) => (RELEASE_S, Cue::Release(buyer)),
+            // Early, so that no other buyer has the seats by then. The node's map shows them as held until they expire.
+            true => return self.schedule_in(0.9 * ttl_s, Cue::Expire(buyer)),
+        };
+        // A buyer who is slow hurries when the countdown ends.
+        let delay_s = draw_time_s(median_s, &mut self.rng).min(0.9 * ttl_s);
+        self.schedule_in(delay_s, cue);
+    }
+
+    fn held_seats(&mut self, buyer: Buyer) -> Seats {
+        self.visit(buyer).choice.map_or(Seats::of(&[]), |choice| choice.seats)
+    }
+
+    fn give_up_seats(&mut self, buyer: Buyer) {
+        let seats = self.held_seats(buyer);
+        self.view.set_claimed(seats, false);
+    }
+
+    fn release(&mut self, buyer: Buyer) {
+        let hold = self.visit(buyer).hold.unwrap_or_default();
+        self.send(buyer.0.into(), buyer, Action::Release(hold.id), None);
+    }
+
+    /// A cash sale needs no payment provider. The provider's time is part of the buyer's time to pay.
+    fn pay(&mut self, buyer: Buyer) {
+        let (hold, serial) = (self.visit(buyer).hold.unwrap_or_default(), self.next_serial());
+        let names = &self.production.names;
+        let request = SellHoldRequest {
+            hold: names.hold(hold.id),
+            buyer_id: names.buyer(buyer),
+            amount_minor: hold.amount_minor,
+            channel: SalesChannel::BoxOfficeCash.into(),
+            request_id: names.request_id(serial),
+            ..Default::default()
+        };
+        let mut client = BoxOfficeClient::new(self.wire.clone());
+        self.calls.push(Box::pin(async move {
+            UnaryReply::Sale(buyer, client.sell_hold(timed(request, CALL_TIMEOUT)).await.map(drop))
+        }));
+    }
+
+    fn on_sale(&mut self, buyer: Buyer) {
+        self.outcome.seats_sold += self.held_seats(buyer).as_slice().len() as u32;
+        let (share, now_s) =
+            (f64::from(self.outcome.seats_sold) / f64::from(self.view.capacity()), self.now_s());
+        if share >= 0.95 {
+            self.outcome.sold_95_percent_s.get_or_insert(now_s);
+        }
+        if share >= SOLD_OUT_SHARE {
+            self.outcome.sold_out_s.get_or_insert(now_s);
+        }
+    }
+
+    fn sum_up(self) -> CrowdOutcome {
+        let end_s = self.now_s();
+        let mut outcome = CrowdOutcome { end_s, ..self.outcome };
+        let mut told_s = Vec::new();
+        for (buyer, visit) in
+            self.visits.iter().enumerate().filter(|&(buyer, _)| self.script.people[buyer].shows_up())
+        {
+            let first_warning = self
+                .numbers
+                .get(buyer)
+                .map(|&number| self.warnings.partition_point(|&(from, _)| from > number));
+            let warned_s =
+                first_warning.and_then(|index| self.warnings.get(index)).map(|&(_, time_s)| time_s);
+            if visit.hold.is_some() {
+                outcome.warned_wrongly += u32::from(warned_s.is_some());
+                continue;
+            }
+            match visit.miss {
+                Some((Miss::FoundNothing, _)) => outcome.found_nothing += 1,
+                Some((Miss::Declined, _)) => outcome.declined += 1,
+                None => {}
+            }
+            told_s.push(
+                [warned_s, visit.miss.map(|(_, time_s)| time_s)].into_iter().flatten().fold(end_s, f64::min),
+            );
+        }
+        told_s.sort_unstable_by(f64::total_cmp);
+        outcome.hopeless_told_s = told_s.get(told_s.len() * 9 / 10).copied();
+        outcome.late_p99_s = self.late_ms.value_at_quantile(0.99) as f64 / 1e3;
+        outcome.reply_p99_s = self.reply_ms.value_at_quantile(0.99) as f64 / 1e3;
+        outcome.is_saturated |= outcome.late_p99_s + outcome.reply_p99_s > DELAY_MAX_S;
+        outcome
+    }
+}
+
+fn record_seconds(histogram: &mut Histogram<u64>, seconds: f64) {
+    // The histogram grows as needed, so this cannot fail.
+    let _ = histogram.record((seconds * 1e3) as u64);
+}
