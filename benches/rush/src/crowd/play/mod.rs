@@ -2,50 +2,48 @@
 //!
 //! Times are seconds of the sale from its opening, before compression. They are negative before the opening.
 
+mod checkout;
+mod room;
+mod seats;
+
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, bail};
 use earlybird_proto::Reason;
-use earlybird_proto::v1::box_office_client::BoxOfficeClient;
-use earlybird_proto::v1::entrant::State;
 use earlybird_proto::v1::{
-    Entrant, SalesChannel, SellHoldRequest, TakeTurnRequest, WaitingRoomStatus, WatchSeatMapRequest,
-    WatchSeatMapResponse, session_request,
+    Entrant, WaitingRoomStatus, WatchSeatMapRequest, WatchSeatMapResponse, session_request,
 };
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt as _, StreamExt as _};
 use hdrhistogram::Histogram;
+use rand::SeedableRng as _;
 use rand::rngs::SmallRng;
-use rand::{Rng as _, SeedableRng as _};
 use tokio::time::Instant;
 use tonic::{Status, Streaming};
 
 use super::hall::{Choice, SeatView};
 use super::outcome::CrowdOutcome;
-use super::people::{ABANDONED, CLICK_S, Fan, PAY_S, RECOVER_S, RELEASE_S, THINK_S, TRIES_MAX, draw_time_s};
-use super::queue::{CALL_TIMEOUT, read_status};
+use super::people::{CLICK_S, Fan, draw_time_s};
+use super::queue::CALL_TIMEOUT;
 use super::terms::{Production, SaleTerms};
-use crate::answer::{Answer, Cause, HoldAck};
+use crate::answer::{Answer, Cause};
 use crate::command::{Action, Command};
-use crate::connect::{Dialer, Wire, seating, timed, waiting_rooms};
-use crate::ids::{Buyer, HoldId, Seats, Serial};
+use crate::connect::{Dialer, Wire, seating};
+use crate::ids::{Buyer, HoldId, Serial};
 use crate::limits::{ANSWERS_PER_WAKE_MAX, SENDS_PER_WAKE_MAX, VIOLATIONS_LISTED_MAX};
 use crate::session::SessionClient;
 
 /// Real time between the announcement of the opening and the opening.
 const LEAD: Duration = Duration::from_millis(1_500);
-const SOLD_OUT_SHARE: f64 = 0.995;
 /// A sale ends when every seat has been free or sold for this long.
 const QUIET_S: f64 = 300.0;
 const HOUSEKEEPING_EVERY_S: f64 = 5.0;
 const PROGRESS_EVERY_S: f64 = 120.0;
 /// Delays that add up to a click's time change who gets the seats.
 const DELAY_MAX_S: f64 = CLICK_S;
-/// Session tags from this one on are for buyers without an admission.
-const FIRST_PROBE_TAG: u64 = 1 << 32;
 
 /// The inputs that both sales of a comparison share.
 #[derive(Clone, Copy)]
@@ -346,133 +344,6 @@ impl<'a> Play<'a> {
         }
     }
 
-    // The waiting room
-
-    /// One poll per tick stands for a CDN, from which all pages read.
-    fn poll_status(&mut self) {
-        let status = read_status(self.wire.clone(), self.production.room.clone().unwrap_or_default());
-        self.calls.push(Box::pin(status.map(|status| UnaryReply::Status(status.map(Box::new)))));
-    }
-
-    fn on_status(&mut self, status: &WaitingRoomStatus) {
-        while self.called < status.called
-            && let Some(&buyer) = self.queue.get(self.called as usize)
-        {
-            self.called += 1;
-            if let Some(delay_s) = self.person(buyer).draw_answer_s(&mut self.rng) {
-                self.schedule_in(delay_s, Cue::TakeTurn(buyer));
-            }
-        }
-        let lowest = self.warnings.last().map_or(self.queue.len() as u32 + 1, |&(from, _)| from);
-        if (1..lowest).contains(&status.unlikely_from) {
-            self.warnings.push((status.unlikely_from, self.now_s()));
-        }
-    }
-
-    fn take_turn(&mut self, buyer: Buyer) {
-        self.visit(buyer).sent_s = self.now_s();
-        let request = TakeTurnRequest {
-            name: self.production.room.clone().unwrap_or_default(),
-            buyer_id: self.production.names.buyer(buyer),
-            performance: self.production.names.performance().to_owned(),
-        };
-        let mut client = waiting_rooms(&self.turn_wire);
-        self.calls.push(Box::pin(async move {
-            let reply = client.take_turn(timed(request, CALL_TIMEOUT)).await;
-            UnaryReply::Turn(buyer, reply.map(tonic::Response::into_inner))
-        }));
-    }
-
-    fn on_turn(&mut self, buyer: Buyer, entrant: &Entrant) {
-        self.record_reply_time(buyer);
-        let number = self.numbers[buyer.0 as usize];
-        if entrant.number != number {
-            self.record_fault(format!("the buyer with number {number} now has number {}", entrant.number));
-        }
-        if !self.person(buyer).shows_up() {
-            return;
-        }
-        match entrant.state() {
-            State::Admitted => {
-                let remaining = Duration::try_from(entrant.remaining.unwrap_or_default()).unwrap_or_default();
-                let now_s = self.now_s();
-                self.admit(buyer, now_s, now_s + remaining.as_secs_f64() * self.script.compress);
-            }
-            State::Waiting | State::Ready => {
-                let next_s = self.now_s().max(self.visit(buyer).sent_s + 1.0);
-                self.schedule_at(next_s, Cue::TakeTurn(buyer));
-            }
-            other => *self.outcome.errors.entry(other.as_str_name()).or_default() += 1,
-        }
-    }
-
-    /// Asks for a free seat as a buyer who has taken no turn: the last in the queue while that number is not called, or a stranger.
-    fn probe_without_admission(&mut self) {
-        let tiers = 0..=usize::from(self.view.find_tier_at(1.0));
-        let Some(choice) = tiers.rev().find_map(|tier| self.view.find_together(tier, 1, &mut self.rng))
-        else {
-            return;
-        };
-        let stranger = Buyer(self.queue.len() as u32);
-        let last = self.queue[self.called as usize..].last().copied();
-        let buyer = last.filter(|_| self.rng.random()).unwrap_or(stranger);
-        let action = if self.rng.random() { Action::Hold(choice.seats) } else { Action::HoldBest(1) };
-        self.send(FIRST_PROBE_TAG + u64::from(buyer.0), buyer, action, None);
-    }
-
-    // The seat map
-
-    fn admit(&mut self, buyer: Buyer, from_s: f64, until_s: f64) {
-        self.outcome.admitted += 1;
-        self.visit(buyer).admitted_until_s = until_s;
-        let think_s = draw_time_s(THINK_S, &mut self.rng);
-        self.schedule_at(from_s + think_s, Cue::Look(buyer));
-    }
-
-    fn look(&mut self, buyer: Buyer) {
-        let person = self.person(buyer);
-        let party = usize::from(person.party);
-        if self.view.free() < u32::from(person.party) {
-            return self.go_without(buyer, Miss::FoundNothing);
-        }
-        let mut choice = person.tiers().find_map(|tier| self.view.find_together(tier, party, &mut self.rng));
-        if choice.is_none() && person.splits {
-            choice = self.view.find_apart(person.tiers(), party, &mut self.rng);
-        }
-        let visit = self.visit(buyer);
-        visit.choice = choice;
-        match choice {
-            Some(_) => self.schedule_around(CLICK_S, Cue::Hold(buyer)),
-            None if visit.tries == 0 => self.go_without(buyer, Miss::Declined),
-            None => self.go_without(buyer, Miss::FoundNothing),
-        }
-    }
-
-    fn go_without(&mut self, buyer: Buyer, miss: Miss) {
-        let (now_s, lingers) = (self.now_s(), self.person(buyer).lingers);
-        let visit = self.visit(buyer);
-        visit.miss.get_or_insert((miss, now_s));
-        if lingers && visit.tries < TRIES_MAX && now_s + 90.0 < visit.admitted_until_s {
-            let delay_s = self.rng.random_range(30.0..90.0);
-            self.schedule_in(delay_s, Cue::Look(buyer));
-        }
-    }
-
-    /// After a rejection the page offers the best available seats, and every buyer takes the offer. Standing places are never picked.
-    fn hold(&mut self, buyer: Buyer) {
-        let now_s = self.now_s();
-        let visit = self.visit(buyer);
-        let Some(choice) = visit.choice else { return };
-        visit.tries += 1;
-        visit.sent_s = now_s;
-        let is_picked = visit.tries == 1 && self.view.tier(choice.tier).standing_zone.is_empty();
-        let party = self.person(buyer).party;
-        // Seats of several tiers cannot be asked for as the best of one.
-        let action =
-            if is_picked || choice.is_mixed { Action::Hold(choice.seats) } else { Action::HoldBest(party) };
-        self.send(buyer.0.into(), buyer, action, Some(choice.tier));
-    }
-
     fn next_serial(&mut self) -> Serial {
         self.serial += 1;
         Serial(self.serial)
@@ -490,116 +361,6 @@ impl<'a> Play<'a> {
             best.zone.clone_from(&self.view.tier(tier).standing_zone);
         }
         self.session.push(request);
-    }
-
-    fn on_answer(&mut self, tag: u64, answer: Answer) {
-        let Ok(buyer) = u32::try_from(tag).map(Buyer) else { return self.on_probe_answer(answer) };
-        if self.visit(buyer).hold.is_some() {
-            // The answer to a release.
-            if !matches!(answer, Answer::Hold(_)) {
-                self.count_error(answer);
-            }
-            return self.give_up_seats(buyer);
-        }
-        self.record_reply_time(buyer);
-        // The reply that told the deadline was under way for a while.
-        let is_too_late = self.now_s() + THINK_S > self.visit(buyer).admitted_until_s;
-        match answer {
-            Answer::Hold(hold) => return self.on_hold(buyer, hold),
-            Answer::Refused(Cause::Told(Reason::SeatTaken | Reason::NotEnoughSeats), _) => {
-                self.outcome.hold_requests += 1
-            }
-            Answer::Refused(Cause::Told(Reason::NotAdmitted), _) if is_too_late => {
-                self.outcome.hold_requests += 1;
-                return self.go_without(buyer, Miss::FoundNothing);
-            }
-            other => self.count_error(other),
-        }
-        if self.visit(buyer).tries < TRIES_MAX {
-            self.schedule_around(RECOVER_S, Cue::Look(buyer));
-        } else {
-            self.go_without(buyer, Miss::FoundNothing);
-        }
-    }
-
-    fn on_probe_answer(&mut self, answer: Answer) {
-        match answer {
-            Answer::Hold(hold) => {
-                self.record_fault(format!(
-                    "a buyer without an admission holds seats {:?}",
-                    hold.seats.as_slice()
-                ));
-            }
-            Answer::Refused(Cause::Told(Reason::NotAdmitted), _) => self.outcome.unadmitted_refused += 1,
-            Answer::Refused(Cause::Told(Reason::SeatTaken | Reason::NotEnoughSeats), _) => {}
-            other => self.count_error(other),
-        }
-    }
-
-    // The checkout
-
-    fn on_hold(&mut self, buyer: Buyer, hold: HoldAck) {
-        self.outcome.hold_requests += 1;
-        self.outcome.holds += 1;
-        self.busy_s = self.now_s();
-        self.view.set_claimed(hold.seats, true);
-        let visit = self.visit(buyer);
-        visit.hold = Some(OwnHold { id: hold.hold, amount_minor: hold.amount_minor });
-        visit.choice = visit.choice.map(|choice| Choice { seats: hold.seats, ..choice });
-        let ttl_s = self.script.terms.hold_ttl().as_secs_f64();
-        let (median_s, cue) = match self.rng.random_bool(ABANDONED) {
-            false => (PAY_S, Cue::Pay(buyer)),
-            true if self.rng.random_ratio(1, 3) => (RELEASE_S, Cue::Release(buyer)),
-            // Early, so that no other buyer has the seats by then. The node's map shows them as held until they expire.
-            true => return self.schedule_in(0.9 * ttl_s, Cue::Expire(buyer)),
-        };
-        // A buyer who is slow hurries when the countdown ends.
-        let delay_s = draw_time_s(median_s, &mut self.rng).min(0.9 * ttl_s);
-        self.schedule_in(delay_s, cue);
-    }
-
-    fn held_seats(&mut self, buyer: Buyer) -> Seats {
-        self.visit(buyer).choice.map_or(Seats::of(&[]), |choice| choice.seats)
-    }
-
-    fn give_up_seats(&mut self, buyer: Buyer) {
-        let seats = self.held_seats(buyer);
-        self.view.set_claimed(seats, false);
-    }
-
-    fn release(&mut self, buyer: Buyer) {
-        let hold = self.visit(buyer).hold.unwrap_or_default();
-        self.send(buyer.0.into(), buyer, Action::Release(hold.id), None);
-    }
-
-    /// A cash sale needs no payment provider. The provider's time is part of the buyer's time to pay.
-    fn pay(&mut self, buyer: Buyer) {
-        let (hold, serial) = (self.visit(buyer).hold.unwrap_or_default(), self.next_serial());
-        let names = &self.production.names;
-        let request = SellHoldRequest {
-            hold: names.hold(hold.id),
-            buyer_id: names.buyer(buyer),
-            amount_minor: hold.amount_minor,
-            channel: SalesChannel::BoxOfficeCash.into(),
-            request_id: names.request_id(serial),
-            ..Default::default()
-        };
-        let mut client = BoxOfficeClient::new(self.wire.clone());
-        self.calls.push(Box::pin(async move {
-            UnaryReply::Sale(buyer, client.sell_hold(timed(request, CALL_TIMEOUT)).await.map(drop))
-        }));
-    }
-
-    fn on_sale(&mut self, buyer: Buyer) {
-        self.outcome.seats_sold += self.held_seats(buyer).as_slice().len() as u32;
-        let (share, now_s) =
-            (f64::from(self.outcome.seats_sold) / f64::from(self.view.capacity()), self.now_s());
-        if share >= 0.95 {
-            self.outcome.sold_95_percent_s.get_or_insert(now_s);
-        }
-        if share >= SOLD_OUT_SHARE {
-            self.outcome.sold_out_s.get_or_insert(now_s);
-        }
     }
 
     fn sum_up(self) -> CrowdOutcome {
