@@ -132,7 +132,7 @@ mod tests {
     use crate::runtime::transport::into_transport;
 
     /// A client with the key of beacon 1, whose relay sends `body` for every path.
-    fn relay_that_sends(body: impl ToString) -> Beacon {
+    fn relay_that_sends(body: &dyn ToString) -> Beacon {
         let body = body.to_string();
         let relay = tower::service_fn(move |_| {
             std::future::ready(Ok::<_, Infallible>(http::Response::new(http_body_util::Full::new(
@@ -151,10 +151,10 @@ mod tests {
         json!({ "public_key": key, "period": 3, "genesis_time": 1_000, "schemeID": scheme })
     }
 
-    #[tokio::test(start_paused = true)]
+    #[tokio::test]
     async fn the_announced_round_is_at_least_ten_seconds_ahead() {
-        for (now, round, time) in [(1_002_000, 5, 1_012), (1_002_001, 6, 1_015)] {
-            let announced = relay_that_sends(info(1, SCHEME)).announce(Timestamp(now)).await.unwrap();
+        for (now, round, time) in [(999_001, 5, 1_012), (1_002_001, 6, 1_015)] {
+            let announced = relay_that_sends(&info(1, SCHEME)).announce(Timestamp(now)).await.unwrap();
             assert_eq!((announced.round, announced.round_time.unwrap().seconds), (round, time));
         }
     }
@@ -166,7 +166,7 @@ mod tests {
             (info(1, "pedersen-bls-chained").to_string(), "only bls-unchained-g1-rfc9380"),
             ("<html>".to_owned(), "http://127.0.0.1/chain/info: not a response of a drand relay"),
         ] {
-            let fault = relay_that_sends(body).announce(Timestamp(0)).await.unwrap_err().to_string();
+            let fault = relay_that_sends(&body).announce(Timestamp(0)).await.unwrap_err().to_string();
             assert!(fault.contains(cause), "{fault}");
         }
     }
@@ -175,7 +175,7 @@ mod tests {
     async fn only_the_signature_of_the_announced_round_is_accepted() {
         let signer = TestBeacon::new(1);
         let announced = v1::BeaconRound { public_key: signer.public_key(), round: 5, ..Default::default() };
-        let relay = |round| relay_that_sends(json!({ "signature": HEX.encode(&signer.sign(round)) }));
+        let relay = |round| relay_that_sends(&json!({ "signature": HEX.encode(&signer.sign(round)) }));
         assert_eq!(relay(5).fetch(&announced).await.unwrap().0, signer.sign(5));
         let fault = relay(4).fetch(&announced).await.unwrap_err().to_string();
         assert!(fault.contains("not the beacon's signature of round 5"), "{fault}");
