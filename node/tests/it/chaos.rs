@@ -9,6 +9,7 @@
 //! Moments of failure are drawn from a seed that is printed; `EARLYBIRD_CHAOS_SEED` gives another. `EARLYBIRD_CHAOS_ROUNDS` is
 //! the number of on-sales that faults by chance happen to: `make soak` takes many.
 
+mod beacon;
 mod cancellation;
 mod cluster;
 pub(crate) mod crowd;
@@ -31,6 +32,8 @@ mod own_payments;
 mod panics;
 mod postponed;
 mod proxy;
+pub(crate) mod queue;
+mod queue_crowd;
 mod sale;
 pub(crate) mod server;
 mod standing_sellout;
@@ -38,6 +41,7 @@ mod takeover;
 mod terms;
 mod traces;
 mod vanish;
+mod waiting_room;
 
 use std::time::{Duration, Instant};
 

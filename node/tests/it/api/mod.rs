@@ -58,6 +58,7 @@ mod tickets;
 mod time_flags;
 mod typed_names;
 mod updating;
+mod waiting_rooms;
 mod waitlist;
 mod watch;
 mod webhooks;

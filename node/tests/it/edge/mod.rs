@@ -29,6 +29,7 @@ pub(crate) mod trace_receiver;
 pub(crate) mod traces;
 mod unfinished;
 mod venues;
+mod waiting_rooms;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

@@ -29,6 +29,7 @@ mod readers;
 mod scanners;
 mod strangers;
 mod upgrades;
+mod waiting_room;
 mod watches;
 
 use std::net::{Ipv4Addr, SocketAddr};
