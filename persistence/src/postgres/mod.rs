@@ -3,6 +3,7 @@
 //! ```text
 //! append, claim, join, create ─► writers ───┐
 //! changes of owner ────────────► transfers ─┤
+//! logs of waiting rooms ───────► rooms ─────┤
 //! members, coupons, jobs, pins ► workers ───┼─► PostgreSQL
 //! leases, the cluster's view ──► leases ────┤
 //! everything else, all reading ► readers ───┘
@@ -52,11 +53,15 @@ const LEASE_CONNECTIONS: usize = 2;
 /// Connections for changes of owner: while one is under way its performances answer nobody, so none waits for an append.
 const TRANSFER_CONNECTIONS: usize = 2;
 
+/// Connections for the logs of waiting rooms, so that a crowd that enters delays no commit of a sale.
+const ROOM_CONNECTIONS: usize = 2;
+
 /// A [`Store`] in a PostgreSQL database.
 pub struct PostgresStore {
     pub(crate) options: StoreOptions,
     pub(crate) writers: Lanes,
     pub(crate) transfers: Lanes,
+    rooms: Lanes,
     pub(crate) readers: Lanes,
     pub(crate) workers: Lanes,
     pub(crate) leases: Lanes,
@@ -80,9 +85,12 @@ pub(crate) use on;
 
 /// Runs a fenced write. Out of time or out of sight, it may still be committed.
 macro_rules! fenced {
-    ($store:ident, |$connection:ident| $call:expr) => {{
+    ($store:ident, |$connection:ident| $call:expr) => {
+        fenced!($store.writers, |$connection| $call)
+    };
+    ($store:ident.$lanes:ident, |$connection:ident| $call:expr) => {{
         let unavailable = |source| AppendError::Unavailable { source };
-        let mut lane = $store.writers.acquire().await.map_err(unavailable)?;
+        let mut lane = $store.$lanes.acquire().await.map_err(unavailable)?;
         let $connection = lane.connection().map_err(unavailable)?;
         let answered = answer_within($store.options.call_timeout, $call).await;
         lane.settle(answered.map_err(|source| AppendError::Unknown { source }).flatten())
@@ -102,10 +110,11 @@ impl PostgresStore {
         let commit_era = open::migrate(&address, &options).await?;
         let writers = Lanes::new(address.clone(), Role::Writer, options.lanes, options.clone());
         let transfers = Lanes::new(address.clone(), Role::Writer, TRANSFER_CONNECTIONS, options.clone());
+        let rooms = Lanes::new(address.clone(), Role::Writer, ROOM_CONNECTIONS, options.clone());
         let readers = Lanes::new(address.clone(), Role::Reader, options.readers, options.clone());
         let workers = Lanes::new(address.clone(), Role::Worker, options.workers, options.clone());
         let leases = Lanes::new(address, Role::Worker, LEASE_CONNECTIONS, options.clone());
-        Ok(Self { options, writers, transfers, readers, workers, leases, commit_era })
+        Ok(Self { options, writers, transfers, rooms, readers, workers, leases, commit_era })
     }
 
     pub(crate) async fn write_room_batch(
@@ -114,7 +123,13 @@ impl PostgresStore {
         owner: (Bucket, Epoch, Incarnation),
         batch: &RoomBatch,
     ) -> Result<(), AppendError> {
-        let appended = fenced!(self, |connection| rooms::append_room_batch(
+        // An earlier attempt may still wait for a standby, and would block this one.
+        if !self.rooms.lost().is_empty()
+            && let Err(StoreError::Unavailable { source }) = self.end_lost().await
+        {
+            return Err(AppendError::Unavailable { source });
+        }
+        let appended = fenced!(self.rooms, |connection| rooms::append_room_batch(
             connection,
             log,
             owner,
@@ -132,7 +147,7 @@ impl PostgresStore {
 
     /// Sees to it that no statement whose answer was lost is committed from here on.
     pub(crate) async fn end_lost(&self) -> Result<(), StoreError> {
-        for lanes in [&self.writers, &self.transfers] {
+        for lanes in [&self.writers, &self.transfers, &self.rooms] {
             let lost = lanes.lost();
             if lost.is_empty() {
                 continue;
@@ -240,6 +255,7 @@ impl Store for PostgresStore {
     async fn close(&self) {
         self.writers.close(self.options.lanes).await;
         self.transfers.close(TRANSFER_CONNECTIONS).await;
+        self.rooms.close(ROOM_CONNECTIONS).await;
         self.workers.close(self.options.workers).await;
         self.leases.close(LEASE_CONNECTIONS).await;
         self.readers.close(self.options.readers).await;

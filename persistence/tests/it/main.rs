@@ -38,6 +38,7 @@ mod sqlite_faults;
 mod storage_faults;
 mod support;
 mod ticket_keys;
+mod waiting_rooms;
 mod writes;
 
 /// Instantiates every test for one store; `$fixture` makes a fresh one of it, or says why it is skipped.
@@ -296,5 +297,16 @@ conformance! {
     ticket_keys::{
         one_of_two_racing_first_keys_is_kept,
         a_later_key_starts_by_the_clock_and_after_all_others,
+    },
+    waiting_rooms::{
+        room_is_created_once_and_listed_by_organiser,
+        room_settings_change_once_for_each_version,
+        racing_performances_join_a_room_up_to_its_limit,
+        room_log_is_fenced_by_epoch_and_run,
+        room_log_takes_a_repeat_but_no_gap_and_no_other_batch,
+        million_entrants_are_read_and_deleted_in_pages,
+        recreated_room_has_a_new_log,
+        erasure_blanks_a_buyer_in_all_room_logs,
+        damaged_room_log_is_reported,
     },
 }

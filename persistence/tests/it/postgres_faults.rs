@@ -13,6 +13,7 @@ use crate::proxy::Proxy;
 use crate::support::{
     Fixture, append_for_certain, assert_conflict, eventually, impatient, is_there, take_over, venue,
 };
+use crate::waiting_rooms;
 
 /// Longer than any one call under [`impatient`] options may take, several waits in a row and a busy machine included.
 const BOUND: Duration = Duration::from_secs(8);
@@ -58,6 +59,30 @@ async fn an_answer_lost_behind_the_commit_is_unknown_and_found_by_a_read_back() 
     assert_conflict(store.append(&writer.batch("a", 2, 3)).await);
     store.append(&writer.batch("a", 4, 4)).await.unwrap();
     assert_whole(&*store, 4).await;
+    store.close().await;
+}
+
+#[tokio::test]
+async fn room_batch_is_repeated_after_a_lost_answer() {
+    let Some(fixture) = Fixture::postgres().await else { return };
+    let server_port = TempPostgres::shared().unwrap().port();
+    let proxy = Proxy::to(server_port).await;
+    let url = fixture.url.replace(&format!(":{server_port}/"), &format!(":{}/", proxy.port));
+    let store = open(&url).await.unwrap();
+    let (writer, log) = (take_over(&*store, 5).await, waiting_rooms::create(&*store, "gala").await);
+    let batches = [waiting_rooms::batch(1, &["ann"]), waiting_rooms::batch(2, &["ben"])];
+    waiting_rooms::append(&*store, writer, log, &batches[0]).await.unwrap();
+
+    proxy.let_answers_pass(false);
+    let (outcome, ()) = tokio::join!(waiting_rooms::append(&*store, writer, log, &batches[1]), async {
+        eventually(async || waiting_rooms::read_log(&*fixture.store, log).await == batches).await;
+        proxy.cut();
+    });
+    assert!(matches!(outcome, Err(AppendError::Unknown { .. })), "{outcome:?}");
+
+    proxy.let_answers_pass(true);
+    eventually(async || waiting_rooms::append(&*store, writer, log, &batches[1]).await.is_ok()).await;
+    assert_eq!(waiting_rooms::read_log(&*store, log).await, batches);
     store.close().await;
 }
 

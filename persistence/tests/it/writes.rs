@@ -5,8 +5,9 @@ use earlybird_persistence::*;
 
 use crate::coupons::NOW;
 use crate::support::{self, Writer};
+use crate::waiting_rooms;
 
-pub(crate) const KINDS: [&str; 21] = [
+pub(crate) const KINDS: [&str; 24] = [
     "journal",
     "order",
     "snapshot",
@@ -28,6 +29,9 @@ pub(crate) const KINDS: [&str; 21] = [
     "webhook progress",
     "difference",
     "node",
+    "waiting room",
+    "room settings",
+    "room batch",
 ];
 
 const LATER: UnixMillis = UnixMillis(NOW.0 + 60_000);
@@ -56,6 +60,7 @@ impl<'a> Write<'a> {
             "coupon reservation" => &["campaign", "coupon"],
             "job taken" | "job cancelled" => &["job"],
             "webhook progress" => &["webhook receiver"],
+            "room settings" | "room batch" => &["waiting room"],
             _ => &[],
         };
         for kind in before {
@@ -136,6 +141,12 @@ impl<'a> Write<'a> {
             }
             "difference" => store.put_difference(&self.difference()).await?,
             "node" => drop(store.join(&crate::cluster::node(id), crate::cluster::LONG).await?),
+            "waiting room" => drop(store.create_waiting_room(&waiting_rooms::room(id, "")).await?),
+            "room settings" => drop(store.update_waiting_room(self.room_log().await?, 1, b"second").await?),
+            "room batch" => {
+                let batch = waiting_rooms::batch(1, &["ann"]);
+                waiting_rooms::append(store, writer, self.room_log().await?, &batch).await?;
+            }
             other => panic!("unknown kind {other}"),
         }
         Ok(())
@@ -175,8 +186,15 @@ impl<'a> Write<'a> {
             }
             "difference" => store.difference(id).await?.is_some(),
             "node" => store.view().await?.nodes.iter().any(|node| node.id.as_str() == id),
+            "waiting room" => store.waiting_room(&id.into()).await?.is_some(),
+            "room settings" => store.waiting_room(&id.into()).await?.is_some_and(|room| room.version == 2),
+            "room batch" => store.room_batches(self.room_log().await?, Sequence(0)).await?.len() == 1,
             other => panic!("unknown kind {other}"),
         })
+    }
+
+    async fn room_log(&self) -> Result<RoomLogId, StoreError> {
+        Ok(self.store.waiting_room(&self.id.as_str().into()).await?.unwrap().log)
     }
 
     fn admin_call(&self) -> AdminCallRow {
