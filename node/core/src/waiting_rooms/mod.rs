@@ -41,6 +41,8 @@ pub use rooms::WaitingRooms;
 pub(crate) use rooms::WaitingRoomsSetup;
 
 #[cfg(test)]
+mod cluster_tests;
+#[cfg(test)]
 mod rooms_tests;
 #[cfg(test)]
 mod state_tests;
