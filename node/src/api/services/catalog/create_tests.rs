@@ -42,6 +42,7 @@ fn phase(kind: Kind, grades: &[&str], open: i64, close: i64) -> v1::SalePhase {
         open_time: at(open),
         close_time: at(close),
         waitlist_open: true,
+        waiting_room: String::new(),
     }
 }
 
