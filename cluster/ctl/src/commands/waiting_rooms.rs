@@ -15,7 +15,7 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::{id_of, short};
 use crate::output::{Listing, Output};
-use crate::rows::{AdmittedBuyer, DeletedRoom, RoomReport, RoomRow};
+use crate::rows::{AdmittedBuyer, CompletedDraw, DeletedRoom, RoomReport, RoomRow};
 
 pub(super) async fn waiting_rooms(
     on: &Node,
@@ -126,7 +126,5 @@ async fn draw_locally(on: &Node, manner: Manner, name: String) -> Result<(), Fai
     if draw.beacon.is_some() {
         eprintln!("The beacon's draw was complete already, so nothing was changed.");
     }
-    // The status may be a few seconds old, and lack the draw.
-    let status = WaitingRoomStatus { draw: Some(draw), ..read_status(on, &request.name).await? };
-    manner.output.print(&RoomReport(status))
+    manner.output.print(&CompletedDraw::from(draw))
 }

@@ -58,7 +58,7 @@ pub(crate) use scans::ScanRow;
 pub(crate) use seats::{ChosenSeats, label_ranges, label_seats, pick_seats};
 pub(crate) use tickets::{TicketKeyRow, TicketRow, TicketTable, write_door_list};
 pub(crate) use transfers::{MoveRow, Plan, Transfer};
-pub(crate) use waiting_room_status::RoomReport;
+pub(crate) use waiting_room_status::{CompletedDraw, RoomReport};
 pub(crate) use waiting_rooms::{AdmittedBuyer, DeletedRoom, RoomRow};
 
 /// Milliseconds of a duration of the API; what is not given is none.

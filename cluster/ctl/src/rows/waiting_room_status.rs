@@ -1,6 +1,7 @@
 //! The status of a waiting room. Its JSON is the whole message of the API, so that `verify-draw` can read it.
 
 use earlybird_proto::reflection::DESCRIPTORS;
+use earlybird_proto::v1::waiting_room_status::State;
 use earlybird_proto::v1::{QueueDraw, WaitingRoomDate, WaitingRoomStatus};
 use earlybird_tables::escape_controls;
 use jiff::tz::TimeZone;
@@ -41,6 +42,7 @@ impl Shown for RoomReport {
         lines.push(match (&status.draw, status.draw_time) {
             (Some(draw), _) => format!("draw: {}", describe_draw(draw)),
             (None, None) => "draw: none; numbers follow the order of arrival".to_owned(),
+            (None, _) if status.state() == State::Drawing => "draw: due, waiting for the beacon".to_owned(),
             (None, time) => format!("draw: at {}", write_local(time, &zone)),
         });
         lines.push(format!("entered: {entered}, called: {called}, waiting: {waiting}, admitted: {admitted}"));
@@ -54,6 +56,28 @@ impl Shown for RoomReport {
         }
         lines.push(table(&status.dates, "no performance names this room"));
         lines.join("\n")
+    }
+}
+
+/// The result of `draw-locally`.
+#[derive(Debug, Serialize)]
+pub(crate) struct CompletedDraw {
+    count: u32,
+    /// True if the beacon's round had arrived first.
+    verifiable: bool,
+    #[serde(skip)]
+    description: String,
+}
+
+impl From<QueueDraw> for CompletedDraw {
+    fn from(draw: QueueDraw) -> Self {
+        Self { count: draw.count, verifiable: draw.beacon.is_some(), description: describe_draw(&draw) }
+    }
+}
+
+impl Shown for CompletedDraw {
+    fn text(&self) -> String {
+        self.description.clone()
     }
 }
 
@@ -91,9 +115,16 @@ impl Row for WaitingRoomDate {
 #[cfg(test)]
 mod tests {
     use earlybird_proto::v1::BeaconRound;
-    use earlybird_proto::v1::waiting_room_status::State;
 
     use super::*;
+
+    #[test]
+    fn overdue_draw_names_the_beacon() {
+        let draw_time = Some(prost_types::Timestamp::default());
+        let report =
+            RoomReport(WaitingRoomStatus { state: State::Drawing.into(), draw_time, ..Default::default() });
+        assert!(report.text().contains("waiting for the beacon"), "{}", report.text());
+    }
 
     #[test]
     fn report_has_the_forecast_and_the_whole_draw() {

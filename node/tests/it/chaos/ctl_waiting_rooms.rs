@@ -151,6 +151,8 @@ async fn examples_of_the_page_work_and_an_unused_room_is_deleted() {
             operator.json(&command[1..].join(" ")).await;
         }
     }
+    let late_draw = operator.write_sale(&[OPEN_NOW, (TICK, "draw_time = 2098-01-01 10:00")]);
+    operator.assert_says(&late_draw, 1, ":8: draw_time cannot be set once buyers have numbers").await;
     operator.assert_says("waiting-rooms admit on-sale cem", 2, "--for").await;
     operator.assert_says("waiting-rooms status onsale", 1, "did you mean on-sale?").await;
     operator.assert_says("waiting-rooms delete on-sale", 1, "WAITING_ROOM_IN_USE").await;

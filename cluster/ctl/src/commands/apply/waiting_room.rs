@@ -67,11 +67,15 @@ pub(super) async fn compare_room<'f>(
 
     let mut changes = section.compare(&before, &wanted)?;
     for FieldChange { field, .. } in &changes {
-        if status.draw.is_some() && ["open_time", "draw_time"].contains(&field.as_str()) {
-            let cause =
-                format!("{field} cannot change after the draw; for a new queue, give the room a new id");
-            section.add_fault(&mut review.faults, field, cause);
-        }
+        let cause = match field.as_str() {
+            "open_time" | "draw_time" if status.draw.is_some() => "cannot change after the draw",
+            "draw_time" if before.draw_time.is_none() && status.entered > 0 => {
+                "cannot be set once buyers have numbers"
+            }
+            _ => continue,
+        };
+        let cause = format!("{field} {cause}; for a new queue, give the room a new id");
+        section.add_fault(&mut review.faults, field, cause);
     }
     if !exists && changes.is_empty() {
         changes.push(FieldChange {
