@@ -62,10 +62,12 @@ async function inspect(name) {
 
 /** Changes the node's status on its way, for states that take a crowd or a beacon to reach. */
 async function changeStatus(change) {
-  await page.route("**/v1/waitingRooms/*", async route => {
+  const pass = async route => {
     const response = await route.fetch({ headers: { origin: shop.url } });
     await route.fulfill({ response, json: change(await response.json()) });
-  });
+  };
+  // The test may end during a poll.
+  await page.route("**/v1/waitingRooms/*", route => pass(route).catch(() => {}));
   await refresh();
 }
 
@@ -148,6 +150,22 @@ test("a far number sees its position, its wait, a warning and the end of the sal
   await inspect("sold-out");
   await changeStatus(withSeats("CLOSED", 0));
   await reads("Ticket sales have ended");
+});
+
+test("a called buyer stays in the ready line while the cap delays admission", async () => {
+  const { url, name, performances: [performance] } = await openRoom("ready", { admissionsPerMinuteMax: 1 });
+  const { waitingRooms } = shop.api;
+  // Two buyers use up the cap.
+  await waitingRooms.enterWaitingRoom({ name, buyerIds: ["first", "second"] });
+  const turns = setInterval(() => Promise.allSettled(["first", "second"].map(buyerId => waitingRooms.takeTurn({ name, buyerId, performance }))), TICK_MS);
+  try {
+    await visit(url, PHONE);
+    await reads("It is almost your turn");
+    for (let turn = 0; turn < 6; turn++) assert.equal((await (await page.waitForResponse("**/TakeTurn")).json()).state, "READY");
+    await inspect("called");
+  } finally {
+    clearInterval(turns);
+  }
 });
 
 test("the number survives a reload, a second device and a lost connection", async () => {

@@ -28,7 +28,9 @@ export async function fetchJson<Answer>(url: string, init: RequestInit = {}): Pr
   };
   const response = await fetch(url, { ...init, signal: AbortSignal.timeout(REQUEST_MS_MAX) }).catch(failUnanswered);
   if (response.ok) return response.json().catch(failUnanswered);
-  throw explain(response.status, (await response.json().catch(() => null)) ?? {});
+  // The errors of the status document are plain text.
+  const plain = response.status === 404 ? { reason: "WAITING_ROOM_NOT_FOUND" } : {};
+  throw explain(response.status, (await response.json().catch(() => null)) ?? plain);
 }
 
 /** Calls a method of `WaitingRooms`. Throws a `Failure`. */

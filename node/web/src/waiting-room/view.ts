@@ -128,10 +128,12 @@ function describePlace({ queue: { status, entrant, isCalled }, words }: View, sc
   const { called = 0, callsPerMinute = 0 } = status ?? {};
   const minutes = (number - called) / callsPerMinute;
   const wait = !callsPerMinute ? words.waitUnknown : minutes < 1 ? words.waitShort : words.about(Math.round(minutes));
+  // Until the first call, the position is the number.
+  const hasPosition = called > 0 && !isCalled;
   const figure = (name: string, value: string, kind = "") => h("div", { class: kind, "data-key": name }, h("dt", {}, name), h("dd", {}, value));
   return h("dl", { class: "place", part: "place", "data-key": "place", "--part": `${isCalled ? 100 : (100 * called) / number}%` },
-    !isCalled && figure(words.position, groupDigits(number - called), "position"),
-    figure(words.number, groupDigits(number)),
+    hasPosition && figure(words.position, groupDigits(number - called), "position"),
+    figure(words.number, groupDigits(number), hasPosition ? "" : "position"),
     scene === "waiting" && figure(words.wait, wait));
 }
 
