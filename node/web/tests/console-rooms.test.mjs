@@ -68,7 +68,7 @@ async function open(path, { language = "en", ...options } = {}) {
   page = await openPage(browser, `http://${address}/?language=${language}#/${path}`, { timezoneId: "Europe/Berlin", ...options });
 }
 
-const enter = (name, count) => rooms.enterWaitingRoom({ name, buyerIds: Array.from({ length: count }, (_, index) => `fan-${index}`) });
+const enter = (name, count, prefix = "fan") => rooms.enterWaitingRoom({ name, buyerIds: Array.from({ length: count }, (_, index) => `${prefix}-${index}`) });
 const hold = (performance, buyerId, seats) => house.seating.holdSeats({ performance, buyerId, seats, requestId: randomUUID() });
 const press = name => page.getByRole("button", { name, exact: true }).click();
 const shows = text => page.locator("main").getByText(text).first().waitFor();
@@ -153,8 +153,11 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
   await checkPage(page);
   await photograph(page, "room-paused");
 
-  // The cap keeps most of the queue waiting.
+  // Buyers who never show up keep the queue long, and the cap keeps seats free.
+  for (let batch = 0; batch < 10; batch++) await enter(name, 1_000, `absent-${batch}`);
   await rooms.updateWaitingRoom({ name, waitingRoom: { admissionsPerMinuteMax: 120 }, updateMask: { paths: ["admissions_per_minute_max"] } });
+  await shows("At most 120 per minute");
+  assert.equal(await page.getByLabel("Most admissions per minute").inputValue(), "120");
   await page.getByRole("button", { name: "Resume admissions" }).dblclick();
   await page.getByRole("button", { name: "Pause admissions" }).waitFor();
   const forecast = label => page.locator(".forecast div", { hasText: label }).locator("dd").textContent();
@@ -162,7 +165,7 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
   await eventually("forecast", async () => {
     const buyerId = `fan-${buyers}`;
     if ((await rooms.takeTurn({ name, buyerId, performance })).state === Entrant_State.ADMITTED) await hold(performance, buyerId, [2 + buyers++]);
-    return (await forecast("Available seats run out in")).startsWith("about");
+    return (await forecast("Available seats run out in")).startsWith("about") && (await forecast("Last number is called in")).startsWith("about");
   });
   await photograph(page, "room-admitting");
   await press("Pause admissions");
@@ -172,7 +175,7 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
     const counts = (await page.locator(".counts").textContent()).replaceAll(",", "");
     const unlikely = (await forecast("A seat is unlikely from")).replaceAll(",", "");
     return counts === `Paused${entered - called} in the queueEntered: ${entered} · Last number called: ${called} · Admitted: ${admitted}`
-      && unlikely.startsWith(unlikelyFrom ? `number ${unlikelyFrom} ` : "No forecast");
+      && unlikely.startsWith(unlikelyFrom ? `number ${unlikelyFrom}` : "No forecast");
   });
   assert.equal(await forecast("Last number is called in"), "No forecast");
   assert.deepEqual(page.faults, []);
@@ -233,6 +236,7 @@ test("a phone shows a draw by the beacon in Korean", async () => {
   const { draw } = await rooms.getWaitingRoomStatus({ name: "waitingRooms/verified" });
   await shows(`추첨 대상 25명. 비콘의 ${draw.beacon.round} 라운드`);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
+  assert.ok(await page.locator(".dates .scroll").evaluate(table => table.scrollWidth <= table.clientWidth), "the seats are in view");
   await checkPage(page);
   await photograph(page, "room-phone");
   assert.deepEqual(page.faults, []);

@@ -71,13 +71,15 @@ function createForm(key: string, describe: () => HTMLElement[], submit: (fields:
 }
 
 export function createCap(context: RoomContext): Part {
+  const input = h("input", { name: "cap", type: "number", min: 1, max: CAP_MAX, autocomplete: "off" }) as HTMLInputElement;
+  const field = h("div", { class: "typed" }, h("label", {}, text.capField, input), h("button", {}, text.setCap));
+  let shown = 0;
   const describe = (): HTMLElement[] => {
     const cap = context.room.admissionsPerMinuteMax;
-    return [
-      h("h2", {}, text.cap), h("p", { role: "status" }, cap ? text.capped(count(cap)) : text.noCap),
-      h("div", { class: "typed" },
-        h("label", {}, text.capField, h("input", { name: "cap", type: "number", min: 1, max: CAP_MAX, value: cap || "", autocomplete: "off" })), h("button", {}, text.setCap)),
-    ];
+    // The field follows a change by another operator, and otherwise keeps typed text.
+    if (cap !== shown) input.value = cap ? String(cap) : "";
+    shown = cap;
+    return [h("h2", {}, text.cap), h("p", { role: "status" }, cap ? text.capped(count(cap)) : text.noCap), field];
   };
   return createForm("cap", describe, fields => changeRoom(context, { admissionsPerMinuteMax: Number(fields.get("cap")) }, ["admissions_per_minute_max"]));
 }

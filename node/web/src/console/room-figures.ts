@@ -38,9 +38,11 @@ export class RoomFigures {
 
 function describeForecast({ queueSeconds, seatsSeconds, unlikely }: Forecast, { unlikelyFrom }: WaitingRoomStatus): HTMLElement {
   const about = (seconds: number | null) => seconds !== null && text.about(formatSpan(seconds, language));
-  const figure = (name: string, value: string | false) => h("div", {}, h("dt", {}, name), h("dd", { class: !value && "hint" }, value || text.noForecast));
+  const figure = (name: string, value: string | false, note?: string | false) =>
+    h("div", {}, h("dt", {}, name), h("dd", { class: !value && "hint" }, value || text.noForecast, note && h("small", {}, note)));
   return h("section", { "data-key": "forecast", "aria-label": text.forecast }, h("dl", { class: "forecast" },
-    figure(text.queueThrough, about(queueSeconds)), figure(text.seatsGone, about(seatsSeconds)), figure(text.unlikely, unlikelyFrom > 0 && text.fromNumber(count(unlikelyFrom), count(unlikely)))));
+    figure(text.queueThrough, about(queueSeconds)), figure(text.seatsGone, about(seatsSeconds)),
+    figure(text.unlikely, unlikelyFrom > 0 && text.fromNumber(count(unlikelyFrom)), unlikely > 0 && text.affected(count(unlikely)))));
 }
 
 function describeDates(dates: WaitingRoomDate[]): HTMLElement {
