@@ -1905,7 +1905,7 @@ pub mod waitlist_client {
         /// Queues for a seat that is taken.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
-        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
+        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`); `INVALID_ARGUMENT` (`INVALID_SEATS`).
         pub async fn join_waitlist(
             &mut self,
@@ -3838,7 +3838,7 @@ pub mod seating_client {
         ///
         /// Errors: `ABORTED` (`SEAT_TAKEN`, metadata `seats`); `FAILED_PRECONDITION` (`SEAT_BLOCKED`, `SALE_NOT_OPEN`,
         /// `PRESALE_ONLY`, both with metadata `open_time`; `SALE_PAUSED`, metadata `pause_reason`; `SEAT_GIVEN_BACK` with metadata `seats`
-        /// and `RetryInfo`; `PERFORMANCE_CANCELLED`);
+        /// and `RetryInfo`; `PERFORMANCE_CANCELLED`; `NOT_ADMITTED`, metadata `waiting_room`);
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) with `QuotaFailure`; `INVALID_ARGUMENT` (`INVALID_SEATS`) for no seats, the same
         /// seat twice or one that does not exist.
         /// Where `hold_ack` is `MEMORY`, the reply does not wait for the commit, and a crash can undo the hold.
@@ -5159,8 +5159,8 @@ pub struct StartJobRequest {
     /// whose birthday is on that date; `coupon-expiry` without arguments ends coupons whose date has passed;
     /// `performance-cancellation` with the argument `performance`, such as `carmen`, cancels it and refunds its orders;
     /// `buyer-erasure` with the argument `buyer`, such as `ann`, takes this name out of everything that is stored, but for free text such
-    /// as the note of a refund. It fails where the buyer still has a ticket, a hold, a refund or money to get back, and names the
-    /// performances.
+    /// as the note of a refund. It fails where the buyer still has a ticket, a hold, an admission by a waiting room, a refund or
+    /// money to get back, and names the performances.
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,
     /// What it is about, in the words of its kind.
@@ -10637,7 +10637,7 @@ pub struct SeatsLeft {
     /// The name of the category.
     #[prost(string, tag = "1")]
     pub category: ::prost::alloc::string::String,
-    /// The price of an ordinary ticket, in minor units of the currency.
+    /// The price of an ordinary ticket with its booking fee, in minor units of the currency.
     #[prost(int64, tag = "2")]
     pub amount_minor: i64,
     /// Seats that can be held now.

@@ -51,8 +51,12 @@ fn find_state(room: &RoomState, now: Timestamp) -> State {
 
 fn list_dates(room: &RoomState, now: Timestamp) -> Vec<v1::WaitingRoomDate> {
     let dates = room.dates().iter().filter_map(|(id, date)| {
-        let (state, ready) = (date.state(now, room.settings())?.into(), room.lines().count_in(id) as u32);
-        Some(v1::WaitingRoomDate { state, ready, ..date.counts()?.status.clone() })
+        let state = match date.state(now, room.settings())? {
+            State::Admitting if room.is_draw_due() => State::Paused,
+            state => state,
+        };
+        let ready = room.lines().count_in(id) as u32;
+        Some(v1::WaitingRoomDate { state: state.into(), ready, ..date.counts()?.status.clone() })
     });
     let mut dates: Vec<_> = dates.collect();
     dates.sort_by_key(|date| date.start_time.as_ref().map_or(u64::MAX, time::unix_ms));

@@ -211,7 +211,8 @@ fn describe_api_metrics() {
     describe_gauge!("earlybird_streams", Unit::Count, "sessions and watches that are open, by method");
 }
 
-/// Describes the metrics of waiting rooms. The owner node registers them for a room when it loads the room.
+/// Describes the metrics of waiting rooms. The owner node registers them for a room when it loads the room; until then they exist
+/// for the empty name.
 fn describe_room_metrics() {
     describe_gauge!(
         "earlybird_waiting_room_waiting",
@@ -226,6 +227,11 @@ fn describe_room_metrics() {
     );
     describe_counter!("earlybird_waiting_room_entered_total", Unit::Count, "arrivals of buyers, by room");
     describe_counter!("earlybird_waiting_room_admitted_total", Unit::Count, "admitted buyers, by room");
+    metrics::gauge!("earlybird_waiting_room_waiting", "room" => "").set(0);
+    metrics::gauge!("earlybird_waiting_room_ready", "room" => "").set(0);
+    metrics::gauge!("earlybird_waiting_room_stalled", "room" => "").set(0);
+    metrics::counter!("earlybird_waiting_room_entered_total", "room" => "").increment(0);
+    metrics::counter!("earlybird_waiting_room_admitted_total", "room" => "").increment(0);
 }
 
 fn register_counters(

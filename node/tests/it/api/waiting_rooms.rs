@@ -171,6 +171,30 @@ async fn only_an_admitted_buyer_holds_seats() {
 }
 
 #[tokio::test]
+async fn prices_in_the_status_include_the_booking_fee() {
+    let (mut house, queue) = open_sale(quick_room()).await;
+    let update = v1::UpdatePerformanceRequest {
+        performance: Some(v1::Performance {
+            name: NAME.into(),
+            booking_fee_minor: 2_000,
+            ..Default::default()
+        }),
+        update_mask: Some(prost_types::FieldMask { paths: vec!["booking_fee_minor".into()] }),
+        request_id: request_id(),
+        ..Default::default()
+    };
+    house.admin.update_performance(update).await.expect("a fee");
+    let has_fee = |status: &v1::WaitingRoomStatus| {
+        status
+            .dates
+            .iter()
+            .flat_map(|date| &date.categories)
+            .any(|seats| seats.amount_minor == STALLS_MINOR + 2_000)
+    };
+    queue.until_status("the price has the fee", has_fee).await;
+}
+
+#[tokio::test]
 async fn a_buyer_whose_turn_is_over_rejoins_at_the_end() {
     let (house, queue) = open_sale(v1::WaitingRoom { admission_ttl: span(1_000), ..quick_room() }).await;
     queue.enter(&["ann", "ben", "cid"]).await.expect("they enter");
@@ -180,8 +204,8 @@ async fn a_buyer_whose_turn_is_over_rejoins_at_the_end() {
     let left = queue.rooms().leave_waiting_room(leave).await.expect("ben has entered").into_inner();
     assert_eq!(left.state(), State::Over);
 
-    let buyers = ["ann", "ben", "cid"];
-    assert_eq!(places(queue.enter(&buyers).await), [(1, State::Over), (2, State::Over), (3, State::Waiting)]);
+    let buyers = ["ben", "ann", "cid"];
+    assert_eq!(places(queue.enter(&buyers).await), [(2, State::Over), (1, State::Over), (3, State::Waiting)]);
     let rejoin = v1::EnterWaitingRoomRequest { rejoin: true, ..enter_request(&buyers) };
     for _retry in 0..2 {
         assert_eq!(

@@ -94,7 +94,7 @@ async fn the_draw_waits_for_a_beacon_that_is_down_until_a_local_one_is_ordered()
             .await;
         }
         queue.assert_kept_waiting("buyer-0").await;
-        queue.until_room_is(RoomState::Drawing).await;
+        assert_eq!(queue.until_room_is(RoomState::Drawing).await.dates[0].state(), RoomState::Paused);
         assert_eq!(queue.until_buyer_is("buyer-0", State::BeforeDraw).await.number, 0);
 
         let draw = queue.draw_locally().await.expect("the draw is due");

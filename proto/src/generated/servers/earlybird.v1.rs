@@ -1183,7 +1183,7 @@ pub mod waitlist_server {
         /// Queues for a seat that is taken.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
-        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
+        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`); `INVALID_ARGUMENT` (`INVALID_SEATS`).
         fn join_waitlist(
             &self,
@@ -2337,7 +2337,7 @@ pub mod seating_server {
         ///
         /// Errors: `ABORTED` (`SEAT_TAKEN`, metadata `seats`); `FAILED_PRECONDITION` (`SEAT_BLOCKED`, `SALE_NOT_OPEN`,
         /// `PRESALE_ONLY`, both with metadata `open_time`; `SALE_PAUSED`, metadata `pause_reason`; `SEAT_GIVEN_BACK` with metadata `seats`
-        /// and `RetryInfo`; `PERFORMANCE_CANCELLED`);
+        /// and `RetryInfo`; `PERFORMANCE_CANCELLED`; `NOT_ADMITTED`, metadata `waiting_room`);
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) with `QuotaFailure`; `INVALID_ARGUMENT` (`INVALID_SEATS`) for no seats, the same
         /// seat twice or one that does not exist.
         /// Where `hold_ack` is `MEMORY`, the reply does not wait for the commit, and a crash can undo the hold.

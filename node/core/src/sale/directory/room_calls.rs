@@ -112,7 +112,8 @@ fn describe_date(shard: &Shard, figures: &RoomFigures) -> ReadDateResponse {
     });
     let priced = performance.spec.categories.iter().zip(&terms.settings().price_minor_by_category);
     let public = priced.zip(&figures.categories).filter(|(_, seats)| **seats != CategorySeats::default());
-    let categories = public.map(|((name, &amount_minor), &CategorySeats { free, held, sold })| {
+    let categories = public.map(|((name, price_minor), &CategorySeats { free, held, sold })| {
+        let amount_minor = price_minor + terms.settings().booking_fee_minor;
         DateCategory { name: name.to_string(), amount_minor, free, held, sold }
     });
     ReadDateResponse {
