@@ -181,7 +181,6 @@ async fn prices_in_the_status_include_the_booking_fee() {
         }),
         update_mask: Some(prost_types::FieldMask { paths: vec!["booking_fee_minor".into()] }),
         request_id: request_id(),
-        ..Default::default()
     };
     house.admin.update_performance(update).await.expect("a fee");
     let has_fee = |status: &v1::WaitingRoomStatus| {
