@@ -1,1 +1,6 @@
+//! `simulate`: three real nodes under simulated time.
+
+mod situations;
+mod world;
+
 fn main() {}

@@ -1,0 +1,167 @@
+//! The state that all parts of one run share: its seed, its time, its history and its faults.
+
+use std::collections::BTreeMap;
+use std::fmt::Display;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use earlybird_core::runtime::transport::Transport;
+use parking_lot::Mutex;
+use rand::SeedableRng as _;
+use rand::rngs::StdRng;
+
+use crate::situations::Situation;
+
+pub(crate) const NODES: usize = 3;
+/// The faults end so long after the set-up. Every node then runs again, and every link works.
+pub(crate) const FAULTS_END: Duration = Duration::from_secs(20);
+/// The nodes' `cluster.lease`.
+pub(crate) const LEASE: Duration = Duration::from_secs(1);
+/// The store's time at the start of every run: 2027-01-15T08:00:00Z.
+const START_UNIX_MS: i64 = 1_800_000_000_000;
+
+/// A point in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Moment {
+    /// Grows with every moment that is taken, so it tells exactly which of two things happened first.
+    pub order: u64,
+    /// True milliseconds since the start, which no fault changes. A host's own clock may be up to one step (10 ms) ahead.
+    pub ms: u64,
+}
+
+/// A fault, as far as the checks must allow for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FaultKind {
+    /// The node's process ends at once, and starts again at the end of the span.
+    Crash { node: usize },
+    /// The node stops running. If its clock stops too, as in a paused virtual machine, its reads and refusals may be stale for a
+    /// quarter of a lease afterwards.
+    Freeze { node: usize, stops_clock: bool },
+    /// Messages between two nodes, or between a node and the buyers, are held up in one direction or both.
+    Partition,
+    /// The store is unreachable, frozen or lossy, for one node or all.
+    StoreOutage,
+    /// The store fails over to a copy from the beginning of the span. It loses every commit of the span, acknowledged or not.
+    StoreFailover,
+    /// The store's clock steps. The nodes follow within 10 s plus ten times the step.
+    ClockStep { ms: i64 },
+    /// The node's clock runs too fast or too slow.
+    ClockDrift { node: usize, parts_per_million: i64 },
+    /// An operator moves a performance, or stops a node in order.
+    Move,
+    /// The provider acts, but its answers are lost.
+    ProviderSilence,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct FaultSpan {
+    pub kind: FaultKind,
+    pub from: Moment,
+    pub until: Moment,
+}
+
+/// Opens a connection from the buyers' host to a node.
+pub(crate) type Dialer = Box<dyn Fn(usize) -> Transport + Send + Sync>;
+
+#[derive(Clone)]
+pub(crate) struct World(Arc<Shared>);
+
+struct Shared {
+    seed: u64,
+    order: AtomicU64,
+    ms: AtomicU64,
+    store_lead_ms: AtomicI64,
+    /// None unless the run is replayed, since formatting would slow down a long search.
+    history: Option<Mutex<Vec<String>>>,
+    situations: Mutex<BTreeMap<Situation, u64>>,
+    faults: Mutex<Vec<FaultSpan>>,
+    dialer: OnceLock<Dialer>,
+}
+
+impl World {
+    pub(crate) fn new(seed: u64, keeps_history: bool) -> Self {
+        Self(Arc::new(Shared {
+            seed,
+            order: AtomicU64::new(0),
+            ms: AtomicU64::new(0),
+            store_lead_ms: AtomicI64::new(0),
+            history: keeps_history.then(Mutex::default),
+            situations: Mutex::default(),
+            faults: Mutex::default(),
+            dialer: OnceLock::new(),
+        }))
+    }
+
+    /// A random stream that depends only on the seed and on `name`, so that a change in one part leaves the draws of the others alone.
+    pub(crate) fn rng(&self, name: &str) -> StdRng {
+        let mut hasher = DefaultHasher::new();
+        (self.0.seed, name).hash(&mut hasher);
+        StdRng::seed_from_u64(hasher.finish())
+    }
+
+    pub(crate) fn now(&self) -> Moment {
+        Moment { order: self.0.order.fetch_add(1, Ordering::Relaxed), ms: self.0.ms.load(Ordering::Relaxed) }
+    }
+
+    pub(crate) fn advance(&self, ms: u64) {
+        self.0.ms.fetch_add(ms, Ordering::Relaxed);
+    }
+
+    /// The true Unix time in milliseconds, which the provider has.
+    pub(crate) fn unix_ms(&self) -> i64 {
+        START_UNIX_MS + self.0.ms.load(Ordering::Relaxed).cast_signed()
+    }
+
+    /// The store's clock in Unix milliseconds. It equals the true time until it steps.
+    pub(crate) fn store_unix_ms(&self) -> i64 {
+        self.unix_ms() + self.0.store_lead_ms.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn step_store_clock(&self, ms: i64) {
+        self.0.store_lead_ms.fetch_add(ms, Ordering::Relaxed);
+    }
+
+    /// Adds a line to the history. Pass `format_args!`, which costs nothing unless the run is replayed.
+    pub(crate) fn note(&self, actor: impl Display, text: impl Display) {
+        if let Some(history) = &self.0.history {
+            let ms = self.0.ms.load(Ordering::Relaxed);
+            let line = format!("{:3}.{:03}  {:<9} {text}", ms / 1_000, ms % 1_000, actor.to_string());
+            history.lock().push(line);
+        }
+    }
+
+    pub(crate) fn take_history(&self) -> Vec<String> {
+        self.0.history.as_ref().map(|history| std::mem::take(&mut *history.lock())).unwrap_or_default()
+    }
+
+    pub(crate) fn count(&self, situation: Situation) {
+        *self.0.situations.lock().entry(situation).or_default() += 1;
+    }
+
+    pub(crate) fn situations(&self) -> BTreeMap<Situation, u64> {
+        self.0.situations.lock().clone()
+    }
+
+    /// Records a fault that began at `from` and ends now.
+    pub(crate) fn record_fault(&self, kind: FaultKind, from: Moment) {
+        self.0.faults.lock().push(FaultSpan { kind, from, until: self.now() });
+    }
+
+    /// The faults that have ended.
+    pub(crate) fn faults(&self) -> Vec<FaultSpan> {
+        self.0.faults.lock().clone()
+    }
+
+    pub(crate) fn set_dialer(&self, dialer: Dialer) {
+        assert!(self.0.dialer.set(dialer).is_ok(), "a run has one network");
+    }
+
+    /// The way from the buyers to the API of a node, from 0 to `NODES - 1`: `SeatingClient::new(world.connect(0))`. A call fails with a
+    /// transport error if the node is down or crashes, or after two seconds of a partition or a freeze. The nodes' ids are `node-0` and so
+    /// on.
+    pub(crate) fn connect(&self, node: usize) -> Transport {
+        self.0.dialer.get().expect("the network is set up first")(node)
+    }
+}
