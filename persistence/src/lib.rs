@@ -36,6 +36,8 @@ mod erasures;
 mod jobs;
 mod journal;
 mod members;
+#[cfg(feature = "memory")]
+mod memory;
 mod open;
 mod orders;
 mod payments;
@@ -91,6 +93,8 @@ pub use journal::coupon_changes::{CouponChange, CouponStep};
 pub use journal::hashes::{Hash, StateHash};
 pub use journal::names::new_alias;
 pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};
+#[cfg(feature = "memory")]
+pub use memory::{DatabaseCopy, Delivery, LateWrite, MemoryDatabase, StoreCall, StoreLink};
 pub use open::{check_postgres_address, open, open_with};
 pub use orders::details::{ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails};
 pub use orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};

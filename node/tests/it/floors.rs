@@ -23,7 +23,7 @@ const CORE_LAYERS: Layers = &[
 
 const PERSISTENCE_LAYERS: Layers = &[
     &["open", "shared", "testing"],
-    &["postgres", "sqlite"],
+    &["memory", "postgres", "sqlite"],
     &["store"],
     &["shows"],
     &["admin_changes"],
