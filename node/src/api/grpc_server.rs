@@ -137,13 +137,18 @@ impl GrpcServer {
         api.add(ClusterServer::new(services.clone()).max_decoding_message_size(max));
         api.add(AdminServer::new(services).max_decoding_message_size(max));
         // For nodes of the cluster, so it has no entry in the health service.
-        let others = add_reflection(api.routes.add_service(PeerServer::new(peer))).prepare();
+        let others = api.routes.add_service(PeerServer::new(peer)).prepare();
         let routes = ServiceRoutes { seating, others };
         Self {
             config: config.grpc.clone(),
             pipeline: Pipeline { gate, recorder, router, routes },
             health: Health { reporter, names: api.names },
         }
+    }
+
+    pub(crate) fn with_reflection(mut self) -> Self {
+        self.pipeline.routes.others = add_reflection(self.pipeline.routes.others).prepare();
+        self
     }
 
     pub(crate) fn health(&self) -> Health {

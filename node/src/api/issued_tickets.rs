@@ -88,7 +88,10 @@ impl Api {
         if !is_long {
             return Ok(sign_all());
         }
-        tokio::task::spawn_blocking(sign_all)
+        self.node
+            .clock
+            .machine()
+            .run_blocking(async move { sign_all() })
             .await
             .map_err(|_| Problem::new(Reason::Internal, "cannot sign the tickets"))
     }

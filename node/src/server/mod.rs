@@ -20,7 +20,6 @@ mod trace_export;
 
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::{Context, bail};
 use earlybird_core::config::Config;
@@ -33,22 +32,17 @@ use futures::future::BoxFuture;
 use metrics_exporter_prometheus::PrometheusHandle;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::api::auth::{BrowserSessions, IssuerClient, TokenKeys, Verifier};
-use crate::api::grpc_server::{GrpcServer, Health};
-use crate::api::listener::gate::Gate;
+use crate::api::running::RunningApi;
 use crate::api::web::{BrowserServer, ConsoleServer};
 use crate::clients::{PeerConnections, ReceiverConnections, connect_beacon, connect_provider};
 use crate::tls::Tls;
 use provider_webhooks::Endpoint;
 use readiness::Readiness;
 use signals::Signals;
-
-/// How long clients have to read their last replies, once the node has drained.
-const FAREWELL: Duration = Duration::from_secs(1);
 
 /// Serves until SIGTERM or SIGINT, and then drains. A second signal ends the process at once.
 ///
@@ -71,7 +65,7 @@ pub async fn serve(config: Config, ready_file: Option<PathBuf>) -> anyhow::Resul
                 ),
             }
             signals.exit_on_second();
-            running.drain_and_stop(drain_timeout).await
+            running.api.drain_and_stop(&running.node, drain_timeout, || running.readiness.set_draining()).await
         }
     }
 }
@@ -84,18 +78,6 @@ struct RunningServer {
     over: CancellationToken,
     /// Aborted when the server is dropped.
     _tasks: Tasks,
-}
-
-/// The gRPC server, with the ports for browsers and for the console.
-struct RunningApi {
-    gate: Arc<Gate>,
-    health: Health,
-    /// Cancelled to end watches and sessions.
-    draining: CancellationToken,
-    /// Cancelled to end the server after the calls in progress.
-    stop: CancellationToken,
-    /// Cancelled by the server when it has ended.
-    ended: CancellationToken,
 }
 
 async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow::Result<RunningServer> {
@@ -184,14 +166,9 @@ async fn start_api(
     tasks: &mut Tasks,
 ) -> RunningApi {
     let sessions = Arc::new(BrowserSessions::new(node.cluster.key(), Arc::clone(&node.clock)));
-    let gate = Gate::new(verifier, node.cluster.key().cloned(), &config.grpc);
-    let gate = Arc::new(gate.with_own_tokens(Arc::clone(&sessions), Arc::clone(&node.scanner_tokens)));
-    let (draining, stop, ended) =
-        (CancellationToken::new(), CancellationToken::new(), CancellationToken::new());
-    let server =
-        GrpcServer::new(config, Arc::clone(node), Arc::clone(&gate), Arc::clone(&sessions), draining.clone());
-    let health = server.health();
-    health.report_serving().await;
+    let (api, server) = RunningApi::new(config, node, verifier, &sessions);
+    let (server, stop) = (server.with_reflection(), &api.stop);
+    server.health().report_serving().await;
     let mut running: Vec<BoxFuture<'static, ()>> = Vec::new();
     if let Some(listener) = ports.browsers {
         let browsers = BrowserServer::new(&config.browsers, &server, node, sessions);
@@ -209,13 +186,13 @@ async fn start_api(
         running.push(tokio::spawn(export).map(drop).boxed());
     }
     tasks.spawn({
-        let ended = ended.clone();
+        let ended = api.ended.clone();
         async move {
             let _ended = ended.drop_guard();
             futures::future::join_all(running).await;
         }
     });
-    RunningApi { gate, health, draining, stop, ended }
+    api
 }
 
 /// Tasks that are aborted when this is dropped.
@@ -273,46 +250,4 @@ async fn bind_optional_port(
         Some(address) => Some(bind_port(address, key).await?),
         None => None,
     })
-}
-
-impl RunningServer {
-    async fn drain_and_stop(self, timeout: Duration) -> anyhow::Result<()> {
-        tracing::info!("draining");
-        let begun = Instant::now();
-        let deadline = begun + timeout;
-        // 1. Hand the performances over to other nodes, which go on with the sale.
-        match timeout_at(begun + timeout / 2, self.node.cluster.hand_over_all_buckets()).await {
-            Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::warn!(%error, "cannot hand the performances over"),
-            Err(_) => tracing::warn!("not all performances were handed over in time"),
-        }
-        // 2. Refuse new calls, and end watches and sessions.
-        self.readiness.set_draining();
-        self.api.gate.refuse_new_calls();
-        self.api.health.report_not_serving().await;
-        self.api.draining.cancel();
-        // 3. Wait for the calls in progress, which may still need a shard and the store. Those that take longer than
-        //    half of the remaining time get an error when the node drains.
-        let answered_by = Instant::now() + (deadline - Instant::now()) / 2;
-        if timeout_at(answered_by, self.api.gate.wait_until_idle()).await.is_err() {
-            tracing::warn!(calls = self.api.gate.in_flight(), "calls are still under way");
-        }
-        // 4. Drain the node: everything that was acknowledged must be durable.
-        let flushed = timeout_at(deadline, self.node.drain()).await;
-        // 5. Stop the gRPC server, and give clients a moment to read their last replies.
-        self.api.stop.cancel();
-        let farewell = timeout_at(deadline.min(Instant::now() + FAREWELL), self.api.ended.cancelled()).await;
-        if farewell.is_err() {
-            tracing::debug!("some clients kept their connections");
-        }
-        if flushed.is_err() {
-            bail!(
-                "the drain did not finish within {}: what was not durable was not acknowledged, \
-                 except holds acknowledged from memory",
-                humantime::format_duration(timeout)
-            );
-        }
-        tracing::info!(took_ms = begun.elapsed().as_millis() as u64, "drained");
-        Ok(())
-    }
 }

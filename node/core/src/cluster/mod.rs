@@ -113,8 +113,14 @@ impl Cluster {
         let address = config.node_address();
         let form_max = config.store.form_max;
         let config = config.cluster.clone();
-        let key =
-            config.key_file.as_deref().map(|path| ClusterKey::read(path, &address, &clock)).transpose()?;
+        let key = match config.key.as_deref() {
+            Some(key) => {
+                Some(ClusterKey::new(key.into(), &address, Arc::clone(&clock)).map_err(anyhow::Error::msg)?)
+            }
+            None => {
+                config.key_file.as_deref().map(|path| ClusterKey::read(path, &address, &clock)).transpose()?
+            }
+        };
         let row = NewNode { id: node.clone(), address: address.clone(), weight: config.weight, form_max };
         let sent = clock.uptime();
         let incarnation =

@@ -22,6 +22,9 @@ pub struct ClusterConfig {
     pub lease: Duration,
     pub rebalance: Rebalance,
     pub key_file: Option<PathBuf>,
+    /// Replaces `key_file` for the nodes of a simulation. It is no setting: neither a file nor the environment can give it.
+    #[serde(skip)]
+    pub key: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +42,7 @@ impl Default for ClusterConfig {
             lease: Duration::from_secs(3),
             rebalance: Rebalance::Auto,
             key_file: None,
+            key: None,
         }
     }
 }
@@ -60,7 +64,7 @@ impl ClusterConfig {
             Ok(url) if is_origin(&url) => check_scheme(url.scheme(), &config.tls, checks),
             _ => checks.add_fault("cluster.address", "is not an address such as http://node-1.example:50051"),
         }
-        if self.key_file.is_none() {
+        if self.key_file.is_none() && self.key.is_none() {
             checks.add_fault(
                 "cluster.key_file",
                 "is needed with cluster.address: nodes use it to authenticate each other",

@@ -80,8 +80,11 @@ impl dyn Machine {
         result.await.ok().flatten().ok_or_else(|| io::Error::other(format!("{name} panicked")))
     }
 
-    /// Runs `task` with [`Machine::spawn_blocking`], and fails if it panicked.
-    pub(crate) async fn run_blocking<T: Send + 'static>(
+    /// Runs `task` with [`Machine::spawn_blocking`].
+    ///
+    /// # Errors
+    /// When the task panicked.
+    pub async fn run_blocking<T: Send + 'static>(
         &self,
         task: impl Future<Output = T> + Send + 'static,
     ) -> Result<T, JoinError> {

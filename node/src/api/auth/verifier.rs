@@ -13,7 +13,6 @@ use parking_lot::Mutex;
 use quick_cache::sync::Cache;
 use ring::digest::{SHA256, digest};
 use tokio::signal::unix::Signal;
-use tokio::task::spawn_blocking;
 use tonic::Status;
 
 use super::claims::{Claims, malformed, read_claims};
@@ -90,7 +89,8 @@ impl Verifier {
     pub(crate) async fn watch_files(self: Arc<Self>, hangups: Signal) {
         let reload = || {
             let verifier = Arc::clone(&self);
-            async move { Ok(spawn_blocking(move || verifier.reload_keys()).await??) }
+            let machine = Arc::clone(verifier.clock.machine());
+            async move { Ok(machine.run_blocking(async move { verifier.reload_keys() }).await??) }
         };
         follow_files("keys for tokens", hangups, reload).await;
     }

@@ -198,7 +198,10 @@ impl Api {
         if !is_long {
             return Ok(verify_all());
         }
-        tokio::task::spawn_blocking(verify_all)
+        self.node
+            .clock
+            .machine()
+            .run_blocking(async move { verify_all() })
             .await
             .map_err(|_| Problem::new(Reason::Internal, "cannot verify the codes"))
     }

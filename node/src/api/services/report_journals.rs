@@ -3,6 +3,7 @@
 //! A performance is audited if the report or its journal has something of the period: the orders may be lost, or the journal.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use earlybird_core::audit::{AuditOptions, LiveAuditError, audit_journal};
 use earlybird_core::payments::Window;
@@ -39,6 +40,7 @@ impl Api {
         let options = AuditOptions {
             expiry_bound: Millis(u64::MAX),
             kept_by_reports: Some(kept_by_reports),
+            machine: Arc::clone(self.node.clock.machine()),
             ..AuditOptions::default()
         };
         let mut comparison = v1::JournalComparison::default();

@@ -42,7 +42,7 @@ impl Api {
         let mut table = head.await?.map_err(|rejection| Problem::from_rejection(rejection, &info.name))?;
         if request.with_rows {
             let venue = self.find_venue_of(info).await?;
-            let rows = tokio::task::spawn_blocking(move || list_rows(&venue.venue)).await;
+            let rows = self.node.clock.machine().run_blocking(async move { list_rows(&venue.venue) }).await;
             table.rows = rows.map_err(|_| Problem::new(Reason::Internal, "cannot list the rows"))?;
         }
         let update = shard.read_scanner_table(request.version, self.node.ack_timeout).await?;

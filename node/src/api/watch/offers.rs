@@ -1,5 +1,6 @@
 //! `WatchOffers`.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use earlybird_core::cluster::PeerChannel;
@@ -9,7 +10,6 @@ use earlybird_persistence::PerformanceId;
 use earlybird_proto::v1::waitlist_client::WaitlistClient;
 use earlybird_proto::v1::{self, watch_offers_response::News};
 use futures::stream::BoxStream;
-use hashbrown::HashMap;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Status, Streaming};
 
@@ -27,7 +27,7 @@ const KNOWN_OFFERS_MAX: usize = 1_000;
 
 /// The offers that a client knows, by hold, each with its seat and deadline.
 #[derive(Default)]
-pub(in crate::api) struct KnownOffers(HashMap<HoldId, (SeatIndex, Timestamp)>);
+pub(in crate::api) struct KnownOffers(BTreeMap<HoldId, (SeatIndex, Timestamp)>);
 
 impl KnownOffers {
     /// Checks the `known_offers` of a request. `seats` is the capacity of the performance.

@@ -180,7 +180,7 @@ impl Ledger {
         self.count_returned_seats(hold.buyer, &hold.seats);
     }
 
-    /// All holds that have not ended, in no particular order.
+    /// All holds that have not ended, by number.
     pub(in crate::audit) fn holds(&self) -> impl ExactSizeIterator<Item = (HoldId, HoldRecord<'_>)> {
         self.holds.iter().map(|(id, hold)| {
             let Hold { seats, deadline, created_at, extensions, order, .. } = hold;

@@ -35,13 +35,13 @@ mod seats;
 mod timing;
 mod waitlists;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use earlybird_engine::{
     Counts, Entry, Event, Form, HoldId, Layout, Millis, OrderOrigin, SalePause, SeatIndex, Settings,
     Timestamp,
 };
-use hashbrown::HashMap;
 
 use super::findings::Findings;
 use super::report::Lateness;
@@ -71,7 +71,7 @@ pub(super) struct Ledger {
     seats: SeatBook,
     allotments: AllotmentBook,
     admissions: AdmissionBook,
-    holds: HashMap<HoldId, Hold>,
+    holds: BTreeMap<HoldId, Hold>,
     holds_accepted: u64,
     /// By number.
     orders: Vec<Order>,
@@ -117,7 +117,7 @@ impl Ledger {
             admissions: AdmissionBook::default(),
             layout,
             settings,
-            holds: HashMap::new(),
+            holds: BTreeMap::new(),
             holds_accepted: 0,
             orders: Vec::new(),
             refunds: Vec::new(),

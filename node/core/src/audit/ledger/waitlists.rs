@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::mem::take;
 
 use earlybird_engine::{BuyerId, Form, HoldId, SeatIndex};
-use hashbrown::HashMap;
 
 use super::buyers::{Buyer, BuyerNumber};
 use super::{Ledger, SeatOwner};
@@ -14,7 +13,7 @@ use crate::audit::rule::Rule;
 /// The waiters of each seat, in the order in which they joined.
 #[derive(Debug, Default)]
 pub(super) struct QueueBook {
-    queues: HashMap<SeatIndex, BTreeMap<u64, BuyerNumber>>,
+    queues: BTreeMap<SeatIndex, BTreeMap<u64, BuyerNumber>>,
     /// Counts all joinings, which numbers them.
     joinings: u64,
     waiters: u32,

@@ -16,7 +16,7 @@ use crate::payments::{MerchantAccounts, OffGateway, PaymentGateway, TossGateway}
 /// Its settings cannot work, a secret key cannot be read, or the store does not answer.
 pub async fn open_gateway(
     config: &PaymentsConfig,
-    connect: ConnectProvider,
+    connect: impl ConnectProvider,
     store: Arc<dyn PaymentStore>,
 ) -> anyhow::Result<Arc<dyn PaymentGateway>> {
     Ok(match config.gateway {
@@ -28,8 +28,8 @@ pub async fn open_gateway(
         }
         Gateway::Toss => {
             tracing::info!(base_url = %mask_url(&config.toss.base_url), "payments go through Toss Payments");
-            let house = TossGateway::new(config, connect)?;
-            let of_organisers = open_accounts(config, connect, &house)?;
+            let house = TossGateway::new(config, &connect)?;
+            let of_organisers = open_accounts(config, &connect, &house)?;
             let accounts = MerchantAccounts::open(Arc::new(house), of_organisers, store).await;
             Arc::new(accounts.context("cannot record the merchant accounts in the store")?)
         }
@@ -40,9 +40,9 @@ pub async fn open_gateway(
 ///
 /// # Errors
 /// A secret key cannot be read or used.
-pub fn check_gateway_keys(config: &PaymentsConfig, connect: ConnectProvider) -> anyhow::Result<()> {
+pub fn check_gateway_keys(config: &PaymentsConfig, connect: impl ConnectProvider) -> anyhow::Result<()> {
     if config.gateway == Gateway::Toss {
-        open_accounts(config, connect, &TossGateway::new(config, connect)?)?;
+        open_accounts(config, &connect, &TossGateway::new(config, &connect)?)?;
     }
     Ok(())
 }
@@ -50,7 +50,7 @@ pub fn check_gateway_keys(config: &PaymentsConfig, connect: ConnectProvider) -> 
 /// The accounts of the organisers who have one of their own.
 fn open_accounts(
     config: &PaymentsConfig,
-    connect: ConnectProvider,
+    connect: impl ConnectProvider,
     house: &TossGateway,
 ) -> anyhow::Result<BTreeMap<String, Arc<dyn PaymentGateway>>> {
     let mut accounts: BTreeMap<String, TossGateway> = BTreeMap::new();
@@ -58,7 +58,7 @@ fn open_accounts(
         let name = format!("payments.toss.organiser_key_files.{organiser}");
         let toss =
             TossConfig { secret_key_file: Some(file.clone()), secret_key: None, ..config.toss.clone() };
-        let account = TossGateway::new(&PaymentsConfig { toss, ..config.clone() }, connect)
+        let account = TossGateway::new(&PaymentsConfig { toss, ..config.clone() }, &connect)
             .with_context(|| name.clone())?;
         let is_known = account.has_key_of(house) || accounts.values().any(|other| account.has_key_of(other));
         ensure!(!is_known, "{name}: is the key of another account here, whose payments would count twice");

@@ -94,7 +94,7 @@ impl CatalogService {
             }
             Ok((imported, bodies, Fingerprint(hash.digest())))
         };
-        tokio::task::spawn_blocking(work).await.map_err(|_| internal_error())?
+        self.node.clock.machine().run_blocking(async move { work() }).await.map_err(|_| internal_error())?
     }
 
     pub(super) async fn new_performance(

@@ -214,7 +214,9 @@ impl Catalog for CatalogService {
         let id = see_venue(&caller, "parent", &request.parent)?;
         let query = SeatQuery::check(request)?;
         let venue = self.find_venue(&id).await?;
-        Ok(Response::new(query.read_page(venue, &self.listings, caller.buyer()).await?))
+        Ok(Response::new(
+            query.read_page(venue, &self.listings, caller.buyer(), self.node.clock.machine()).await?,
+        ))
     }
 
     async fn create_performance(

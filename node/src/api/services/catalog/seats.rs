@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_core::catalog::StoredVenue;
+use earlybird_core::runtime::machine::Machine;
 use earlybird_engine::SeatIndex;
 use earlybird_plans::SeatFilter;
 use earlybird_proto::v1;
@@ -65,6 +66,7 @@ impl SeatQuery {
         stored: Arc<StoredVenue>,
         listings: &Listings,
         buyer: Option<&str>,
+        machine: &Arc<dyn Machine>,
     ) -> Result<v1::ListSeatsResponse, Problem> {
         let Self { filter, scope, first, size } = self;
         let count = |seats| buyer.map_or(Ok(()), |buyer| listings.add_seats(buyer, seats, Instant::now()));
@@ -74,7 +76,7 @@ impl SeatQuery {
             Some(filter) => {
                 count(capacity.div_ceil(SEARCHED_SEATS_PER_LISTED))?;
                 let searched = Arc::clone(&stored);
-                let found = tokio::task::spawn_blocking(move || filter.find_seats(&searched.venue)).await;
+                let found = machine.run_blocking(async move { filter.find_seats(&searched.venue) }).await;
                 let found = found.map_err(|_| Problem::new(Reason::Internal, "the seat search failed"))?;
                 found.into_iter().filter(|seat| seat.as_usize() >= first).take(size + 1).collect()
             }

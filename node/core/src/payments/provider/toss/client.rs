@@ -32,7 +32,9 @@ const LISTING_TIMEOUT_MIN: Duration = Duration::from_secs(65);
 const TEST_KEY_PREFIX: &str = "test_";
 
 /// Sets up the way to the provider at a URL, without sending anything.
-pub type ConnectProvider = fn(&PaymentsConfig, &Url) -> anyhow::Result<Transport>;
+pub trait ConnectProvider: Fn(&PaymentsConfig, &Url) -> anyhow::Result<Transport> {}
+
+impl<F: Fn(&PaymentsConfig, &Url) -> anyhow::Result<Transport>> ConnectProvider for F {}
 
 pub(super) enum CallOutcome<T> {
     Done(T),
@@ -54,7 +56,7 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) fn new(config: &PaymentsConfig, connect: ConnectProvider) -> anyhow::Result<Self> {
+    pub(super) fn new(config: &PaymentsConfig, connect: impl ConnectProvider) -> anyhow::Result<Self> {
         let toss = &config.toss;
         let base_url: Url = toss.base_url.parse().context("payments.toss.base_url")?;
         let secret_key = read_key(toss)?;

@@ -45,7 +45,7 @@ impl TossGateway {
     /// # Errors
     /// The key cannot be read, the address or the key has a form that cannot work, or the key would go over the network in the
     /// clear.
-    pub fn new(config: &PaymentsConfig, connect: ConnectProvider) -> anyhow::Result<Self> {
+    pub fn new(config: &PaymentsConfig, connect: impl ConnectProvider) -> anyhow::Result<Self> {
         Ok(Self { client: Client::new(config, connect)?, misconfigured: AtomicBool::new(false) })
     }
 
