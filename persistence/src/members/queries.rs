@@ -36,7 +36,7 @@ fn member((id, grade, year, month_day, updated_at): MemberColumns) -> Result<Mem
 }
 
 /// One row for each id, the last that was sent: a statement changes a row once.
-fn keep_last_rows(members: &[MemberRow]) -> Result<Vec<&MemberRow>, StoreError> {
+pub(crate) fn keep_last_rows(members: &[MemberRow]) -> Result<Vec<&MemberRow>, StoreError> {
     check_count(members.len())?;
     let mut last: HashMap<&BuyerId, usize> = HashMap::with_capacity(members.len());
     for (place, member) in members.iter().enumerate() {
@@ -56,7 +56,7 @@ fn select_spellings(grade: &str, mut stored: Vec<String>) -> Vec<String> {
     stored
 }
 
-fn check_count(count: usize) -> Result<(), StoreError> {
+pub(crate) fn check_count(count: usize) -> Result<(), StoreError> {
     if count > MEMBERS_MAX {
         return Err(StoreError::Invalid { what: format!("{count} members, the most is {MEMBERS_MAX}") });
     }

@@ -7,22 +7,41 @@
 //! Each subject has a file with its tables and its trait. A call runs at once under one lock, so it is atomic. There is no
 //! rollback: a write checks everything before it changes anything. All maps are ordered, so that a simulation repeats.
 
+mod absent;
+mod admin_changes;
+mod admin_log;
 mod calls;
+mod catalog;
 mod cluster;
+mod differences;
+mod jobs;
 mod link;
+mod members;
+mod pages;
+mod payments;
+mod ticket_keys;
+mod waiting_rooms;
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use parking_lot::Mutex;
 
+use crate::admin_log::AdminCallRow;
 use crate::base::error::StoreError;
-use crate::base::ids::UnixMillis;
+use crate::base::ids::{BuyerId, JobId, OrderId, PerformanceId, UnixMillis};
 use crate::base::options::StoreOptions;
 use crate::clock::ClockStore;
+use crate::differences::DifferenceRow;
+use crate::jobs::JobRow;
+use crate::members::MemberRow;
+use crate::orders::OrderRow;
 use crate::store::Store;
+use crate::ticket_keys::TicketKeyRow;
 
 pub use self::link::{Delivery, LateWrite, StoreCall, StoreLink};
 
@@ -30,6 +49,18 @@ pub use self::link::{Delivery, LateWrite, StoreCall, StoreLink};
 #[derive(Clone, Default)]
 struct Tables {
     cluster: cluster::ClusterTables,
+    orders: BTreeMap<(PerformanceId, OrderId), OrderRow>,
+    performance_changes: BTreeMap<PerformanceId, Bytes>,
+    catalog: catalog::CatalogTables,
+    change_requests: admin_changes::ChangeRequests,
+    payments: payments::PaymentTables,
+    /// By payment key.
+    differences: BTreeMap<Box<str>, DifferenceRow>,
+    rooms: waiting_rooms::RoomTables,
+    members: BTreeMap<BuyerId, MemberRow>,
+    jobs: BTreeMap<JobId, JobRow>,
+    ticket_keys: BTreeMap<u8, TicketKeyRow>,
+    admin_calls: BTreeMap<u64, AdminCallRow>,
 }
 
 /// A database in memory. Clones share the tables.

@@ -22,7 +22,7 @@ fn decode_ids(log: RoomLogId, (sequence, _, ids, _): &RoomBatchColumns) -> Resul
 }
 
 /// Checks a new batch, and returns its column of buyer ids.
-pub(super) fn encode_buyers(batch: &RoomBatch) -> Result<Vec<u8>, AppendError> {
+pub(crate) fn encode_buyers(batch: &RoomBatch) -> Result<Vec<u8>, AppendError> {
     if batch.sequence == Sequence::NONE {
         return invalid("the batches of a room are numbered from 1".to_owned());
     }
@@ -68,7 +68,7 @@ pub(super) fn read_page(
 }
 
 /// Whether `batch` repeats a stored one. A buyer may have been erased between the two attempts.
-pub(super) fn is_repeat(stored: &RoomBatch, batch: &RoomBatch) -> bool {
+pub(crate) fn is_repeat(stored: &RoomBatch, batch: &RoomBatch) -> bool {
     stored.body == batch.body
         && stored.buyers.len() == batch.buyers.len()
         && stored.buyers.iter().zip(&batch.buyers).all(|(stored, sent)| stored.is_none() || stored == sent)

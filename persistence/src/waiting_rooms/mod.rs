@@ -1,6 +1,6 @@
 //! Waiting rooms: their settings, the performances that have joined them, and the log of each queue.
 
-mod batches;
+pub(crate) mod batches;
 pub(crate) mod queries;
 
 use std::fmt::Debug;

@@ -1,0 +1,132 @@
+//! Changes of venues, each made once for its request.
+
+use std::collections::BTreeMap;
+
+use async_trait::async_trait;
+
+use crate::admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
+use crate::base::columns::PAGE_ROWS_MAX;
+use crate::base::error::StoreError;
+use crate::base::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
+use crate::base::requests::Fingerprint;
+use crate::coupons::CampaignRow;
+
+use super::MemoryStore;
+use super::absent::refuse_write;
+use super::catalog::CatalogTables;
+use super::pages::{rows_after, rows_between, take_page};
+
+/// The requests that have made a change, by request id.
+#[derive(Clone, Default)]
+pub(super) struct ChangeRequests(BTreeMap<[u8; 16], Fingerprint>);
+
+impl ChangeRequests {
+    fn find_outcome(&self, request: &ChangeRequest) -> Option<ChangeOutcome> {
+        let is_same = *self.0.get(&request.id.0)? == request.fingerprint;
+        Some(if is_same { ChangeOutcome::Repeated } else { ChangeOutcome::RequestIdReused })
+    }
+
+    /// Runs `change` unless the request is known. `change` returns false if it has changed nothing.
+    fn change_once(
+        &mut self,
+        request: &ChangeRequest,
+        change: impl FnOnce() -> Result<bool, StoreError>,
+    ) -> Result<ChangeOutcome, StoreError> {
+        if let Some(outcome) = self.find_outcome(request) {
+            return Ok(outcome);
+        }
+        if !change()? {
+            return Ok(ChangeOutcome::Outdated);
+        }
+        self.0.insert(request.id.0, request.fingerprint);
+        Ok(ChangeOutcome::Made)
+    }
+}
+
+/// Returns false if the venue is deleted, or if `new` does not follow its revision.
+fn put_venue_changes(catalog: &mut CatalogTables, new: &VenueChangesRow) -> Result<bool, StoreError> {
+    catalog.require_venue(&new.venue)?;
+    let old = catalog.venue_changes.get(&new.venue);
+    let follows = old.is_none_or(|old| old.revision + 1 == new.revision && !old.is_deleted);
+    if follows {
+        catalog.venue_changes.insert(new.venue.clone(), new.clone());
+    }
+    Ok(follows)
+}
+
+#[async_trait]
+impl AdminChangeStore for MemoryStore {
+    async fn earlier_change(&self, request: &ChangeRequest) -> Result<Option<ChangeOutcome>, StoreError> {
+        self.read("earlier_change", |tables, _| Ok(tables.change_requests.find_outcome(request))).await
+    }
+
+    async fn venue_changes(
+        &self,
+        first: &VenueId,
+        last: &VenueId,
+    ) -> Result<Vec<VenueChangesRow>, StoreError> {
+        self.read("venue_changes", |tables, _| {
+            let rows = rows_between(&tables.catalog.venue_changes, first, last);
+            Ok(take_page(rows.map(|(_, row)| row.clone()), PAGE_ROWS_MAX))
+        })
+        .await
+    }
+
+    async fn change_venue(
+        &self,
+        request: &ChangeRequest,
+        venue: &VenueChangesRow,
+    ) -> Result<ChangeOutcome, StoreError> {
+        self.write("change_venue", |tables, _| {
+            tables.change_requests.change_once(request, || put_venue_changes(&mut tables.catalog, venue))
+        })
+        .await
+    }
+
+    async fn performances_of_venue(
+        &self,
+        venue: &VenueId,
+        after: Option<&PerformanceId>,
+        limit: usize,
+    ) -> Result<Vec<PerformanceId>, StoreError> {
+        self.read("performances_of_venue", |tables, _| {
+            let rows = rows_after(&tables.catalog.performances, after).filter(|row| row.venue == *venue);
+            Ok(take_page(rows.map(|row| row.id.clone()), limit))
+        })
+        .await
+    }
+
+    async fn delete_venue(
+        &self,
+        request: &ChangeRequest,
+        venue: &VenueChangesRow,
+        performances: usize,
+    ) -> Result<ChangeOutcome, StoreError> {
+        self.write("delete_venue", |tables, _| {
+            let catalog = &mut tables.catalog;
+            let found = catalog.performances.values().filter(|row| row.venue == venue.venue).count();
+            tables
+                .change_requests
+                .change_once(request, || Ok(found == performances && put_venue_changes(catalog, venue)?))
+        })
+        .await
+    }
+
+    async fn update_campaign(
+        &self,
+        _: &ChangeRequest,
+        _: &CampaignRow,
+        _: UnixMillis,
+    ) -> Result<ChangeOutcome, StoreError> {
+        refuse_write("coupon_campaign")
+    }
+
+    async fn revoke_coupon(
+        &self,
+        _: &ChangeRequest,
+        _: CouponId,
+        _: &str,
+    ) -> Result<ChangeOutcome, StoreError> {
+        refuse_write("coupon")
+    }
+}

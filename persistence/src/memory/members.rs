@@ -1,0 +1,76 @@
+//! Members.
+
+use std::collections::BTreeSet;
+
+use async_trait::async_trait;
+use earlybird_text::names::{Matching, comparison_key};
+
+use crate::base::error::StoreError;
+use crate::base::ids::BuyerId;
+use crate::members::queries::{check_count, keep_last_rows};
+use crate::members::{MemberFilter, MemberRow, MemberStore};
+
+use super::MemoryStore;
+use super::pages::{rows_after, take_page};
+
+fn matches_filter(member: &MemberRow, filter: &MemberFilter) -> bool {
+    match filter {
+        MemberFilter::All => true,
+        MemberFilter::Grade(grade) => member.grade.as_ref().is_some_and(|stored| {
+            comparison_key(stored, Matching::Name) == comparison_key(grade, Matching::Name)
+        }),
+        MemberFilter::Birthday(day) => member.birth.is_some_and(|birth| birth.day == *day),
+    }
+}
+
+#[async_trait]
+impl MemberStore for MemoryStore {
+    async fn put_members(&self, members: &[MemberRow], _by: &str) -> Result<u64, StoreError> {
+        self.write("put_members", |tables, _| {
+            let mut changed = keep_last_rows(members)?;
+            changed.retain(|new| {
+                tables.members.get(&new.id).is_none_or(|old| old.grade != new.grade || old.birth != new.birth)
+            });
+            tables.members.extend(changed.iter().map(|&new| (new.id.clone(), new.clone())));
+            Ok(changed.len() as u64)
+        })
+        .await
+    }
+
+    async fn member(&self, id: &BuyerId) -> Result<Option<MemberRow>, StoreError> {
+        self.read("member", |tables, _| Ok(tables.members.get(id).cloned())).await
+    }
+
+    async fn grades_of(&self, ids: &[BuyerId]) -> Result<Vec<(BuyerId, Option<Box<str>>)>, StoreError> {
+        self.read("grades_of", |tables, _| {
+            check_count(ids.len())?;
+            let found = BTreeSet::from_iter(ids).into_iter().filter_map(|id| tables.members.get(id));
+            Ok(found.map(|member| (member.id.clone(), member.grade.clone())).collect())
+        })
+        .await
+    }
+
+    async fn list_members(
+        &self,
+        filter: &MemberFilter,
+        after: Option<&BuyerId>,
+        limit: usize,
+    ) -> Result<Vec<MemberRow>, StoreError> {
+        self.read("list_members", |tables, _| {
+            let rows = rows_after(&tables.members, after).filter(|member| matches_filter(member, filter));
+            Ok(take_page(rows.cloned(), limit))
+        })
+        .await
+    }
+
+    async fn count_members(&self, filter: &MemberFilter) -> Result<u64, StoreError> {
+        self.read("count_members", |tables, _| {
+            Ok(tables.members.values().filter(|member| matches_filter(member, filter)).count() as u64)
+        })
+        .await
+    }
+
+    async fn delete_member(&self, id: &BuyerId, _by: &str) -> Result<bool, StoreError> {
+        self.write("delete_member", |tables, _| Ok(tables.members.remove(id).is_some())).await
+    }
+}
