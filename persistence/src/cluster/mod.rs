@@ -12,7 +12,7 @@
 //! run: so the fence compares both, see [`Incarnation::starts`].
 
 pub(crate) mod queries;
-mod rows;
+pub(crate) mod rows;
 
 use std::fmt::Debug;
 use std::time::Duration;

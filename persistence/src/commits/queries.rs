@@ -8,7 +8,7 @@ use crate::journal::hashes::Hash;
 use crate::journal::rows::read_row;
 
 /// The number of the commit, the performance, and the row as [`read_row`] takes it.
-type CommitColumns = (
+pub(crate) type CommitColumns = (
     i64,
     String,
     i64,
@@ -31,7 +31,7 @@ type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, S
 /// As many as `outbox_rows.sql` returns at most.
 const OUTBOX_PAGE_ROWS: usize = 500;
 
-fn read_committed(columns: CommitColumns) -> Result<CommittedRow, StoreError> {
+pub(crate) fn read_committed(columns: CommitColumns) -> Result<CommittedRow, StoreError> {
     let (
         commit,
         performance,

@@ -12,14 +12,14 @@ use crate::journal::names::{erase_name, read_names};
 use crate::journal::rows::{entries_in, rewrite_row};
 
 /// A row of a journal, with the names beside it or its body if the buyer may be among them, and the number of its entries if it is shared.
-type NamingColumns = (String, i64, Option<Vec<u8>>, Option<Vec<u8>>, Option<i64>);
+pub(crate) type NamingColumns = (String, i64, Option<Vec<u8>>, Option<Vec<u8>>, Option<i64>);
 
 /// A name as it is written in an entry, and in what is beside the journal.
-fn written_name(buyer: &BuyerId) -> Vec<u8> {
+pub(crate) fn written_name(buyer: &BuyerId) -> Vec<u8> {
     postcard::to_extend(buyer.as_str(), Vec::new()).expect("a vector takes a text")
 }
 
-fn naming_rows(buyer: &BuyerId, page: Vec<NamingColumns>) -> Result<NamingRows, StoreError> {
+pub(crate) fn naming_rows(buyer: &BuyerId, page: Vec<NamingColumns>) -> Result<NamingRows, StoreError> {
     let (mut rows, mut last) = (Vec::new(), None);
     for (performance, first, names, body, count) in page {
         let first = Sequence(unsigned(first, &performance)?);

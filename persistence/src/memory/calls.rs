@@ -12,8 +12,15 @@ use super::link::{Delivery, LateWrite, StoreCall};
 use super::{MemoryStore, Tables};
 
 /// The calls before which the PostgreSQL store ends its lost statements (`end_lost`).
-const CALLS_THAT_END_LATE_WRITES: [&str; 6] =
-    ["append_room_batch", "claim_free", "confirm_commits", "heads", "join", "put_refund_account"];
+const CALLS_THAT_END_LATE_WRITES: [&str; 7] = [
+    "append_room_batch",
+    "claim_free",
+    "confirm_commits",
+    "heads",
+    "join",
+    "put_refund_account",
+    "room_batches",
+];
 
 /// The error of a call that got no answer.
 pub(super) trait CallError: Send {

@@ -13,19 +13,25 @@ mod admin_log;
 mod calls;
 mod catalog;
 mod cluster;
+mod commits;
 mod differences;
+mod erasures;
 mod jobs;
+mod journal;
+mod journal_rows;
 mod link;
 mod members;
+mod orders;
 mod pages;
 mod payments;
+mod snapshots;
 mod ticket_keys;
 mod waiting_rooms;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -33,7 +39,7 @@ use parking_lot::Mutex;
 
 use crate::admin_log::AdminCallRow;
 use crate::base::error::StoreError;
-use crate::base::ids::{BuyerId, JobId, OrderId, PerformanceId, UnixMillis};
+use crate::base::ids::{BuyerId, JobId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
 use crate::base::options::StoreOptions;
 use crate::clock::ClockStore;
 use crate::differences::DifferenceRow;
@@ -49,7 +55,11 @@ pub use self::link::{Delivery, LateWrite, StoreCall, StoreLink};
 #[derive(Clone, Default)]
 struct Tables {
     cluster: cluster::ClusterTables,
+    journals: journal_rows::JournalTables,
+    snapshots: BTreeMap<PerformanceId, snapshots::StoredSnapshots>,
     orders: BTreeMap<(PerformanceId, OrderId), OrderRow>,
+    /// The seat guard: the order that has each seat.
+    order_seats: BTreeMap<(PerformanceId, Seat), OrderId>,
     performance_changes: BTreeMap<PerformanceId, Bytes>,
     catalog: catalog::CatalogTables,
     change_requests: admin_changes::ChangeRequests,
@@ -116,16 +126,22 @@ impl MemoryDatabase {
         *self.tables.lock() = copy.0;
     }
 
+    /// The last entry of each snapshot that is kept of a performance, for tests. A store shows only the newest.
+    #[must_use]
+    pub fn snapshot_sequences(&self, performance: &PerformanceId) -> Vec<Sequence> {
+        let tables = self.tables.lock();
+        tables.snapshots.get(performance).into_iter().flat_map(|stored| stored.rows.keys().copied()).collect()
+    }
+
     fn open(&self, link: Option<Arc<dyn StoreLink>>, options: StoreOptions) -> Arc<dyn Store> {
-        let _store = Arc::new(MemoryStore {
+        Arc::new(MemoryStore {
             database: self.clone(),
             link,
             options,
             is_closed: AtomicBool::new(false),
             late_writes: AtomicU64::new(0),
             late_writes_ended: Arc::default(),
-        });
-        unreachable!("journal wires this once every trait is there")
+        })
     }
 }
 
@@ -139,5 +155,12 @@ impl fmt::Debug for MemoryStore {
 impl ClockStore for MemoryStore {
     async fn now(&self) -> Result<UnixMillis, StoreError> {
         self.read("now", |_, now| Ok(now)).await
+    }
+}
+
+#[async_trait]
+impl Store for MemoryStore {
+    async fn close(&self) {
+        self.is_closed.store(true, Ordering::Relaxed);
     }
 }

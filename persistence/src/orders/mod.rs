@@ -1,9 +1,9 @@
 //! The table of orders, which other systems query.
 
 pub(crate) mod details;
-mod list;
+pub(crate) mod list;
 pub(crate) mod queries;
-mod rows;
+pub(crate) mod rows;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

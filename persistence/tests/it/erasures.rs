@@ -117,6 +117,9 @@ pub(crate) async fn an_erased_buyer_has_an_alias_everywhere(fixture: &Fixture) {
     // Whoever read the journal before knows her by her name.
     store.put_snapshot(&made_before, writer.run).await.unwrap();
     assert_eq!(store.latest_snapshot(&"a".into()).await.unwrap(), Some(latest));
+    if fixture.memory.is_some() {
+        return;
+    }
     fixture.store.close().await;
     // annabel is somebody else.
     for (table, column, count) in

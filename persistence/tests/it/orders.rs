@@ -245,8 +245,10 @@ pub(crate) async fn orders_are_found_by_reference(fixture: &Fixture) {
         assert_eq!(found.iter().map(|row| row.order.0).collect::<Vec<_>>(), expected, "{filter:?}");
     }
     // Fails if opening the store has not built the index.
-    fixture.store.close().await;
-    fixture.run("DROP INDEX orders_by_reference").await;
+    if fixture.memory.is_none() {
+        fixture.store.close().await;
+        fixture.run("DROP INDEX orders_by_reference").await;
+    }
 }
 
 /// Hundreds of other buyers with names outside ASCII lie between the matches.

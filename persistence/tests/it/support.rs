@@ -1,14 +1,14 @@
 //! A fresh store per test, and rows to put into it.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use bytes::Bytes;
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_persistence::{
-    AppendBatch, AppendError, Bucket, Epoch, Form, HoldId, Incarnation, JournalRow, NewPerformance, NewVenue,
-    NodeId, OrderDetails, OrderId, OrderRow, PerformanceId, RequestId, Seat, SeatGuardChange, Sequence,
-    Store, StoreOptions, UnixMillis,
+    AppendBatch, AppendError, Bucket, Epoch, Form, HoldId, Incarnation, JournalRow, MemoryDatabase,
+    NewPerformance, NewVenue, NodeId, OrderDetails, OrderId, OrderRow, PerformanceId, RequestId, Seat,
+    SeatGuardChange, Sequence, Store, StoreOptions, UnixMillis,
 };
 use sqlx::Connection;
 
@@ -19,6 +19,8 @@ pub(crate) struct Fixture {
     pub(crate) store: Arc<dyn Store>,
     /// To open the same database again.
     pub(crate) url: String,
+    /// The database, if it is in memory. Then there is no `url`.
+    pub(crate) memory: Option<MemoryDatabase>,
     _directory: Option<tempfile::TempDir>,
 }
 
@@ -27,7 +29,7 @@ impl Fixture {
         let directory = tempfile::tempdir().unwrap();
         let url = format!("sqlite://{}", directory.path().join("store.db").display());
         let store = earlybird_persistence::open(&url).await.unwrap();
-        Some(Self { store, url, _directory: Some(directory) })
+        Some(Self { store, url, memory: None, _directory: Some(directory) })
     }
 
     pub(crate) async fn postgres() -> Option<Self> {
@@ -37,7 +39,14 @@ impl Fixture {
         let server = TempPostgres::shared().unwrap();
         let url = server.new_database().await.unwrap();
         let store = earlybird_persistence::open(&url).await.unwrap();
-        Some(Self { store, url, _directory: None })
+        Some(Self { store, url, memory: None, _directory: None })
+    }
+
+    pub(crate) async fn memory() -> Option<Self> {
+        let now = || UnixMillis(SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() as u64);
+        let database = MemoryDatabase::new(Arc::new(now));
+        let store = database.connect_directly();
+        Some(Self { store, url: String::new(), memory: Some(database), _directory: None })
     }
 
     /// Runs statements on the database itself. SQLite: the store has to be closed.
@@ -69,6 +78,9 @@ impl Fixture {
     /// The sequences of a performance's rows in a table, asked of the database itself. Closes the store.
     pub(crate) async fn stored(&self, table: &str, performance: &str) -> Vec<i64> {
         self.store.close().await;
+        if let Some(database) = &self.memory {
+            return stored_in_memory(database, table, &performance.into()).await;
+        }
         let sql = &format!("SELECT sequence FROM {table} WHERE performance_id = $1 ORDER BY sequence");
         if self.url.starts_with("sqlite") {
             let mut database = sqlx::SqliteConnection::connect(&self.url).await.unwrap();
@@ -81,6 +93,22 @@ impl Fixture {
     pub(crate) async fn head(&self, performance: &str) -> u64 {
         self.store.heads(&[performance.into()]).await.unwrap()[0].1.0
     }
+}
+
+async fn stored_in_memory(database: &MemoryDatabase, table: &str, performance: &PerformanceId) -> Vec<i64> {
+    let sequences = match table {
+        "snapshot" => database.snapshot_sequences(performance),
+        "journal" => {
+            let store = database.connect_directly();
+            let rows = store.past_rows((performance, Sequence::NONE), u64::MAX).await.unwrap();
+            rows.iter()
+                .filter(|row| row.place.performance == *performance)
+                .map(|row| row.place.first)
+                .collect()
+        }
+        _ => panic!("the store in memory has no table {table}"),
+    };
+    sequences.into_iter().map(|sequence| sequence.0.cast_signed()).collect()
 }
 
 /// Takes a bucket over as a node does that was started again: its new run ends the one before, whose buckets are free then.

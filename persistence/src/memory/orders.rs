@@ -1,0 +1,122 @@
+//! Reads the orders that appends have written.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use async_trait::async_trait;
+
+use crate::base::columns::PAGE_ROWS_MAX;
+use crate::base::error::StoreError;
+use crate::base::ids::{OrderId, PerformanceId, UnixMillis};
+use crate::orders::list::{OrderList, SEARCHED_MAX};
+use crate::orders::rows::order_summary;
+use crate::orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
+
+use super::{MemoryStore, Tables};
+
+impl Tables {
+    fn list_orders(&self, filter: &OrderFilter, after: Option<&OrderCursor>, limit: usize) -> OrderPage {
+        let list = OrderList::new(filter, after);
+        let [after, until] =
+            [&list.after, &list.until].map(|end| (end.created_at, &end.performance, end.order));
+        let is_between = |row: &OrderRow| match filter.oldest_first {
+            true => after < list_key(row) && list_key(row) <= until,
+            false => until <= list_key(row) && list_key(row) < after,
+        };
+        let mut rows: Vec<_> =
+            self.orders.values().filter(|row| is_between(row) && matches_indexes(filter, row)).collect();
+        rows.sort_unstable_by_key(|row| list_key(row));
+        if !filter.oldest_first {
+            rows.reverse();
+        }
+        let mut search_end = None;
+        if list.is_search() {
+            search_end = rows.get(SEARCHED_MAX - 1).copied();
+            rows.truncate(SEARCHED_MAX);
+            rows.retain(|row| matches_search(filter, &list, row));
+        }
+        let is_full = rows.len() > limit;
+        rows.truncate(limit);
+        let next = if is_full { rows.last().copied() } else { search_end };
+        OrderPage { orders: rows.into_iter().cloned().map(Ok).collect(), next: next.map(OrderCursor::from) }
+    }
+}
+
+fn list_key(row: &OrderRow) -> (UnixMillis, &PerformanceId, OrderId) {
+    (row.created_at, &row.performance, row.order)
+}
+
+fn matches_indexes(filter: &OrderFilter, row: &OrderRow) -> bool {
+    filter.performance.as_ref().is_none_or(|performance| *performance == row.performance)
+        && filter.buyer.as_ref().is_none_or(|buyer| *buyer == row.buyer)
+        && (filter.reference.is_none() || filter.reference == row.reference)
+}
+
+fn matches_search(filter: &OrderFilter, list: &OrderList<'_>, row: &OrderRow) -> bool {
+    let allows = |wanted: &[&str], value: &str| wanted.is_empty() || wanted.contains(&value);
+    let texts = [row.buyer.as_str(), row.performance.as_str()].into_iter();
+    row.performance.as_str().starts_with(filter.performance_prefix.as_deref().unwrap_or_default())
+        && allows(&filter.states, &row.state)
+        && allows(&filter.channels, row.details.channel.as_deref().unwrap_or("ONLINE"))
+        && list.matches_text(texts.chain(row.payment_key.as_deref()).chain(row.reference.as_deref()))
+}
+
+/// Goes through the columns, so that the code of the real stores makes the summary.
+fn summarize(row: &OrderRow) -> Result<((PerformanceId, OrderId), OrderSummary), StoreError> {
+    let seats: serde_json::Value = row.seats.iter().map(|seat| seat.0).collect();
+    order_summary((
+        row.performance.to_string(),
+        row.order.0.cast_signed(),
+        row.buyer.to_string(),
+        row.amount_minor,
+        row.currency.to_string(),
+        seats.to_string(),
+        row.details.to_json(),
+    ))
+}
+
+#[async_trait]
+impl OrderStore for MemoryStore {
+    async fn order(
+        &self,
+        performance: &PerformanceId,
+        order: OrderId,
+    ) -> Result<Option<OrderRow>, StoreError> {
+        self.read("order", |tables, _| Ok(tables.orders.get(&(performance.clone(), order)).cloned())).await
+    }
+
+    async fn order_summaries(
+        &self,
+        orders: &BTreeSet<(PerformanceId, OrderId)>,
+    ) -> Result<BTreeMap<(PerformanceId, OrderId), OrderSummary>, StoreError> {
+        self.read("order_summaries", |tables, _| {
+            orders.iter().filter_map(|key| tables.orders.get(key)).map(summarize).collect()
+        })
+        .await
+    }
+
+    async fn list_orders(
+        &self,
+        filter: &OrderFilter,
+        after: Option<&OrderCursor>,
+        limit: usize,
+    ) -> Result<OrderPage, StoreError> {
+        self.read("list_orders", |tables, _| Ok(tables.list_orders(filter, after, limit.min(PAGE_ROWS_MAX))))
+            .await
+    }
+
+    async fn changed_orders(
+        &self,
+        of: Option<&PerformanceId>,
+        since: UnixMillis,
+        after: Option<&(PerformanceId, OrderId)>,
+        limit: usize,
+    ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
+        self.read("changed_orders", |tables, _| {
+            let rows = tables.orders.iter().filter(|(key, _)| Some(*key) > after).map(|(_, row)| row);
+            let rows =
+                rows.filter(|row| of.is_none_or(|of| *of == row.performance) && row.updated_at >= since);
+            Ok(rows.take(limit.min(PAGE_ROWS_MAX)).cloned().map(Ok).collect())
+        })
+        .await
+    }
+}
