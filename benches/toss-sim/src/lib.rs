@@ -13,6 +13,7 @@ pub mod code;
 pub mod fault;
 pub mod idempotency;
 pub mod ids;
+mod in_process;
 pub mod ledger;
 mod net;
 pub mod payment;
@@ -23,4 +24,5 @@ pub mod webhook;
 
 pub use api::Books;
 pub use fault::{Behaviour, Shares, WebhookBehaviour};
+pub use in_process::{HungUp, InProcessSimulator};
 pub use simulator::{Options, SECRET_KEY, Simulator};

@@ -33,6 +33,10 @@ impl Hangup {
     pub(crate) fn pull(&self) {
         self.0.store(true, Ordering::Release);
     }
+
+    pub(crate) fn is_pulled(&self) -> bool {
+        self.0.load(Ordering::Acquire)
+    }
 }
 
 impl Listener for Connections {
@@ -83,7 +87,7 @@ impl AsyncWrite for Connection {
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        if self.hangup.0.load(Ordering::Acquire) {
+        if self.hangup.is_pulled() {
             // Closed without lingering, the kernel sends RST.
             self.stream.set_zero_linger()?;
             return Poll::Ready(Err(io::ErrorKind::ConnectionReset.into()));
@@ -96,7 +100,7 @@ impl AsyncWrite for Connection {
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        if self.hangup.0.load(Ordering::Acquire) {
+        if self.hangup.is_pulled() {
             return Poll::Ready(Ok(()));
         }
         Pin::new(&mut self.stream).poll_shutdown(context)

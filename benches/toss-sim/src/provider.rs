@@ -10,10 +10,12 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Weak};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
+use time::OffsetDateTime;
 use tokio::sync::oneshot;
+use tokio::time::Instant;
 
 use crate::answer::{Answer, Outcome};
 use crate::code::ErrorCode;
@@ -23,7 +25,7 @@ use crate::idempotency::{Claim, IdempotencyKeys, KeptAnswer, Scope};
 use crate::ids::{OrderId, PaymentKey};
 use crate::ledger::{CancelRequest, ConfirmRequest, Ledger, Lives, Session, Window};
 use crate::payment::{CURRENCIES, Method, Payment, RefundStatus, Transaction};
-use crate::time::now;
+use crate::time::Clock;
 use crate::webhook::{Event, Webhooks};
 
 /// Of two refunds of a payment within this time only the first is done, where that is switched on.
@@ -49,6 +51,7 @@ pub struct Post {
 
 pub struct Provider {
     seed: u64,
+    clock: Clock,
     behaviour: RwLock<Behaviour>,
     ledger: Mutex<Ledger>,
     keys: Arc<IdempotencyKeys>,
@@ -68,9 +71,16 @@ struct Fate {
 
 impl Provider {
     #[must_use]
-    pub fn new(ledger: Ledger, answers: VecDeque<KeptAnswer>, behaviour: Behaviour, seed: u64) -> Arc<Self> {
+    pub fn new(
+        ledger: Ledger,
+        answers: VecDeque<KeptAnswer>,
+        behaviour: Behaviour,
+        seed: u64,
+        clock: Clock,
+    ) -> Arc<Self> {
         Arc::new_cyclic(|provider: &Weak<Self>| Self {
             seed,
+            clock,
             behaviour: RwLock::new(behaviour),
             ledger: Mutex::new(ledger),
             keys: IdempotencyKeys::with(answers),
@@ -101,8 +111,8 @@ impl Provider {
     }
 
     /// Resets every connection that asks for something, until then; none ends it.
-    pub fn set_down(&self, until: Option<Instant>) {
-        *self.down_until.lock() = until;
+    pub fn set_down(&self, until: Option<std::time::Instant>) {
+        *self.down_until.lock() = until.map(Instant::from_std);
     }
 
     /// Whether nobody gets an answer.
@@ -130,7 +140,7 @@ impl Provider {
         if let Some(code) = post.test_code {
             return Outcome::Answer(code.into());
         }
-        let claim = match self.keys.claim(post.scope, now()) {
+        let claim = match self.keys.claim(post.scope, self.now()) {
             Ok(claim) => claim,
             Err(answer) => {
                 self.count_call("replay", None);
@@ -203,7 +213,7 @@ impl Provider {
         let directives = Directives::of(&request.payment_key);
         let method = if directives.is_virtual_account { Method::VirtualAccount } else { Method::Card };
         let currency = directives.currency.unwrap_or(CURRENCIES[0]);
-        self.ledger.lock().open_unless_known(request, method, currency, now())
+        self.ledger.lock().open_unless_known(request, method, currency, self.now())
     }
 
     fn draw_fate(&self, operation: Operation, payment: &PaymentKey) -> Fate {
@@ -235,17 +245,18 @@ impl Provider {
         drop(behaviour);
         let result = match order {
             Order::Confirm(request) => self.change_payment(|ledger| {
-                let payment = ledger.confirm(request, decline, now(), &lives)?.clone();
+                let payment = ledger.confirm(request, decline, self.now(), &lives)?.clone();
                 if lists_issued_accounts && payment.takes_deposit() {
-                    return Ok(ledger.list_issued_account(payment, now()).clone());
+                    return Ok(ledger.list_issued_account(payment, self.now()).clone());
                 }
                 Ok(payment)
             }),
             Order::Cancel(key, _) if forbids_consecutive && self.is_consecutive(key) => {
                 Err(ErrorCode::FORBIDDEN_CONSECUTIVE_REQUEST)
             }
-            Order::Cancel(key, request) => self
-                .change_payment(|ledger| ledger.cancel(key, request, needs_account, now(), &lives).cloned()),
+            Order::Cancel(key, request) => self.change_payment(|ledger| {
+                ledger.cancel(key, request, needs_account, self.now(), &lives).cloned()
+            }),
         };
         Answer::of(result)
     }
@@ -267,10 +278,14 @@ impl Provider {
     }
 
     fn settle_claim(&self, claim: Claim, answer: Answer) -> Answer {
-        if let Some(kept) = claim.settle(&answer, now()) {
+        if let Some(kept) = claim.settle(&answer, self.now()) {
             self.ledger.lock().keep_answer(&kept);
         }
         answer
+    }
+
+    fn now(&self) -> OffsetDateTime {
+        (self.clock)()
     }
 
     fn lives(&self) -> Lives {
@@ -281,16 +296,16 @@ impl Provider {
 /// Questions.
 impl Provider {
     pub async fn find_by_key(&self, key: &PaymentKey) -> Outcome {
-        self.find_payment(key, |ledger, lives| ledger.by_key(key, now(), lives).cloned()).await
+        self.find_payment(key, |ledger, lives| ledger.by_key(key, self.now(), lives).cloned()).await
     }
 
     pub async fn find_by_order(&self, order: &OrderId) -> Outcome {
         let lives = self.lives();
         let known =
-            self.ledger.lock().by_order(order, now(), &lives).map(|payment| payment.payment_key.clone());
+            self.ledger.lock().by_order(order, self.now(), &lives).map(|payment| payment.payment_key.clone());
         // An order that is not known has the luck of its own name.
         let key = known.unwrap_or_else(|| order.as_str().into());
-        self.find_payment(&key, |ledger, lives| ledger.by_order(order, now(), lives).cloned()).await
+        self.find_payment(&key, |ledger, lives| ledger.by_order(order, self.now(), lives).cloned()).await
     }
 
     async fn find_payment(
@@ -334,7 +349,7 @@ impl Provider {
     /// # Errors
     /// Why not.
     pub fn open(&self, session: Session) -> Result<Payment, ErrorCode> {
-        self.ledger.lock().open(session, now()).cloned()
+        self.ledger.lock().open(session, self.now()).cloned()
     }
 
     /// A deposit comes to a virtual account.
@@ -343,7 +358,7 @@ impl Provider {
     /// Why it cannot.
     pub fn deposit(&self, key: &PaymentKey) -> Result<Payment, ErrorCode> {
         let lives = self.lives();
-        let payment = self.change_payment(|ledger| ledger.deposit(key, now(), &lives).cloned())?;
+        let payment = self.change_payment(|ledger| ledger.deposit(key, self.now(), &lives).cloned())?;
         self.webhooks.send(Event::Deposit(Box::new(payment.clone())));
         Ok(payment)
     }
@@ -354,7 +369,7 @@ impl Provider {
     /// Why it cannot.
     pub fn revert(&self, key: &PaymentKey) -> Result<Payment, ErrorCode> {
         let lives = self.lives();
-        let payment = self.change_payment(|ledger| ledger.revert(key, now(), &lives).cloned())?;
+        let payment = self.change_payment(|ledger| ledger.revert(key, self.now(), &lives).cloned())?;
         self.webhooks.send(Event::Deposit(Box::new(payment.clone())));
         Ok(payment)
     }
@@ -365,7 +380,7 @@ impl Provider {
     /// The payment has no unfinished transfer.
     pub fn set_refund_status(&self, key: &PaymentKey, status: RefundStatus) -> Result<Payment, ErrorCode> {
         let lives = self.lives();
-        self.change_payment(|ledger| ledger.set_refund_status(key, status, now(), &lives).cloned())
+        self.change_payment(|ledger| ledger.set_refund_status(key, status, self.now(), &lives).cloned())
     }
 
     /// Sends the webhook of a payment's status again.
@@ -375,7 +390,7 @@ impl Provider {
     pub fn resend(&self, key: &PaymentKey) -> Result<Payment, ErrorCode> {
         let lives = self.lives();
         self.change_payment(|ledger| {
-            ledger.by_key(key, now(), &lives).cloned().ok_or(ErrorCode::NOT_FOUND_PAYMENT)
+            ledger.by_key(key, self.now(), &lives).cloned().ok_or(ErrorCode::NOT_FOUND_PAYMENT)
         })
     }
 }

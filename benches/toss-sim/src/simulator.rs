@@ -14,6 +14,7 @@ use crate::fault::Behaviour;
 use crate::ledger::Ledger;
 use crate::net::{Connections, Hangup};
 use crate::provider::Provider;
+use crate::time::now;
 
 /// The shop's key unless another is given.
 pub const SECRET_KEY: &str = "test_sk_simulator";
@@ -67,7 +68,7 @@ impl Simulator {
             .await
             .with_context(|| format!("cannot listen on {}", options.listen))?;
         let address = listener.local_addr()?;
-        let provider = Provider::new(ledger, answers, options.behaviour, options.seed);
+        let provider = Provider::new(ledger, answers, options.behaviour, options.seed, Box::new(now));
         let shop = Shop { provider: Arc::clone(&provider), secret_key: options.secret_key.into() };
         let (stop, stopped) = oneshot::channel::<()>();
         let service = router(shop).into_make_service_with_connect_info::<Hangup>();

@@ -15,7 +15,15 @@ const QUERIED: &[BorrowedFormatItem<'_>] =
 const CREATED: &[BorrowedFormatItem<'_>] =
     format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:6]");
 
-/// The provider's clock.
+/// Tells the provider the time.
+pub type Clock = Box<dyn Fn() -> OffsetDateTime + Send + Sync>;
+
+/// The provider's time at so many milliseconds since the Unix epoch.
+pub(crate) fn from_unix_ms(ms: i64) -> OffsetDateTime {
+    (OffsetDateTime::UNIX_EPOCH + time::Duration::milliseconds(ms)).to_offset(KOREA)
+}
+
+/// The real time.
 #[must_use]
 pub fn now() -> OffsetDateTime {
     OffsetDateTime::now_utc().to_offset(KOREA)

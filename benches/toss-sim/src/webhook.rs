@@ -1,6 +1,6 @@
 //! Webhooks: what the shop is told without asking, perhaps late, twice, out of order, or never.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use rand::rngs::StdRng;
@@ -69,7 +69,9 @@ async fn run(
     behaviour: impl Fn() -> Option<WebhookBehaviour> + Send,
     mut luck: StdRng,
 ) {
-    let client = reqwest::Client::builder().timeout(TIMEOUT).no_proxy().build().unwrap_or_default();
+    // Building it may read files, which a provider without webhooks must not do.
+    let client =
+        LazyLock::new(|| reqwest::Client::builder().timeout(TIMEOUT).no_proxy().build().unwrap_or_default());
     let room = Arc::new(Semaphore::new(CONCURRENCY_MAX));
     while let Some(event) = events.recv().await {
         let Some(behaviour) = behaviour() else { return };

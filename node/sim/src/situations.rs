@@ -31,6 +31,8 @@ situations! {
     RunEnded: "a node learns that it was declared dead",
 
     // The provider.
+    CaptureLostAnswer: "the provider captures a payment while it is silent",
+    RefundLostAnswer: "the provider refunds a payment while it is silent",
 
     // The buyers.
 

@@ -1,0 +1,119 @@
+//! The payment provider of a run: toss-sim in this process, with faults that follow from the seed.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use earlybird_core::config::{Gateway, PaymentsConfig};
+use earlybird_core::runtime::transport::{Transport, TransportError};
+use http::{Request, Response};
+use rand::Rng as _;
+use rand::seq::IndexedRandom as _;
+use tonic::body::Body;
+use toss_sim::ledger::Ledger;
+use toss_sim::{Behaviour, InProcessSimulator, SECRET_KEY, Shares};
+
+use crate::situations::Situation;
+use crate::world::World;
+
+/// The shares of calls that each kind of fault may hit. Some runs lack a kind, so that it cannot hide the others.
+const FAULT_SHARES: [f64; 4] = [0.0, 0.0, 0.02, 0.08];
+
+#[derive(Clone)]
+pub(crate) struct Provider {
+    world: World,
+    toss: InProcessSimulator,
+    is_silent: Arc<AtomicBool>,
+}
+
+impl Provider {
+    /// Sets a node up for this provider. A node's pauses between tries double, so a payment settles at most about as long after the
+    /// faults as they have kept it open: ten seconds after twenty.
+    pub(crate) fn configure(config: &mut PaymentsConfig) {
+        config.gateway = Gateway::Toss;
+        config.retry_after = Duration::from_millis(10);
+        config.toss.base_url = "http://provider.invalid".to_owned();
+        config.toss.secret_key = Some(SECRET_KEY.into());
+        config.toss.read_timeout = Duration::from_millis(500);
+    }
+
+    /// Call this on the buyers' runtime.
+    pub(crate) fn start(world: &World) -> Self {
+        let mut rng = world.rng("provider");
+        let clock = world.clone();
+        let toss = InProcessSimulator::start(rng.random(), move || clock.unix_ms());
+        // With the highest of both, one call in fifty is carried out after its caller has given up.
+        let (latency_median_ms, latency_sigma) = (rng.random_range(5.0..60.0), rng.random_range(0.2..1.0));
+        let mut draw_share = || FAULT_SHARES.choose(&mut rng).copied().unwrap_or_default();
+        let shares = Shares {
+            decline: 0.05 + draw_share(),
+            silent: draw_share(),
+            silent_done: draw_share(),
+            reset: draw_share(),
+            reset_done: draw_share(),
+            error: draw_share(),
+            error_done: draw_share(),
+        };
+        let find_error = draw_share();
+        let provider = Self { world: world.clone(), toss, is_silent: Arc::default() };
+        provider.behave(Behaviour {
+            latency_median_ms,
+            latency_sigma,
+            shares,
+            find_error,
+            ..Behaviour::default()
+        });
+        provider
+    }
+
+    /// The provider's API. Its calls must be polled on the buyers' runtime.
+    pub(crate) fn transport(&self) -> Transport {
+        let provider = self.clone();
+        Transport::new(tower::service_fn(move |request| provider.clone().answer(request)))
+    }
+
+    /// While it is silent, the provider captures and refunds, but its answers are lost for good.
+    pub(crate) fn set_silent(&self, is_silent: bool) {
+        self.is_silent.store(is_silent, Ordering::Relaxed);
+    }
+
+    /// Ends all faults and declines. Calls that are under way keep theirs.
+    pub(crate) fn calm_down(&self) {
+        self.set_silent(false);
+        self.behave(Behaviour { latency_median_ms: 10.0, ..Behaviour::default() });
+    }
+
+    /// `Ledger::lines` has each payment with the amounts that were captured and refunded.
+    pub(crate) fn read_ledger<T>(&self, look: impl FnOnce(&Ledger) -> T) -> T {
+        self.toss.provider().read(look)
+    }
+
+    fn behave(&self, behaviour: Behaviour) {
+        self.toss.provider().behave(behaviour).expect("the shares and latencies are in range");
+    }
+
+    async fn answer(self, request: Request<Body>) -> Result<Response<Body>, TransportError> {
+        let (method, uri) = (request.method().clone(), request.uri().clone());
+        let key = request.headers().get("idempotency-key").cloned();
+        let key = key.as_ref().and_then(|key| key.to_str().ok()).unwrap_or("-");
+        let path = uri.path();
+        let note =
+            |outcome: &str| self.world.note("provider", format_args!("{method} {path} {key}: {outcome}"));
+        note("arrives");
+        let response = self.toss.call(request).await.map_err(|error| {
+            note("hangs up");
+            TransportError(error.into())
+        })?;
+        note(response.status().as_str());
+        if self.is_silent.load(Ordering::Relaxed) {
+            note("the answer is lost");
+            if response.status().is_success() && path.ends_with("/confirm") {
+                self.world.count(Situation::CaptureLostAnswer);
+            } else if response.status().is_success() && path.ends_with("/cancel") {
+                self.world.count(Situation::RefundLostAnswer);
+            }
+            return std::future::pending().await;
+        }
+        Ok(response.map(Body::new))
+    }
+}
