@@ -90,6 +90,8 @@ pub use jobs::{JobCursor, JobEnd, JobProgress, JobRow, JobState, JobStore, NewJo
 pub use journal::JournalStore;
 pub use journal::batch::{AppendBatch, JournalRecord, JournalRow, SeatGuardChange, SnapshotRow};
 pub use journal::coupon_changes::{CouponChange, CouponStep};
+#[cfg(any(test, fuzzing))]
+pub use journal::fuzz::{check_stored_row, check_written_row};
 pub use journal::hashes::{Hash, StateHash};
 pub use journal::names::new_alias;
 pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};

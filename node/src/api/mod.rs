@@ -49,6 +49,8 @@ use tokio_util::sync::CancellationToken;
 
 use audits::Audits;
 use metrics::Meters;
+#[cfg(any(test, fuzzing))]
+pub use session::fuzz::check_session_message;
 
 /// The state that all services share.
 pub struct Api {

@@ -3,6 +3,8 @@
 pub(crate) mod batch;
 pub(crate) mod bodies;
 pub(crate) mod coupon_changes;
+#[cfg(any(test, fuzzing))]
+pub(crate) mod fuzz;
 pub(crate) mod hashes;
 pub(crate) mod names;
 mod packing;

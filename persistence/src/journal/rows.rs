@@ -247,7 +247,7 @@ pub(crate) fn read_row(
 }
 
 /// The time and the bytes of each entry in the body of a shared row, with the names that are kept beside it. None if it is damaged.
-fn read_entries(
+pub(super) fn read_entries(
     mut body: &[u8],
     count: u64,
     mut names: &[&str],

@@ -16,6 +16,8 @@
 mod change;
 mod cursor;
 mod filter;
+#[cfg(any(test, fuzzing))]
+pub mod fuzz;
 mod history;
 mod order_fields;
 mod page;

@@ -1,6 +1,8 @@
 //! The codes of tickets, the keys that sign them, and the tokens of scanners. `proto/earlybird/v1/tickets.proto` has the bytes of a code.
 
 mod code;
+#[cfg(any(test, fuzzing))]
+pub mod fuzz;
 mod key_ring;
 mod keys;
 mod scanner_tokens;

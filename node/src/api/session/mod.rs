@@ -18,6 +18,8 @@ mod background;
 mod commands;
 mod deadlines;
 mod forward;
+#[cfg(any(test, fuzzing))]
+pub(super) mod fuzz;
 mod in_flight;
 mod peer_links;
 mod reader;

@@ -38,20 +38,20 @@ const _: () = assert!(DEFERRED_BYTES_MAX <= validate::SEATS_NAMED_MAX);
 
 /// The fields of a command that is exactly one `hold_seats`.
 #[derive(Default)]
-struct HoldFields<'m> {
-    tag: u64,
-    round: Option<u32>,
-    performance: &'m [u8],
-    buyer_id: &'m str,
-    grade: &'m str,
-    seats: Seats,
-    request_id: &'m [u8],
+pub(super) struct HoldFields<'m> {
+    pub(super) tag: u64,
+    pub(super) round: Option<u32>,
+    pub(super) performance: &'m [u8],
+    pub(super) buyer_id: &'m str,
+    pub(super) grade: &'m str,
+    pub(super) seats: Seats,
+    pub(super) request_id: &'m [u8],
 }
 
 impl<'m> HoldFields<'m> {
     /// None for any other command, and for one with a field that is damaged or not listed here.
     #[inline]
-    fn read(message: &'m [u8]) -> Option<Self> {
+    pub(super) fn read(message: &'m [u8]) -> Option<Self> {
         let (mut hold, mut body) = (Self::default(), None);
         for field in Fields(message) {
             match field.ok()? {

@@ -311,7 +311,7 @@ impl Encoder for LinkCodec {
     }
 }
 
-fn write_command(sent: &ForwardedCommand, buffer: &mut impl BufMut) {
+pub(super) fn write_command(sent: &ForwardedCommand, buffer: &mut impl BufMut) {
     buffer.put_slice(&sent.command);
     uint64::encode(TAG, &sent.tag.into(), buffer);
     uint32::encode(TIMEOUT_MS, &sent.timeout_ms, buffer);
@@ -375,7 +375,7 @@ fn push_varint(mut value: u64, buffer: &mut Vec<u8>) {
     buffer.push(value as u8);
 }
 
-fn write_reply(tag: u64, reply: &[u8], buffer: &mut impl BufMut) {
+pub(super) fn write_reply(tag: u64, reply: &[u8], buffer: &mut impl BufMut) {
     buffer.put_slice(reply);
     uint64::encode(TAG, &tag, buffer);
 }

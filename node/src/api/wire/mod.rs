@@ -2,6 +2,8 @@
 
 pub(crate) mod deadline;
 pub(crate) mod fingerprint;
+#[cfg(any(test, fuzzing))]
+pub mod fuzz;
 pub mod names;
 pub(crate) mod page;
 pub(crate) mod scans;
