@@ -13,7 +13,7 @@ TARGET = $${CARGO_TARGET_DIR:-$(CURDIR)/target}
 
 .PHONY: help
 help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-17s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 .PHONY: setup
 setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, PgBouncer, Python with venv, librdkafka, Node.js, Chromium, libfaketime, iproute2, linters
@@ -82,7 +82,7 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 
 .PHONY: test
-test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-web test-rust test-web test-sdk-typescript test-sdk-python test-java test-openapi test-packages ## Everything that must pass before a change lands
+test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-planted-bugs check-web test-rust test-web test-sdk-typescript test-sdk-python test-java test-openapi test-packages ## Everything that must pass before a change lands
 
 # What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
 # then the features of all crates are those of the tests, and no other crate is built twice.
@@ -161,6 +161,15 @@ soak-disk: setup programs ## Run 200 seeded sales on each store while its disk f
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	EARLYBIRD_CHAOS_ROUNDS=200 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
 	scripts/in-memory.sh $(CARGO) test --locked --workspace --test it full_disk::random_disk_faults
+
+# BUGS are names of patches in node/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease payment-not-resumed" SEEDS=200
+.PHONY: planted-bugs
+planted-bugs: ## Plant each bug in a copy of the checkout, and report how many seeds the simulation needs to find it
+	@CARGO="$(CARGO)" $(PYTHON) scripts/planted-bugs.py $(if $(SEEDS),--seeds $(SEEDS)) $(BUGS)
+
+.PHONY: check-planted-bugs
+check-planted-bugs: ## Whether the patch of every planted bug still applies
+	$(PYTHON) scripts/planted-bugs.py --check
 
 # OLD is the commit of an older release. It is built in a worktree of its own, which stays for the next time.
 OLD ?=
