@@ -37,4 +37,6 @@ situations! {
     // The buyers.
 
     // The checks.
+    MemoryHoldLost: "a hold that was acknowledged from memory is lost",
+    FailoverLosesChange: "a failover of the store loses an acknowledged change",
 }

@@ -1,0 +1,107 @@
+//! The exceptions to the product's promises that the faults of a run justify.
+
+use crate::told::Attempt;
+use crate::world::{FaultKind, FaultSpan, LEASE, World};
+
+pub(super) const LEASE_MS: u64 = LEASE.as_millis() as u64;
+/// The longest time from a decision to its commit while the store works.
+const COMMIT_MS_MAX: u64 = 1_000;
+/// A fault can still cost a node its buckets so long after it has ended: a store call must time out, and a lease must pass.
+const AFTERMATH_MS: u64 = 2_000 + LEASE_MS;
+/// The error of a node's clock without any fault, from the latency of reading the store's clock.
+const CLOCK_ERROR_MS: u64 = 100;
+
+#[derive(Clone, Debug)]
+pub(super) struct Allowances {
+    pub faults: Vec<FaultSpan>,
+    /// The true Unix time of `Moment::ms` 0.
+    pub start_unix_ms: u64,
+}
+
+impl Allowances {
+    pub(super) fn of_world(world: &World) -> Self {
+        Self { faults: world.faults(), start_unix_ms: world.unix_ms().cast_unsigned() - world.now().ms }
+    }
+
+    pub(super) fn failovers(&self) -> impl Iterator<Item = &FaultSpan> {
+        self.faults.iter().filter(|fault| fault.kind == FaultKind::StoreFailover)
+    }
+
+    /// Whether the owner that answered may have lost entries that it had decided and not yet committed.
+    pub(super) fn may_lose_entries(&self, attempt: &Attempt) -> bool {
+        self.faults.iter().any(|fault| {
+            let ends_owner = matches!(
+                fault.kind,
+                FaultKind::Crash { .. }
+                    | FaultKind::Freeze { .. }
+                    | FaultKind::StoreOutage
+                    | FaultKind::StoreFailover
+            );
+            ends_owner
+                && fault.from.ms <= attempt.ended.ms + COMMIT_MS_MAX
+                && attempt.sent.ms <= fault.until.ms + AFTERMATH_MS
+        })
+    }
+
+    /// Whether a former owner may have answered, because its clock told it that its lease was still valid.
+    pub(super) fn may_be_stale(&self, attempt: &Attempt) -> bool {
+        self.faults.iter().any(|fault| {
+            let began = match fault.kind {
+                // The next renewal ends the lease after a quarter of a period, but only if the store answers it.
+                FaultKind::Freeze { stops_clock: true, .. } => fault.until,
+                FaultKind::ClockDrift { .. } => fault.from,
+                _ => return false,
+            };
+            began.ms <= attempt.ended.ms && attempt.sent.ms <= fault.until.ms + LEASE_MS
+        })
+    }
+
+    /// Whether a fault other than a failover, with the outage that is part of it, began before `ms` and can move a bucket.
+    pub(super) fn may_change_owner_before(&self, ms: u64) -> bool {
+        self.faults.iter().filter(|fault| fault.from.ms <= ms).any(|fault| match fault.kind {
+            FaultKind::StoreOutage => !self.failovers().any(|failover| failover.until.ms == fault.from.ms),
+            FaultKind::Crash { .. } | FaultKind::Freeze { .. } | FaultKind::Partition | FaultKind::Move => {
+                true
+            }
+            _ => false,
+        })
+    }
+
+    /// Whether a node's clock may have reached a deadline by the end of an attempt.
+    pub(super) fn may_have_passed(&self, deadline_unix_ms: u64, attempt: &Attempt) -> bool {
+        deadline_unix_ms <= self.start_unix_ms + attempt.ended.ms + self.clock_lead_ms(attempt.ended.ms)
+    }
+
+    /// Whether a fault may have delayed an expiry that a node's clock dates from `deadline_unix_ms` to `expired_unix_ms`.
+    pub(super) fn may_delay_expiry(&self, deadline_unix_ms: u64, expired_unix_ms: u64) -> bool {
+        let [deadline_ms, expired_ms] =
+            [deadline_unix_ms, expired_unix_ms].map(|unix_ms| unix_ms.saturating_sub(self.start_unix_ms));
+        self.faults.iter().any(|fault| match fault.kind {
+            // These leave a node's clock wrong, or lost expiries to be repeated, long after their span.
+            FaultKind::ClockStep { ms } => fault.from.ms <= expired_ms + ms.unsigned_abs() + CLOCK_ERROR_MS,
+            FaultKind::Freeze { stops_clock: true, .. } | FaultKind::StoreFailover => {
+                fault.from.ms <= expired_ms + CLOCK_ERROR_MS
+            }
+            FaultKind::Freeze { .. } | FaultKind::StoreOutage | FaultKind::ClockDrift { .. } => {
+                fault.from.ms <= expired_ms + CLOCK_ERROR_MS && deadline_ms <= fault.until.ms + AFTERMATH_MS
+            }
+            _ => false,
+        })
+    }
+
+    /// The most by which a node's clock can be ahead of the true time at `ms`.
+    fn clock_lead_ms(&self, ms: u64) -> u64 {
+        let begun = || self.faults.iter().filter(|fault| fault.from.ms <= ms);
+        let length_ms = |fault: &FaultSpan| fault.until.ms - fault.from.ms;
+        let shifts = begun().map(|fault| match fault.kind {
+            FaultKind::ClockStep { ms } => ms.max(0).unsigned_abs(),
+            FaultKind::ClockDrift { parts_per_million, .. } => {
+                length_ms(fault) * parts_per_million.unsigned_abs() / 1_000_000
+            }
+            _ => 0,
+        });
+        // A node dates a reading of the store's clock to the middle of the call, however long the request was held up.
+        let misread_ms = if begun().any(|fault| fault.kind == FaultKind::StoreOutage) { 1_000 } else { 0 };
+        CLOCK_ERROR_MS + shifts.sum::<u64>() + misread_ms
+    }
+}
