@@ -1,5 +1,6 @@
 //! `simulate`: three real nodes under simulated time.
 
+mod buyers;
 mod checks;
 mod provider;
 mod sale;

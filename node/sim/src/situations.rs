@@ -35,6 +35,17 @@ situations! {
     RefundLostAnswer: "the provider refunds a payment while it is silent",
 
     // The buyers.
+    RetryGetsFirstAnswer: "a retried payment gets the order of an attempt with an unknown outcome",
+    RepeatAnswered: "a buyer repeats a request that already had a reply",
+    SessionUnanswered: "a command in a session gets no answer",
+    NumberDrawn: "a draw gives a buyer a number that differs from the arrival",
+    NotAdmitted: "a buyer without an admission is refused",
+    OfferPaid: "a waiter pays for an offer",
+    PaymentTooLate: "a payment is refused because its hold has ended",
+    RefundAccepted: "a buyer's refund is accepted",
+    SeatExchanged: "a buyer exchanges a seat",
+    SecondScanRefused: "the door refuses a ticket that is inside",
+    VoidTicketRefused: "the door refuses a refunded or exchanged ticket",
 
     // The checks.
     MemoryHoldLost: "a hold that was acknowledged from memory is lost",
