@@ -69,7 +69,9 @@ impl SaleJournal {
         Ok(())
     }
 
-    pub(super) fn push(&mut self, entry: Entry) {
+    pub(super) fn push(&mut self, mut entry: Entry) {
+        // The engine asserts that it sees a request once, and would panic before the check that names the buyer.
+        let request = entry.request.take();
         let last = self.len();
         let mut state = self.states[last].fork();
         evolve(&mut state, &entry, &mut Vec::new());
@@ -77,7 +79,7 @@ impl SaleJournal {
             Event::Scanned { scan } => Some(scan.id.hashed()),
             _ => None,
         });
-        if let Some(id) = scan.or(entry.request.map(|stamp| stamp.id)) {
+        if let Some(id) = scan.or(request.map(|stamp| stamp.id)) {
             self.by_request.entry(id).or_default().push(last + 1);
         }
         self.states.push(state);
