@@ -171,6 +171,14 @@ planted-bugs: ## Plant each bug in a copy of the checkout, and report how many s
 check-planted-bugs: ## Whether the patch of every planted bug still applies
 	$(PYTHON) scripts/planted-bugs.py --check
 
+# TARGETS are files of node/fuzz/targets/, each fuzzed for MINUTES: make fuzz TARGETS="cursors seating_plans" MINUTES=1
+TARGETS ?=
+MINUTES ?= 10
+
+.PHONY: fuzz
+fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): six targets, ten minutes each
+	scripts/fuzz.sh "$(MINUTES)" $(TARGETS)
+
 # OLD is the commit of an older release. It is built in a worktree of its own, which stays for the next time.
 OLD ?=
 OLD_WORKTREE = $(CURDIR)/target/releases/$(OLD)
@@ -220,10 +228,12 @@ released-proto: ## Store the API of a release for check-breaking: make released-
 .PHONY: check-format
 check-format: ## Whether rustfmt would change anything
 	$(CARGO) fmt --all --check
+	$(CARGO) fmt --manifest-path node/fuzz/Cargo.toml --check
 
 .PHONY: format
 format: ## Format all Rust code
 	$(CARGO) fmt --all
+	$(CARGO) fmt --manifest-path node/fuzz/Cargo.toml
 
 .PHONY: lint
 lint: ## Clippy on everything, warnings denied
