@@ -1,0 +1,156 @@
+//! The commands of `simulate`, and what they print.
+
+use std::io::Write as _;
+use std::time::Duration;
+
+use clap::Parser;
+use serde_json::json;
+
+use crate::run::{RunOutcome, run_seed};
+use crate::search::{SearchTotals, run_in_child, search_seeds};
+use crate::situations::Situation;
+
+/// A search of so many seeds must reach every rare situation.
+const LONG_RUN_SEEDS: u64 = 1_000;
+/// A failed search prints only the end of the history.
+const HISTORY_TAIL_LINES: usize = 60;
+
+/// Runs three real nodes, their store, a payment provider and buyers under simulated time. One seed decides everything.
+#[derive(Parser)]
+#[command(name = "simulate")]
+pub(crate) enum Cli {
+    /// Tries seeds in order on all cores, and stops at the first failure
+    Search {
+        /// How many seeds to try
+        #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..))]
+        seeds: u32,
+        /// The first seed
+        #[arg(long, default_value_t = 1)]
+        first: u32,
+        /// Starts no further seed after so many seconds
+        #[arg(long)]
+        seconds: Option<u64>,
+        /// Prints only the result, as JSON
+        #[arg(long)]
+        json: bool,
+    },
+    /// Prints the history of one seed, and its violations
+    Replay { seed: u64 },
+    /// Runs each seed in several processes, and fails if it has a violation or if the runs differ
+    Compare {
+        #[arg(required = true)]
+        seeds: Vec<u64>,
+    },
+    /// Runs one seed for another command, and prints its outcome as JSON
+    #[command(hide = true)]
+    Run {
+        seed: u64,
+        #[arg(long)]
+        history: bool,
+    },
+}
+
+impl Cli {
+    /// Returns whether everything passed.
+    pub(crate) fn run(self) -> anyhow::Result<bool> {
+        match self {
+            Self::Search { seeds, first, seconds, json } => {
+                let first = u64::from(first);
+                let totals = search_seeds(first..first + u64::from(seeds), seconds.map(Duration::from_secs))?;
+                if json { print_json(&totals) } else { print_search(&totals) }
+            }
+            Self::Replay { seed } => {
+                let outcome = run_seed(seed, true)?;
+                print_lines(&outcome.history)?;
+                print_verdict(&outcome)
+            }
+            Self::Compare { seeds } => {
+                for &seed in &seeds {
+                    if !compare_runs(seed)? {
+                        return Ok(false);
+                    }
+                }
+                println!("{} seeds passed, each with the same history in two processes.", seeds.len());
+                Ok(true)
+            }
+            Self::Run { seed, history } => {
+                print_lines(&[serde_json::to_string(&run_seed(seed, history)?)?])?;
+                Ok(true)
+            }
+        }
+    }
+}
+
+/// Unlike `println!`, it does not panic when a pager is closed.
+fn print_lines(lines: &[String]) -> std::io::Result<()> {
+    let mut output = std::io::stdout().lock();
+    lines.iter().try_for_each(|line| writeln!(output, "{line}"))
+}
+
+fn print_verdict(outcome: &RunOutcome) -> anyhow::Result<bool> {
+    let seed = outcome.seed;
+    if outcome.violations.is_empty() {
+        print_lines(&[format!("\nSeed {seed} passes.")])?;
+    } else {
+        print_lines(&[format!("\nSeed {seed} FAILS:")])?;
+        print_lines(
+            &outcome.violations.iter().map(|violation| format!("- {violation}")).collect::<Vec<_>>(),
+        )?;
+        print_lines(&[format!("\nTo replay it with its whole history: make simulate SEED={seed}")])?;
+    }
+    Ok(outcome.violations.is_empty())
+}
+
+fn print_json(totals: &SearchTotals) -> anyhow::Result<bool> {
+    let failure = totals
+        .failure
+        .as_ref()
+        .map(|failure| json!({ "seed": failure.seed, "violations": failure.violations }));
+    print_lines(&[json!({ "seeds_passed": totals.seeds_passed, "failure": failure }).to_string()])?;
+    Ok(totals.failure.is_none())
+}
+
+fn print_search(totals: &SearchTotals) -> anyhow::Result<bool> {
+    if let Some(failure) = &totals.failure {
+        let history = run_in_child(failure.seed, true)?.history;
+        println!("The faults of seed {}:", failure.seed);
+        print_lines(&history.iter().filter(|line| line.contains(" FAULT ")).cloned().collect::<Vec<_>>())?;
+        println!("\nThe end of its history:");
+        print_lines(&history[history.len().saturating_sub(HISTORY_TAIL_LINES)..])?;
+        return print_verdict(failure);
+    }
+    let count_seeds =
+        |situation: &Situation| totals.situations.get(situation.describe()).copied().unwrap_or(0);
+    println!("  seeds  in which");
+    for situation in Situation::ALL {
+        println!("{:7}  {}", count_seeds(situation), situation.describe());
+    }
+    let (passed, hours) = (totals.seeds_passed, totals.simulated.as_secs_f64() / 3_600.0);
+    let speed = totals.simulated.div_duration_f64(totals.spent);
+    println!(
+        "\n{passed} seeds passed: {hours:.1} simulated hours, {speed:.0} times faster than real time on each core."
+    );
+    let has_gaps =
+        passed >= LONG_RUN_SEEDS && Situation::ALL.iter().any(|situation| count_seeds(situation) == 0);
+    if has_gaps {
+        println!("FAILED: no seed reached the situations with a 0 above, so they are not tested.");
+    }
+    Ok(!has_gaps)
+}
+
+/// Compares two runs with their histories, and a third without, as a search runs it.
+fn compare_runs(seed: u64) -> anyhow::Result<bool> {
+    let (first, second) = (run_in_child(seed, true)?, run_in_child(seed, true)?);
+    if let Some(line) = first.history.iter().zip(&second.history).position(|(one, other)| one != other) {
+        println!("Two runs of seed {seed} differ from line {} on:", line + 1);
+        print_lines(&first.history[line.saturating_sub(10)..line])?;
+        println!("first run:\n{}\nsecond run:\n{}", first.history[line], second.history[line]);
+        return Ok(false);
+    }
+    let searched = RunOutcome { history: first.history.clone(), ..run_in_child(seed, false)? };
+    if first != second || first != searched {
+        println!("The runs of seed {seed} have different outcomes.");
+        return Ok(false);
+    }
+    Ok(first.violations.is_empty() || print_verdict(&first)?)
+}

@@ -1,0 +1,127 @@
+//! The way from one process to the store. It delays calls, and loses requests and answers while a fault says so.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use earlybird_persistence::memory::{Delivery, StoreCall, StoreLink};
+use parking_lot::Mutex;
+use rand::Rng as _;
+use rand::rngs::StdRng;
+use tokio::runtime::Handle;
+use tokio::time::sleep;
+
+use crate::conditions::SharedConditions;
+use crate::host::fall_behind;
+use crate::process::{Process, name_node};
+use crate::situations::Situation;
+use crate::world::World;
+
+/// The share of requests, and of answers, that a lossy link loses.
+const LOSS: f64 = 0.2;
+const CONGESTED_MS_MAX: u64 = 120;
+/// The latest that a write lands after its caller was told that its outcome is unknown.
+const LATE_MS_MAX: u64 = 600;
+const THAW_CHECK_EVERY: Duration = Duration::from_millis(20);
+
+pub(crate) struct FaultyLink {
+    pub world: World,
+    pub conditions: SharedConditions,
+    pub process: Arc<Process>,
+    /// Runs late writes, which outlive the process.
+    pub outside: Handle,
+    pub rng: Mutex<StdRng>,
+    pub latency_ms_max: u64,
+}
+
+impl FaultyLink {
+    /// Waits for one trip of a message, and for the end of a freeze.
+    async fn travel(&self) {
+        let ms_max =
+            if self.conditions.lock().congestion > 0 { CONGESTED_MS_MAX } else { self.latency_ms_max };
+        let (ms, turns) = {
+            let mut rng = self.rng.lock();
+            (rng.random_range(1..=ms_max), rng.random_range(0..3))
+        };
+        sleep(Duration::from_millis(ms)).await;
+        while self.conditions.lock().nodes[self.process.node].store_frozen > 0 {
+            sleep(THAW_CHECK_EVERY).await;
+        }
+        fall_behind(turns).await;
+    }
+
+    fn is_down(&self) -> bool {
+        self.conditions.lock().nodes[self.process.node].store_down > 0
+    }
+
+    fn draw_loss(&self) -> bool {
+        self.conditions.lock().nodes[self.process.node].store_lossy > 0 && self.rng.lock().random_bool(LOSS)
+    }
+
+    fn note(&self, call: &StoreCall, fate: &str) {
+        self.world.note("store", format_args!("{} of {} {fate}", call.name, name_node(self.process.node)));
+    }
+
+    fn deliver_late(&self, call: &StoreCall) -> Delivery {
+        let delay = Duration::from_millis(self.rng.lock().random_range(1..=LATE_MS_MAX));
+        let (world, conditions, outside) =
+            (self.world.clone(), Arc::clone(&self.conditions), self.outside.clone());
+        let (name, node, generation) = (call.name, self.process.node, conditions.lock().store_generation);
+        Delivery::Late(Box::new(move |write| {
+            outside.spawn(async move {
+                sleep(delay).await;
+                if conditions.lock().store_generation == generation {
+                    world.note("store", format_args!("{name} of {} arrives late", name_node(node)));
+                    if name == "append" {
+                        world.count(Situation::CommitLandsLate);
+                    }
+                    write();
+                }
+            });
+        }))
+    }
+}
+
+#[async_trait]
+impl StoreLink for FaultyLink {
+    async fn send(&self, call: &StoreCall) -> Delivery {
+        self.process.stop_if_ended().await;
+        self.travel().await;
+        if self.is_down() {
+            return Delivery::Refused;
+        }
+        if !self.draw_loss() {
+            return Delivery::Now;
+        }
+        self.note(call, "does not arrive");
+        if call.is_write && self.rng.lock().random_bool(0.5) {
+            self.deliver_late(call)
+        } else {
+            Delivery::Lost
+        }
+    }
+
+    async fn receive(&self, call: &StoreCall, is_refused: bool) -> bool {
+        if is_refused {
+            self.note(call, "is refused");
+            if call.name == "append" {
+                self.world.count(Situation::CommitRefused);
+            }
+        } else if call.is_write && !matches!(call.name, "renew" | "lead") {
+            self.note(call, "commits");
+        }
+        self.travel().await;
+        let is_doomed = self.conditions.lock().doomed_call.take_if(|name| *name == call.name).is_some();
+        if !is_doomed && !self.is_down() && !self.draw_loss() {
+            return true;
+        }
+        self.note(call, "loses its answer");
+        match call.name {
+            "append" => self.world.count(Situation::CommitLostAnswer),
+            "append_room_batch" => self.world.count(Situation::RoomLogLostAnswer),
+            "transfer" => self.world.count(Situation::HandoffLostAnswer),
+            _ => {}
+        }
+        false
+    }
+}
