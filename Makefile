@@ -82,14 +82,14 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 
 .PHONY: test
-test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-planted-bugs check-web test-rust test-web test-sdk-typescript test-sdk-python test-java test-openapi test-packages ## Everything that must pass before a change lands
+test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-planted-bugs check-web test-rust test-simulation test-web test-sdk-typescript test-sdk-python test-java test-openapi test-packages ## Everything that must pass before a change lands
 
 # What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
 # then the features of all crates are those of the tests, and no other crate is built twice.
 .PHONY: programs
 programs:
 	$(CARGO) build --locked --workspace --bins --test engine --bench '*'
-	mkdir -p "$(TARGET)/programs"; cp "$(TARGET)"/debug/{earlybird,earlybirdctl,rush,temp-postgres,toss-sim} "$(TARGET)/programs"
+	mkdir -p "$(TARGET)/programs"; cp "$(TARGET)"/debug/{earlybird,earlybirdctl,rush,simulate,temp-postgres,toss-sim} "$(TARGET)/programs"
 
 # Clippy looks at the code while it is compiled; by itself it would first check all dependencies once more, for ten minutes. The two
 # variables are how `cargo clippy -- -D warnings` calls it. A PostgreSQL off the PATH is put on it; none at all is for the tests to report.
@@ -102,6 +102,15 @@ test-rust: ## All tests of the workspace, and the linter's
 	$(CARGO) test --locked --workspace --no-run
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" CARGO="$(CARGO)" scripts/in-memory.sh scripts/run-tests.sh "$(TARGET)"
+
+.PHONY: test-simulation
+test-simulation: ## Whether simulated runs repeat, the kept seeds, and a minute of seeds, with the program that test-rust has built
+	"$(TARGET)/programs/simulate" compare $$(seq 10) $$(grep -o '^[0-9]*' node/sim/kept-seeds.txt)
+	"$(TARGET)/programs/simulate" search --seeds 1000 --seconds 60
+
+.PHONY: simulate
+simulate: ## Run three nodes under simulated faults: SEEDS=1000 tries seeds from FIRST=1 on, and SEED=17 replays one
+	$(CARGO) run --locked --release -p earlybird-sim -- $(if $(SEED),replay $(SEED),search --seeds $(or $(SEEDS),1000) --first $(or $(FIRST),1))
 
 .PHONY: test-web
 test-web: ## Seat map, shop, console and demo in a browser, against the programs that test-rust has built
