@@ -44,6 +44,7 @@ fn draw_config(world: &World, node: usize) -> Config {
     let mut config = Config::default();
     config.node.id = name_node(node);
     config.cluster.address = address_of(node);
+    config.cluster.key = Some("the key of the simulation".into());
     config.cluster.lease = LEASE;
     config.cluster.rebalance = if rng.random_bool(0.5) { Rebalance::Auto } else { Rebalance::Manual };
     config.shard.snapshot_every_entries = pick(rng, &[3, 10, 50_000]);
