@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use earlybird::api::in_process::InProcessApi;
-use earlybird_core::config::{Config, Rebalance};
+use earlybird_core::config::{Config, PaymentsConfig, Rebalance};
 use earlybird_core::deliveries::ReceiverNetwork;
 use earlybird_core::node::{Env, Node};
 use earlybird_core::payments::open_gateway;
 use earlybird_core::runtime::transport::Transport;
-use earlybird_persistence::memory::MemoryDatabase;
+use earlybird_persistence::MemoryDatabase;
 use parking_lot::Mutex;
 use rand::Rng as _;
 use rand::rngs::StdRng;
@@ -102,7 +102,12 @@ async fn start_node(
         around.outside.clone(),
         around.provider.transport(),
     );
-    let gateway = open_gateway(&config.payments, &move |_, _| Ok(provider.clone()), store.clone()).await?;
+    let gateway = open_gateway(
+        &config.payments,
+        move |_: &PaymentsConfig, _: &Url| Ok(provider.clone()),
+        store.clone(),
+    )
+    .await?;
     let peers =
         Arc::new(SimulatedPeers { network: Arc::clone(&around.network), process: Arc::clone(process) });
     let env = Env {

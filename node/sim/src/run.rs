@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
+use earlybird_persistence::MemoryDatabase;
 use earlybird_persistence::UnixMillis;
-use earlybird_persistence::memory::MemoryDatabase;
 use rand::Rng as _;
 use rand::seq::SliceRandom as _;
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use earlybird_persistence::memory::{Delivery, StoreCall, StoreLink};
+use earlybird_persistence::{Delivery, StoreCall, StoreLink};
 use parking_lot::Mutex;
 use rand::Rng as _;
 use rand::rngs::StdRng;
