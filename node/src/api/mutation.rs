@@ -47,7 +47,7 @@ impl Api {
         let finished = match prepared {
             Ok(shard) => match self.decide_mutation(shard, checked, expires_at).await {
                 Ok(decided) => match <M::Reply as WriteReply<M>>::write_reply(self, decided) {
-                    Some(reply) => reply.await,
+                    Some(reply) => reply.await.map_err(Problem::after_execution),
                     None => Err(Problem::new(Reason::Internal, FOREIGN_ANSWER)),
                 },
                 Err(problem) => Err(problem),

@@ -76,6 +76,12 @@ impl Problem {
         Self::new(Reason::OwnerLost, message).retry_after(OWNER_RETRY_DELAY)
     }
 
+    /// This error as the answer to a request that may have been executed.
+    #[must_use]
+    pub(crate) fn after_execution(self) -> Self {
+        if super::denies_execution(self.reason.as_str_name()) { Self::owner_lost() } else { self }
+    }
+
     /// The error of a performance that cannot be loaded.
     #[must_use]
     pub fn from_activation(error: ActivateError) -> Self {

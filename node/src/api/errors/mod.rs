@@ -58,6 +58,13 @@ pub(crate) fn is_owner_change(reason: &str) -> bool {
     [Reason::NotOwner, Reason::Draining].iter().any(|moved| reason == moved)
 }
 
+/// Whether a reason tells the client that nothing changed and that it should retry. It is wrong once the request may have been
+/// executed, here or at an earlier owner.
+pub(crate) fn denies_execution(reason: &str) -> bool {
+    is_owner_change(reason)
+        || [Reason::DeadlineExceeded, Reason::Overloaded].iter().any(|undone| reason == undone)
+}
+
 impl Problem {
     #[must_use]
     pub fn new(reason: Reason, message: impl Into<Cow<'static, str>>) -> Self {

@@ -4,7 +4,7 @@
 //!  call ──► {performance} ──► bucket ──► owner in the view ──┬─ this node ──► served here
 //!                                             ▲              ├─ a peer ─────► forwarded, and its response returned
 //!                                             │              └─ none ──┐
-//!                                             └── wait for a new view ◄┴── also after NOT_OWNER, DRAINING or no response
+//!                                             └── wait for a new view ◄┴── also after NOT_OWNER, DRAINING, OWNER_LOST or no response
 //! ```
 //!
 //! A node never forwards what was forwarded to it: it serves the call or refuses it with `NOT_OWNER`, and the first
@@ -33,7 +33,7 @@ use tonic::Status;
 use tonic::body::Body;
 use tower::{Service, ServiceExt as _};
 
-use crate::api::errors::{Problem, is_owner_change, reason_of};
+use crate::api::errors::{Problem, Reason, denies_execution, is_owner_change, reason_of};
 use crate::api::wire::names;
 
 pub(crate) struct Router {
@@ -95,10 +95,17 @@ impl Router {
                 },
                 None => None,
             };
-            // 3. Any response counts, also an error, unless it says that the node is not the owner.
+            // 3. Any response counts, also an error, unless it says that the node is not, or no longer, the owner.
+            let reason = response.as_ref().and_then(read_reason).unwrap_or_default();
+            let is_lost = reason == Reason::OwnerLost;
+            may_be_executed |= is_lost;
             let refusal = match response {
-                Some(response) if !says_owner_changed(&response) => return response,
-                refusal => refusal,
+                refusal if is_lost || is_owner_change(&reason) => refusal,
+                Some(_) if may_be_executed && denies_execution(&reason) => {
+                    return Status::from(Problem::owner_lost()).into_http();
+                }
+                Some(response) => return response,
+                None => None,
             };
             // 4. Wait for a new view, or a moment for the same owner.
             self.cluster.wait_for_owner_change(&mut views).await;
@@ -149,10 +156,9 @@ fn rebuild_request(parts: &Parts, body: &Bytes) -> Request<Body> {
     Request::from_parts(parts.clone(), Body::new(Full::new(body.clone())))
 }
 
-/// Whether a node refused a call because it is not the owner, or is about to hand the performance over.
-fn says_owner_changed(response: &Response<Body>) -> bool {
-    let reason = Status::from_header_map(response.headers()).and_then(|status| reason_of(&status));
-    reason.is_some_and(|reason| is_owner_change(&reason))
+/// The reason of a response that is an error.
+fn read_reason(response: &Response<Body>) -> Option<String> {
+    Status::from_header_map(response.headers()).and_then(|status| reason_of(&status))
 }
 
 /// Reads the `{performance}` or `{room}` from a field of an encoded request; none when it has no valid one. Both kinds of id

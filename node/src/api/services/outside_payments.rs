@@ -89,7 +89,7 @@ impl Api {
         let settled = timeout_at(expires_at, settling).await;
         let settled = settled.unwrap_or(Err(Failure::Unavailable(Unavailable::Store)));
         settled.map_err(|failure| Problem::from_failure(failure, &shard.performance().name))?;
-        Ok(self.order_now(shard, order).await?)
+        Ok(self.order_now(shard, order).await.map_err(Problem::after_execution)?)
     }
 }
 

@@ -106,6 +106,9 @@ impl Session {
                     // The payment was begun here, and its journal goes to the next owner, which settles it. The same
                     // request sent there gets the outcome.
                     Err(problem) if is_owner_change(problem.reason.as_str_name()) => {
+                        if let Some(command) = self.in_flight.get_mut(slot) {
+                            command.may_be_executed = true;
+                        }
                         if !self.requeue_for_new_owner(slot) {
                             self.send_result(slot, Err(Problem::owner_lost()));
                         }

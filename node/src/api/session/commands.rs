@@ -251,6 +251,7 @@ impl Session {
             message: self.origin.may_forward.then_some(message),
             stage: CommandStage::InQueue,
             is_timed_out: false,
+            may_be_executed: false,
             span,
         })
     }

@@ -24,6 +24,8 @@ pub(super) struct InFlightCommand {
     pub(super) stage: CommandStage,
     /// The client got a time-out; the slot is kept until the other node answers.
     pub(super) is_timed_out: bool,
+    /// This node began the payment or refund before it lost the performance.
+    pub(super) may_be_executed: bool,
     /// Of its way to another node. If another node has sent it here, of its decision, until a shard has it.
     pub(super) span: Span,
 }
@@ -141,6 +143,7 @@ mod tests {
             message: None,
             stage,
             is_timed_out: false,
+            may_be_executed: false,
             span: Span::default(),
         }
     }

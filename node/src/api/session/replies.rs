@@ -13,7 +13,7 @@ use super::in_flight::{CommandStage, InFlightCommand};
 use super::reply_queue::QueuedReply;
 use super::wire::ClientReply;
 use super::{RouteIndex, Session, background};
-use crate::api::errors::{Problem, Reason, is_owner_change};
+use crate::api::errors::{Problem, Reason, denies_execution, is_owner_change};
 use crate::api::metrics::{CommandKind, CommandOutcome};
 use crate::api::response::{FOREIGN_ANSWER, write_hold, write_waitlist_entry};
 
@@ -23,6 +23,12 @@ struct AnsweredCommand {
     route: RouteIndex,
     kind: CommandKind,
     timed_since: Option<Instant>,
+}
+
+/// Whether a peer's reply says that nothing changed.
+fn is_denial(reply: &[u8]) -> bool {
+    let result = <v1::SessionResponse as prost::Message>::decode(reply).ok().and_then(|reply| reply.result);
+    matches!(result, Some(Message::Error(error)) if denies_execution(&error.reason))
 }
 
 /// The slot of a command that was submitted with it as the tag, so it always fits.
@@ -113,12 +119,23 @@ impl Session {
 
     /// Passes the reply of another node on to the client. That node has counted the command in its metrics.
     pub(super) fn pass_peer_reply(&mut self, slot: u32, reply: Bytes) {
+        if self.may_be_executed(slot) && is_denial(&reply) {
+            return self.send_result(slot, Err(Problem::owner_lost()));
+        }
         let Some(command) = self.free_slot(slot) else { return };
         self.ready.push_back(ClientReply::FromPeer { tag: command.tag, reply });
     }
 
+    fn may_be_executed(&self, slot: u32) -> bool {
+        self.in_flight.get(slot).is_some_and(|command| command.may_be_executed)
+    }
+
     /// Ends a command in flight: counts it, and sends its result or error.
     pub(super) fn send_result(&mut self, slot: u32, message: Result<Message, Problem>) {
+        let message = match message {
+            Err(problem) if self.may_be_executed(slot) => Err(problem.after_execution()),
+            message => message,
+        };
         // Before the slot is freed, which lets waiting commands go on.
         if self.origin.is_forwarded
             && message.as_ref().is_err_and(|problem| is_owner_change(problem.reason.as_str_name()))
