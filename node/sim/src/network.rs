@@ -196,7 +196,8 @@ impl Wire {
                     () = parts.closed() => return,
                 };
                 let Ok(part) = part else { return };
-                let is_last = part.is_none();
+                // As in HTTP/2, trailers end a body.
+                let is_last = part.as_ref().is_none_or(Frame::is_trailers);
                 if !wire.can_send() || parts.send(part).is_err() || is_last {
                     return;
                 }
@@ -205,7 +206,10 @@ impl Wire {
         let frames = futures::stream::unfold(Some((self.clone(), received)), async |open| {
             let (wire, mut received) = open?;
             match wire.receive(received.recv()).await.flatten() {
-                Some(part) => Some((Ok(part?), Some((wire, received)))),
+                Some(part) => part.map(|frame| {
+                    let open = frame.is_data().then_some((wire, received));
+                    (Ok(frame), open)
+                }),
                 None => Some((Err(Status::unavailable("the connection is broken")), None)),
             }
         });

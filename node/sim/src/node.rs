@@ -46,13 +46,17 @@ fn draw_config(world: &World, node: usize) -> Config {
     config.cluster.address = address_of(node);
     config.cluster.key = Some("the key of the simulation".into());
     config.cluster.lease = LEASE;
-    config.cluster.rebalance = if rng.random_bool(0.5) { Rebalance::Auto } else { Rebalance::Manual };
+    config.cluster.rebalance = if rng.random_bool(0.25) { Rebalance::Auto } else { Rebalance::Manual };
     config.shard.snapshot_every_entries = pick(rng, &[3, 10, 50_000]);
     config.shard.passivate_after = Duration::from_millis(pick(rng, &[500, 300_000]));
     config.lane.count = pick(rng, &[1, 2]) as usize;
     config.lane.flush_entries_max = pick(rng, &[1, 3, 1_024]) as usize;
     config.lane.ack_timeout = Duration::from_millis(pick(rng, &[700, 1_500]));
     config.store.call_timeout = Duration::from_millis(pick(rng, &[600, 2_000]));
+    // A restarted node makes up 24 runs of the reconciliation, which are cheap if their periods are short. None reaches the sale,
+    // since a run leaves out the last two minutes.
+    config.payments.reconcile_every = Duration::from_secs(60);
+    config.jobs.poll_every = Duration::from_secs(60);
     config.grpc.drain_timeout = Duration::from_secs(4);
     Provider::configure(&mut config.payments);
     config

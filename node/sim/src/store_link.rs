@@ -107,7 +107,7 @@ impl StoreLink for FaultyLink {
             if call.name == "append" {
                 self.world.count(Situation::CommitRefused);
             }
-        } else if call.is_write && !matches!(call.name, "renew" | "lead") {
+        } else if call.is_write && !matches!(call.name, "renew" | "lead") && !call.name.contains("_job") {
             self.note(call, "commits");
         }
         self.travel().await;

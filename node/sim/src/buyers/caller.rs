@@ -17,9 +17,9 @@ use crate::told::{Attempt, Call, Outcome, Request};
 use crate::world::{NODES, World};
 
 const ATTEMPTS_MAX: usize = 8;
-/// Retries may start for this long after the last new request. With a time-out, that is less than ten seconds.
+/// Retries may start for this long after the last new request. With a time-out, that is at most ten seconds.
 const RETRIES_END: Duration = Duration::from_secs(6);
-const TIMEOUT_MS: RangeInclusive<u64> = 1_000..=3_000;
+const TIMEOUT_MS: RangeInclusive<u64> = 1_000..=4_000;
 /// Some attempts time out while a healthy node works on them, so that the retry meets the first attempt.
 const SHORT_TIMEOUT_MS: RangeInclusive<u64> = 5..=60;
 
@@ -82,7 +82,15 @@ impl Caller {
             let attempts = self.calls[index].attempts.len();
             let pause = Duration::from_millis(self.rng.random_range(0..=300 * attempts as u64));
             let is_late = Instant::now() + pause >= self.end + RETRIES_END;
-            if is_late || attempts == ATTEMPTS_MAX || self.rng.random_bool(0.04) {
+            // Only a buyer who stops here shows whether "nothing changed" was true.
+            let is_told_undone = self.calls[index]
+                .attempts
+                .iter()
+                .all(|attempt| matches!(attempt.outcome, Outcome::Refused(_)));
+            if is_late
+                || attempts == ATTEMPTS_MAX
+                || self.rng.random_bool(if is_told_undone { 0.6 } else { 0.04 })
+            {
                 self.world.note(&self.buyer, "gives up");
                 return Err(Gone);
             }

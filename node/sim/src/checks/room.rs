@@ -91,7 +91,12 @@ pub(super) fn check_admissions(evidence: &Evidence<'_>) -> Vec<String> {
     for (call, attempt) in evidence.attempts().filter(|(_, attempt)| !evidence.may_see_lost_history(attempt))
     {
         let needs_admission = match &attempt.outcome {
-            Outcome::Replied(Reply::Entrant(entrant)) => entrant.state() == v1::entrant::State::Admitted,
+            // No buyer leaves the room, so a turn is over only after its admission. A failover may have lost that.
+            Outcome::Replied(Reply::Entrant(entrant)) => match entrant.state() {
+                v1::entrant::State::Admitted => true,
+                v1::entrant::State::Over => evidence.allowances.failovers().next().is_none(),
+                _ => false,
+            },
             // A hold from memory may rest on an admission that is lost with it.
             Outcome::Replied(Reply::Hold(_)) if evidence.is_acked_from_memory(call) => {
                 !evidence.allowances.may_lose_entries(attempt)
