@@ -201,7 +201,8 @@ fn figures_count_public_seats_and_buyers_who_are_choosing() {
         holds: 2,
         held_seats: 4,
     };
-    assert_eq!((figures(&stage, "fans"), expected.seats()), (expected.clone(), 7));
+    assert_eq!(expected.seats(), 7);
+    assert_eq!(figures(&stage, "fans"), expected);
     assert_eq!(figures(&stage, "public").choosing, 0);
 }
 
