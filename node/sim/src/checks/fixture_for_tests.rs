@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use earlybird_engine::{
-    CategoryIndex, Entry, Event, Form, HoldId, Layout, Limits, OrderId, RefundPolicy, RequestId,
-    RequestStamp, ReturnPolicy, Row, RowIndex, SeatCharge, SeatIndex, SeatPlace, Sequence, Settings, State,
-    Timestamp, ZoneIndex,
+    Audience, CategoryIndex, Entry, Event, Form, HoldId, Layout, Limits, OrderId, RefundPolicy, RequestId,
+    RequestStamp, ReturnPolicy, Row, RowIndex, SalePhase, SeatCharge, SeatIndex, SeatPlace, Sequence,
+    Settings, State, Timestamp, ZoneIndex,
 };
 use earlybird_proto::{Reason, names, time, v1};
 use uuid::Uuid;
@@ -45,7 +45,12 @@ impl Scene {
             ..Layout::default()
         };
         let settings = Settings {
-            phases: Vec::new(),
+            phases: vec![SalePhase {
+                audience: Audience::General,
+                opens_at: Timestamp(0),
+                closes_at: Timestamp(4_000_000_000_000),
+                waitlist_open: true,
+            }],
             limits: Limits::default(),
             price_minor_by_category: vec![100],
             ticket_types: Vec::new(),
