@@ -2,6 +2,7 @@
 //! acknowledged changes.
 
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::testing::{DiskFault, FaultyDisk, TempPostgres, skips_postgres};
@@ -11,6 +12,7 @@ use rand::Rng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rustix::process::{Resource, Rlimit, prlimit};
+use tokio_util::task::AbortOnDropHandle;
 
 use super::buyers::Buyer;
 use super::shop::{MoneyShop, number};
@@ -138,11 +140,61 @@ async fn random_disk_faults_lose_nothing_on_postgres() {
     }
     let mut rng = chance("random_disk_faults_lose_nothing_on_postgres", 3_402);
     let disk = FaultyDisk::new().expect("a disk");
-    let postgres = TempPostgres::start_on_disk(&disk).expect("a server");
+    let postgres = Arc::new(TempPostgres::start_on_disk(&disk).expect("a server"));
+    let _supervisor = AbortOnDropHandle::new(tokio::spawn(restart_after_exits(Arc::clone(&postgres))));
     for _ in 0..rounds() {
         let shop = MoneyShop::at(Site::on(&postgres.new_database().await.expect("a database"))).await;
         // PostgreSQL exits when the other faults last. The store's own suite covers them.
         sell_through_faults(shop, &disk, &[DiskFault::Full], &mut rng).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn node_sells_again_after_postgres_exits_on_a_full_disk() {
+    if skips_postgres().expect("PostgreSQL may be left out") {
+        return;
+    }
+    let disk = FaultyDisk::new().expect("a disk");
+    let postgres = Arc::new(TempPostgres::start_on_disk(&disk).expect("a server"));
+    let shop = MoneyShop::at(Site::on(&postgres.new_database().await.expect("a database"))).await;
+    let (server, endpoint) = (shop.begin(HOLD_TTL).await, shop.site.endpoint());
+    let ann = Buyer::new(&endpoint, "carmen", "ann");
+    let order = ann.pay(&ann.hold(&[0]).await, "key-ann").await.expect("the payment succeeds");
+
+    disk.switch().fail(DiskFault::Full, 0, i32::MAX).expect("the disk fills");
+    let is_down = async || {
+        // The next write then needs a new file of the log. The statement itself may meet the crash.
+        drop(postgres.execute(&postgres.url(), "SELECT pg_switch_wal(); CHECKPOINT").await);
+        has_exited(&postgres).then_some(())
+    };
+    eventually("PostgreSQL exits", is_down).await;
+    disk.switch().heal().expect("the disk has room");
+    let _supervisor = AbortOnDropHandle::new(tokio::spawn(restart_after_exits(Arc::clone(&postgres))));
+
+    let bob = Buyer::new(&endpoint, "carmen", "bob");
+    bob.pay(&bob.hold(&[1]).await, "key-bob").await.expect("the payment succeeds");
+    server.kill().await;
+    let server = shop.site.start().await;
+    shop.until_order(number(&order.name), |order| order.state() == State::Paid).await;
+    shop.close(server).await;
+}
+
+fn has_exited(postgres: &TempPostgres) -> bool {
+    !postgres.directory().join("data/postmaster.pid").exists()
+}
+
+/// Does the job of systemd. PostgreSQL crashes if it cannot create a file of its log, and exits if its recovery also
+/// finds the disk full.
+async fn restart_after_exits(postgres: Arc<TempPostgres>) {
+    loop {
+        if has_exited(&postgres) {
+            tokio::task::block_in_place(|| {
+                postgres.crash();
+                // This fails while the disk is full, and is then repeated.
+                drop(postgres.start());
+            });
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
 
