@@ -4,7 +4,7 @@ use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Command, HoldId};
+use earlybird_engine::{Command, HoldId, OrderId};
 use earlybird_persistence::Bucket;
 use earlybird_proto::cluster::PrepareRequest;
 use earlybird_proto::cluster::peer_server::Peer as _;
@@ -14,7 +14,8 @@ use tonic::Request;
 use super::peer_service::PeerService;
 use super::tests::Database;
 use crate::node::Node;
-use crate::node::node_tests::{House, held, hold, until};
+use crate::node::node_tests::{House, held, hold, pay, provider, until};
+use crate::payments::PaymentOutcome;
 use crate::sale::directory::ActivateError;
 use crate::sale::reply::{Failure, Unavailable};
 use crate::sale::shard::Shard;
@@ -202,4 +203,32 @@ async fn numbers_of_lost_holds_are_not_given_again() {
     };
     let next = held(Ok(until_ok(hold_again).await));
     assert!(next > lost, "{next} after {lost}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn payment_of_a_lost_order_does_not_pay_the_next_order_with_its_number() {
+    let Some(database) = Database::new().await else { return };
+    let carmen = House::new().create(&*database.open().await, "carmen").await;
+    let (_simulator, config) = provider().await;
+    let node = Node::start_for_tests(&config, database.open().await).await.expect("the node starts");
+    let before = until_ok(async || node.directory.get_shard(&carmen).await).await;
+    let (ann, ben) =
+        (until_held(&before, hold(1, "ann", 1)).await, until_held(&before, hold(2, "ben", 2)).await);
+    let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
+    until_ok(async || before.submit_and_wait(pay(3, "ann", ann, "sim.delay-8000.1"), None).await).await;
+
+    database.postgres.replace_database(&database.url, &copy).await.expect("the standby takes over");
+    let pay_with_bad_card = async || {
+        let shard = node.directory.get_shard(&carmen).await.map_err(|_| "it cannot be loaded yet")?;
+        let begun = shard.submit_and_wait(pay(4, "ben", ben, "sim.REJECT_CARD_PAYMENT.2"), None).await;
+        begun.map(|_| shard).map_err(|_| "the payment is refused")
+    };
+    let after = until_ok(pay_with_bad_card).await;
+    let declined = PaymentOutcome::Declined { reason: "REJECT_CARD_PAYMENT".to_owned() };
+    assert_eq!(node.payments.settle_payment(&after, OrderId(1)).await, declined);
+    assert_eq!(
+        node.payments.settle_payment(&before, OrderId(1)).await,
+        PaymentOutcome::Unknown,
+        "told to ann"
+    );
 }

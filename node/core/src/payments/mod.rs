@@ -179,16 +179,18 @@ impl Payments {
     /// Settles the payment of an order and returns its outcome. The order must be durable. A caller may give up waiting: the
     /// settlement goes on.
     pub async fn settle_payment(self: &Arc<Self>, shard: &Arc<Shard>, order: OrderId) -> PaymentOutcome {
-        self.wait_for_task(Task::Payment(shard.performance().id.clone(), order)).await;
-        let Some(shard) = self.current_shard(shard).await else { return PaymentOutcome::Unknown };
+        let task = Task::Payment(shard.performance().id.clone(), order);
+        self.wait_for_task(task.clone()).await;
+        let Some(shard) = self.current_shard(shard, &task).await else { return PaymentOutcome::Unknown };
         outcome::payment_outcome(&shard, order)
     }
 
     /// Settles a refund and returns its outcome. The refund must be durable. A caller may give up waiting: the settlement
     /// goes on.
     pub async fn settle_refund(self: &Arc<Self>, shard: &Arc<Shard>, refund: RefundId) -> RefundOutcome {
-        self.wait_for_task(Task::Refund(shard.performance().id.clone(), refund)).await;
-        let Some(shard) = self.current_shard(shard).await else { return RefundOutcome::Unknown };
+        let task = Task::Refund(shard.performance().id.clone(), refund);
+        self.wait_for_task(task.clone()).await;
+        let Some(shard) = self.current_shard(shard, &task).await else { return RefundOutcome::Unknown };
         let order = shard.read_state(|state| state.refund(refund).map(|refund| refund.order));
         let waits = order.is_some_and(|order| self.awaits_account(&shard.performance().id, order));
         match outcome::refund_outcome(&shard, refund) {
@@ -241,6 +243,7 @@ impl Payments {
         // These tasks do not belong to the trace of the call that loads the performance.
         let _traced = traces::enter(None);
         let id = &shard.performance().id;
+        shard.read_state(|state| self.tasks.stop_lost_tasks(id, state));
         let (orders, refunds): (Vec<_>, Vec<_>) = shard.read_state(|state| {
             let orders = state.paying_orders().map(|order| order.order).collect();
             let refunds = state.pending_refunds().map(|refund| refund.refund).collect();
@@ -287,10 +290,13 @@ impl Payments {
     }
 
     /// The open shard of a performance. The one that a caller has may have been restarted during the settlement.
-    async fn current_shard(&self, shard: &Arc<Shard>) -> Option<Arc<Shard>> {
+    /// None if a failover has lost the task's order or refund.
+    async fn current_shard(&self, shard: &Arc<Shard>, task: &Task) -> Option<Arc<Shard>> {
         if shard.is_open() {
             return Some(Arc::clone(shard));
         }
-        self.directory.get()?.upgrade()?.get_shard(&shard.performance().id).await.ok()
+        let current = self.directory.get()?.upgrade()?.get_shard(task.performance()).await.ok()?;
+        let start_in = |shard: &Shard| shard.read_state(|state| task.find_start(state));
+        (start_in(&current) == start_in(shard)).then_some(current)
     }
 }

@@ -34,27 +34,36 @@ impl Payments {
         if let Some(guard) = guard {
             let payments = Arc::clone(self);
             tokio::spawn(traces::follow(async move {
-                match guard.task() {
-                    Task::Payment(performance, order) => {
-                        payments.pay_and_review(performance, *order, asks_first, &guard).await;
-                    }
-                    Task::Refund(performance, refund) => {
-                        let (performance, refund) = (performance.clone(), *refund);
-                        payments.refund_and_review(performance, refund, asks_first, guard).await;
-                    }
-                    Task::Reversion(performance, order) => {
-                        payments.run_reversion(performance, *order, &guard).await;
-                    }
-                    Task::WrongAmount(performance, order) => {
-                        payments.run_wrong_amount(performance, *order, &guard).await;
-                    }
-                    Task::LateCapture(performance, order) => {
-                        payments.run_late_capture(performance, *order, &guard).await;
-                    }
+                let lost = guard.lost.clone();
+                tokio::select! {
+                    biased;
+                    () = lost.cancelled() => {}
+                    () = payments.run_task(asks_first, guard) => {}
                 }
             }));
         }
         stage
+    }
+
+    async fn run_task(self: &Arc<Self>, asks_first: bool, guard: TaskGuard) {
+        match guard.task() {
+            Task::Payment(performance, order) => {
+                self.pay_and_review(performance, *order, asks_first, &guard).await;
+            }
+            Task::Refund(performance, refund) => {
+                let (performance, refund) = (performance.clone(), *refund);
+                self.refund_and_review(performance, refund, asks_first, guard).await;
+            }
+            Task::Reversion(performance, order) => {
+                self.run_reversion(performance, *order, &guard).await;
+            }
+            Task::WrongAmount(performance, order) => {
+                self.run_wrong_amount(performance, *order, &guard).await;
+            }
+            Task::LateCapture(performance, order) => {
+                self.run_late_capture(performance, *order, &guard).await;
+            }
+        }
     }
 
     /// Has the payment of an order read the order again, if it is parked.

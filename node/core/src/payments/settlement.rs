@@ -43,6 +43,7 @@ impl Payments {
     ) -> Option<SettledPayment> {
         // 1. Read from the order what is to be charged. An order that is not being paid any more needs nothing.
         let look = |state: &State| {
+            guard.remember_start(state);
             let bill = read_bill(performance, state, order, OrderStateName::Paying)?;
             Some((bill, state.is_payment_returned(order), state.is_deposit_cancelled(order)))
         };
@@ -114,7 +115,10 @@ impl Payments {
         guard: &TaskGuard,
     ) -> Option<RefundEnd> {
         // 1. Read from the journalled state what goes back, and from the store the account that it goes to, if one was named.
-        let look = |state: &State| read_repayment(performance, state, refund);
+        let look = |state: &State| {
+            guard.remember_start(state);
+            read_repayment(performance, state, refund)
+        };
         let Ok(Some(mut repayment)) = self.read_state(performance, look).await else { return None };
         let order = repayment.order;
         if !repayment.is_asked_for {

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, RefundId};
+use earlybird_engine::{OrderId, RefundId, State, Timestamp};
 use earlybird_persistence::PerformanceId;
 use futures::FutureExt as _;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio_util::sync::CancellationToken;
 
 use crate::sale::{CountedDue, DueBacklog, DueSettlement};
 
@@ -37,6 +38,17 @@ impl Task {
         | Self::LateCapture(performance, _)) = self;
         performance
     }
+
+    /// When the task's order or refund began. A database failover can lose it, and a later one then gets the same number.
+    pub(super) fn find_start(&self, state: &State) -> Option<Timestamp> {
+        match self {
+            Self::Refund(_, refund) => state.refund(*refund).map(|refund| refund.began_at),
+            Self::Payment(_, order)
+            | Self::Reversion(_, order)
+            | Self::WrongAmount(_, order)
+            | Self::LateCapture(_, order) => state.order(*order).map(|order| order.began_at),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +65,9 @@ struct RunningTask {
     since: Instant,
     wake: Arc<Notify>,
     counted: Option<CountedDue>,
+    /// See [`Task::find_start`]. None until the task has read its order or refund.
+    began_at: Option<Timestamp>,
+    lost: CancellationToken,
 }
 
 pub(super) struct RunningTasks {
@@ -71,6 +86,8 @@ pub(crate) struct TaskGuard {
     wake: Arc<Notify>,
     /// When a webhook last ended a pause.
     last_news: Mutex<Option<Instant>>,
+    /// Cancelled when the task must stop, because a failover has lost its order or refund.
+    pub(super) lost: CancellationToken,
 }
 
 impl RunningTasks {
@@ -94,11 +111,33 @@ impl RunningTasks {
             Task::Refund(of, refund) => self.backlog.count_due(of, DueSettlement::Refund(*refund)),
             Task::Reversion(..) | Task::WrongAmount(..) | Task::LateCapture(..) => None,
         };
-        let entered =
-            RunningTask { stage: stage.clone(), since: Instant::now(), wake: Arc::clone(&wake), counted };
+        let lost = CancellationToken::new();
+        let entered = RunningTask {
+            stage: stage.clone(),
+            since: Instant::now(),
+            wake: Arc::clone(&wake),
+            counted,
+            began_at: None,
+            lost: lost.clone(),
+        };
         running.insert(task.clone(), entered);
         let tasks = Arc::clone(self);
-        (stage, Some(TaskGuard { tasks, task, stage: sender, wake, last_news: Mutex::default() }))
+        (stage, Some(TaskGuard { tasks, task, stage: sender, wake, last_news: Mutex::default(), lost }))
+    }
+
+    /// Stops the tasks of a performance whose order or refund is not in its newly loaded state. Such a task would write its
+    /// outcome to the next order or refund with that number, and keep that one's own task from starting.
+    pub(super) fn stop_lost_tasks(&self, performance: &PerformanceId, state: &State) {
+        self.running.lock().retain(|task, running| {
+            let is_lost = task.performance() == performance
+                && running.began_at.is_some()
+                && running.began_at != task.find_start(state);
+            if is_lost {
+                running.lost.cancel();
+                self.ended.lock().remove(task);
+            }
+            !is_lost
+        });
     }
 
     /// Ends the pause of a task, so that it calls the provider now. Returns whether the task is under way.
@@ -151,6 +190,13 @@ impl TaskGuard {
         &self.task
     }
 
+    /// Ties the task to the order or refund that has its number in this state.
+    pub(super) fn remember_start(&self, state: &State) {
+        if let Some(running) = self.tasks.running.lock().get_mut(&self.task) {
+            running.began_at = self.task.find_start(state);
+        }
+    }
+
     /// Why a person has ended the task, if one has.
     pub(super) fn ended_because(&self) -> Option<String> {
         self.tasks.ended.lock().get(&self.task).cloned()
@@ -192,8 +238,12 @@ impl TaskGuard {
 
 impl Drop for TaskGuard {
     fn drop(&mut self) {
-        self.tasks.running.lock().remove(&self.task);
-        self.tasks.ended.lock().remove(&self.task);
+        let mut running = self.tasks.running.lock();
+        // A lost task is off the list already, and another task may have its number.
+        if !self.lost.is_cancelled() {
+            running.remove(&self.task);
+            self.tasks.ended.lock().remove(&self.task);
+        }
     }
 }
 

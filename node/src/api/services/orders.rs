@@ -83,8 +83,13 @@ impl Api {
 
     /// Reads the order again. The shard may have been restarted while the provider was asked, so it is looked up anew.
     pub(crate) async fn order_now(&self, shard: &Shard, order: OrderId) -> Result<v1::Order, Problem> {
-        let shard = self.find_shard(shard.performance().id.as_str()).await?;
-        order::read_durable_order(&self.node, &shard, order).await
+        let current = self.find_shard(shard.performance().id.as_str()).await?;
+        // A database failover may have lost the order, and another buyer's order may have its number.
+        let start_in = |shard: &Shard| shard.read_state(|state| state.order(order).map(|view| view.began_at));
+        if start_in(&current) != start_in(shard) {
+            return Err(Problem::owner_lost());
+        }
+        order::read_durable_order(&self.node, &current, order).await
     }
 
     /// Calculates what a refund would pay back now.
