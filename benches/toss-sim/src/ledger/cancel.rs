@@ -26,6 +26,8 @@ pub struct CancelRequest {
     pub cancel_amount: Option<Amount>,
     /// The tax-free part of `cancel_amount`; none is 0.
     pub tax_free_amount: Option<Amount>,
+    /// If set, the balance that the payment must have.
+    pub refundable_amount: Option<Amount>,
     /// Required for a partial refund in a foreign currency.
     pub currency: Option<String>,
     /// Where a deposit goes back to.
@@ -107,6 +109,9 @@ impl Ledger {
         let is_known = request.refund_receive_account.as_ref().is_some_and(RefundAccount::is_fit);
         if is_deposit && is_account_needed && !is_known {
             return Err(ErrorCode::INVALID_REFUND_ACCOUNT_INFO);
+        }
+        if request.refundable_amount.is_some_and(|expected| expected != payment.balance_amount) {
+            return Err(ErrorCode::NOT_MATCHES_REFUNDABLE_AMOUNT);
         }
         let amount = request.cancel_amount.unwrap_or(payment.balance_amount);
         let is_payable = amount.to_minor(&payment.currency).is_some_and(|minor| minor > 0);

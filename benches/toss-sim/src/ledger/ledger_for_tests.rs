@@ -59,6 +59,7 @@ pub(super) fn cancellation(cancel_amount: Option<i64>) -> CancelRequest {
         cancel_reason: "cannot come".to_owned(),
         cancel_amount,
         tax_free_amount: None,
+        refundable_amount: None,
         currency: None,
         refund_receive_account: None,
     }

@@ -19,6 +19,7 @@ impl Bill {
             payment: self.charge.payment.clone(),
             amount_minor: None,
             tax_free_minor: 0,
+            if_balance_minor: None,
             currency: self.charge.currency.clone(),
             reason: reason.to_owned(),
             idempotency_key,

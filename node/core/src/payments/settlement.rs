@@ -228,6 +228,7 @@ pub(super) fn read_pending_refund(
         payment: payment_name_of(performance, &order),
         amount_minor: Some(view.amount_minor),
         tax_free_minor: 0,
+        if_balance_minor: None,
         currency: state.settings().currency.to_string(),
         reason: refund_mark(refund, view.began_at),
         idempotency_key: String::new(),

@@ -34,6 +34,8 @@ pub struct Cancellation {
     pub amount_minor: Option<i64>,
     /// The tax-free part of `amount_minor`.
     pub tax_free_minor: i64,
+    /// If set, the provider refunds only while the payment has exactly this balance, in minor units.
+    pub if_balance_minor: Option<i64>,
     /// ISO 4217 code.
     pub currency: String,
     /// Shown in the provider's books; at most 200 characters.

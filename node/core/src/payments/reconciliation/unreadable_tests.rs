@@ -190,6 +190,7 @@ async fn a_payment_without_an_order_has_the_balance_of_its_record() {
         payment,
         amount_minor: Some(200),
         tax_free_minor: 0,
+        if_balance_minor: None,
         currency,
         reason: "by hand".into(),
         idempotency_key: "b".into(),

@@ -140,6 +140,10 @@ impl Payments {
                 cancellation.tax_free_minor =
                     record.tax_free_share_minor(cancellation.amount_minor.unwrap_or(0));
                 knows_tax_free = true;
+                // Another owner may be sending this refund too, and the idempotency key does not hold after an internal error.
+                // Without the condition, the provider could pay a partial refund twice, or refuse one that was made.
+                let is_partial = cancellation.amount_minor.is_some_and(|minor| minor < record.balance_minor);
+                cancellation.if_balance_minor = is_partial.then_some(record.balance_minor);
                 if attempts == 0 {
                     self.keep_failed_bank_refund(repayment, record).await;
                 }
@@ -378,6 +382,7 @@ mod tests {
             payment: PaymentName { order_reference: "order-1".into(), payment_key: "key".into() },
             amount_minor: Some(300),
             tax_free_minor: 0,
+            if_balance_minor: None,
             currency: "KRW".into(),
             reason: OURS.into(),
             idempotency_key: String::new(),

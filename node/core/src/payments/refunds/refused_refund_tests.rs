@@ -13,8 +13,11 @@ use crate::config::{Config, PaymentsConfig};
 use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, pay, provider, until};
 use crate::payments::compare::{Difference, DifferenceKind};
-use crate::payments::{PaymentName, order_reference};
+use crate::payments::settlement::read_pending_refund;
+use crate::payments::tasks::{RunningTasks, Task};
+use crate::payments::{PaymentName, RefundOutcome, order_reference};
 use crate::runtime::time::to_store;
+use crate::sale::DueBacklog;
 use crate::sale::shard::Shard;
 
 const NEVER_REFUNDED: &str = "sim.cancel-COMMON_ERROR-always.1";
@@ -158,5 +161,27 @@ async fn a_refund_by_hand_stays_known_when_the_payment_is_not_found() {
     list_refund_by_hand(&node, &shard, key).await;
     node.reconciliation.review_differences(node.clock.now()).await.expect("the store answers");
     assert_eq!(read_open(&node).await, ["REFUND_UNKNOWN_TO_US "]);
+    node.drain().await;
+}
+
+/// Two owners use different idempotency keys if only one of them has had an answer that was not definite.
+#[tokio::test(flavor = "multi_thread")]
+async fn partial_refund_that_two_owners_send_is_paid_once() {
+    let house = House::new();
+    let (simulator, node, shard) = sell(&house, "sim.delay-1500.1").await;
+    let (by, seats) = (RefundBy::Admin { fee_minor: 600 }, Seats::new());
+    let refund = Action::BeginRefund { by, order: OrderId(1), seats, note: "".into(), to_account: false };
+    shard.submit_and_wait(command(3, refund), None).await.expect("the order is paid");
+
+    let performance = &shard.performance().id;
+    let pending = shard.read_state(|state| read_pending_refund(performance, state, RefundId(1)));
+    let mut again = pending.expect("the provider is slow");
+    again.began_at.0 += 1;
+    let other_node = Arc::new(RunningTasks::new(DueBacklog::new(1)));
+    let (_, guard) = other_node.join_or_begin(Task::Refund(performance.clone(), RefundId(1)));
+    node.payments.refund_until_definite(&mut again, true, &guard.expect("it is the only task")).await;
+
+    assert_eq!(node.payments.settle_refund(&shard, RefundId(1)).await, RefundOutcome::Refunded);
+    assert_eq!(simulator.provider().read(|ledger| ledger.lines()[0].refunded_amount), 400);
     node.drain().await;
 }

@@ -6,6 +6,7 @@
 //! | codes | reason |
 //! |---|---|
 //! | `ALREADY_PROCESSED_PAYMENT`, `ALREADY_CANCELED_PAYMENT`, `ALREADY_REFUND_PAYMENT` | An earlier attempt may have succeeded. |
+//! | `NOT_MATCHES_REFUNDABLE_AMOUNT` | Another node may have made the same refund. |
 //! | `PROVIDER_ERROR`, `COMMON_ERROR`, `CARD_PROCESSING_ERROR`, `UNKNOWN_PAYMENT_ERROR`, most `FAILED_*` | The fault may be temporary. |
 //! | `FORBIDDEN_CONSECUTIVE_REQUEST`, `UNAPPROVED_ORDER_ID`, `NOT_AVAILABLE_BANK` for a cancel | A later attempt may succeed. |
 //! | `NOT_FOUND_PAYMENT` for a confirm or a cancel | The payment may belong to another merchant account. |
@@ -78,7 +79,6 @@ const REFUND_REFUSALS: &[&str] = &[
     "INVALID_CANCEL_REQUEST_ID",
     // The amount.
     "NOT_CANCELABLE_AMOUNT",
-    "NOT_MATCHES_REFUNDABLE_AMOUNT",
     "NOT_ALLOWED_PARTIAL_REFUND",
     "NOT_ALLOWED_PARTIAL_REFUND_WAITING_DEPOSIT",
     "EXCEED_CANCEL_AMOUNT_DISCOUNT_AMOUNT",

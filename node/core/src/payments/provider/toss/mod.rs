@@ -134,6 +134,7 @@ impl PaymentGateway for TossGateway {
         let cancel_amount = cancellation.amount_minor.map(convert).transpose()?;
         let tax_free_amount =
             Some(cancellation.tax_free_minor).filter(|minor| *minor > 0).map(convert).transpose()?;
+        let refundable_amount = cancellation.if_balance_minor.map(convert).transpose()?;
         let currency = (cancel_amount.is_some() && currency != HOME_CURRENCY).then_some(currency);
         let refund_receive_account =
             cancellation.refund_account.as_ref().map(|account| RefundReceiveAccount {
@@ -146,6 +147,7 @@ impl PaymentGateway for TossGateway {
             cancel_reason: reason,
             cancel_amount,
             tax_free_amount,
+            refundable_amount,
             currency,
             refund_receive_account,
         };

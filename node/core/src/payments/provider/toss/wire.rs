@@ -28,6 +28,9 @@ pub(super) struct CancelRequest<'a> {
     /// The tax-free part of `cancel_amount`. The provider's default is 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) tax_free_amount: Option<Number>,
+    /// The provider refuses the call if the payment has another balance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) refundable_amount: Option<Number>,
     /// Required with a `cancel_amount` in a foreign currency.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) currency: Option<&'a str>,
