@@ -17,7 +17,9 @@ pub(crate) struct Conditions {
     pub cuts: [[u32; NODES + 1]; NODES + 1],
     /// Makes the network and the store slow.
     pub congestion: u32,
-    /// The store loses the next answer to a call of this name.
+    /// Delays the writes of journal entries, and no other call.
+    pub slow_commits: u32,
+    /// The store loses the answer to the next successful call of this name.
     pub doomed_call: Option<&'static str>,
     /// Grows with each failover of the store.
     pub store_generation: u32,

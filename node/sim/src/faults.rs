@@ -1,88 +1,28 @@
-//! Draws the faults of a run, and injects each for its span.
+//! Injects each fault of the plan for its span.
 
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+use earlybird_cluster::bucket_of;
 use earlybird_proto::v1::MovePerformanceRequest;
 use earlybird_proto::v1::cluster_client::ClusterClient;
-use rand::Rng as _;
-use rand::rngs::StdRng;
-use rand::seq::IndexedRandom as _;
 use tokio::time::{sleep, timeout};
 
 use crate::conditions::{Conditions, NodeConditions, OUTSIDE};
 use crate::node::Surroundings;
+use crate::plan::{Fault, PlannedFault};
 use crate::process::{Process, name_node};
+use crate::sale::Sale;
 use crate::world::{FAULTS_END, FaultKind, NODES};
 
-/// Prefixes of the failpoints in the core.
-const FAILPOINTS: [&str; 6] =
-    ["lane-committed", "lane-decided", "pay-begun", "pay-answered", "pay-noted", "refund-"];
-/// The store's calls whose lost answer is rare by chance.
-const RARE_CALLS: [&str; 4] = ["append", "append_room_batch", "claim_free", "declare_dead"];
-/// The share of runs that may have a failover of the store. It excuses lost changes, so most runs go without.
-const FAILOVER_SHARE: f64 = 0.15;
-
-#[derive(Clone, Debug)]
-enum Fault {
-    Crash {
-        node: usize,
-    },
-    CrashAtFailpoint {
-        failpoint: &'static str,
-    },
-    Freeze {
-        node: usize,
-        stops_clock: bool,
-    },
-    Partition {
-        from: usize,
-        to: usize,
-        is_two_way: bool,
-    },
-    /// Cuts a node off from the other nodes and the store, but not from the buyers.
-    Isolate {
-        node: usize,
-    },
-    Congestion,
-    StoreDown {
-        nodes: Range<usize>,
-    },
-    StoreFrozen {
-        nodes: Range<usize>,
-    },
-    StoreLossy {
-        nodes: Range<usize>,
-    },
-    LoseAnswer {
-        call: &'static str,
-    },
-    StoreFailover,
-    ClockStep {
-        ms: i64,
-    },
-    ClockDrift {
-        node: usize,
-        parts_per_million: i64,
-    },
-    Move {
-        performance: String,
-        to: usize,
-        via: usize,
-        loses_answer: bool,
-    },
-    Drain {
-        node: usize,
-    },
-    ProviderSilence,
-}
-
 /// Injects the run's faults, and returns at `FAULTS_END`, when none is left.
-pub(crate) async fn inject_faults(around: &Surroundings, performances: &[String]) {
-    let plan = draw_plan(&mut around.world.rng("faults"), performances);
-    let injected = plan.into_iter().map(async |(start, length, fault)| {
-        sleep(start).await;
+pub(crate) async fn inject_faults(around: &Surroundings, sale: &Sale, plan: &[PlannedFault]) {
+    let injected = plan.iter().map(async |planned| {
+        sleep(planned.start).await;
+        let performance = &sale.performances[planned.performance].name;
+        let owner = if planned.strikes_owner { find_owner(around, performance).await } else { None };
+        let (fault, length) = (planned.draw_fault(performance, owner), planned.length);
         around.world.note("FAULT", format_args!("{fault:?} for {length:?}"));
         let from = around.world.now();
         if let Some(kind) = inject(around, &fault, length).await {
@@ -95,60 +35,11 @@ pub(crate) async fn inject_faults(around: &Surroundings, performances: &[String]
     around.world.note("fault", "all faults have ended");
 }
 
-/// Each run uses only some kinds of fault, so that those meet each other more often than in an even mix.
-fn draw_plan(rng: &mut StdRng, performances: &[String]) -> Vec<(Duration, Duration, Fault)> {
-    let kinds = 0..if rng.random_bool(FAILOVER_SHARE) { 18 } else { 16 };
-    let kinds: Vec<u8> = (0..rng.random_range(2..=7)).map(|_| rng.random_range(kinds.clone())).collect();
-    let end_ms = FAULTS_END.as_millis() as u64;
-    let mut start_ms = 0;
-    let count = rng.random_range(4..=14);
-    let draw_one = |_| {
-        let kind = *kinds.choose(rng).expect("there are kinds");
-        let fault = draw_fault(rng, kind, performances);
-        let length_ms =
-            if rng.random_bool(0.4) { rng.random_range(50..600) } else { rng.random_range(600..3_000) };
-        // Some faults strike while the cluster still recovers from the one before.
-        start_ms = if rng.random_bool(0.4) {
-            start_ms + rng.random_range(0..1_500)
-        } else {
-            rng.random_range(0..end_ms)
-        };
-        start_ms = start_ms.min(end_ms - length_ms);
-        (Duration::from_millis(start_ms), Duration::from_millis(length_ms), fault)
-    };
-    (0..count).map(draw_one).collect()
-}
-
-fn draw_fault(rng: &mut StdRng, kind: u8, performances: &[String]) -> Fault {
-    let node = rng.random_range(0..NODES);
-    let nodes = if rng.random_bool(0.5) { 0..NODES } else { node..node + 1 };
-    match kind {
-        0 => Fault::Crash { node },
-        1 => Fault::CrashAtFailpoint { failpoint: FAILPOINTS[rng.random_range(0..FAILPOINTS.len())] },
-        2 => Fault::Freeze { node, stops_clock: rng.random_bool(0.4) },
-        3 => {
-            let other = (node + rng.random_range(1..=NODES)) % (OUTSIDE + 1);
-            let (from, to) = if rng.random_bool(0.5) { (node, other) } else { (other, node) };
-            Fault::Partition { from, to, is_two_way: rng.random_bool(0.5) }
-        }
-        4 => Fault::Isolate { node },
-        5 => Fault::Congestion,
-        6 => Fault::StoreDown { nodes },
-        7 => Fault::StoreFrozen { nodes },
-        8 => Fault::StoreLossy { nodes },
-        9 => Fault::LoseAnswer { call: RARE_CALLS[rng.random_range(0..RARE_CALLS.len())] },
-        10 if rng.random_bool(0.5) => Fault::ClockStep { ms: rng.random_range(-1_500..=1_500) },
-        10 => Fault::ClockDrift { node, parts_per_million: rng.random_range(-20_000..=20_000) },
-        11..=13 => Fault::Move {
-            performance: performances.choose(rng).expect("a sale has performances").clone(),
-            to: node,
-            via: rng.random_range(0..NODES),
-            loses_answer: rng.random_bool(0.3),
-        },
-        14 => Fault::Drain { node },
-        15 => Fault::ProviderSilence,
-        _ => Fault::StoreFailover,
-    }
+async fn find_owner(around: &Surroundings, performance: &str) -> Option<usize> {
+    let bucket = bucket_of(performance.rsplit('/').next()?);
+    let view = around.database.connect_directly().view().await.ok()?;
+    let owner = view.owners.iter().find(|owner| owner.bucket.number() == bucket)?;
+    (0..NODES).find(|node| owner.node.as_str() == name_node(*node))
 }
 
 /// Returns the kind under which the checks must know the fault. The supervisors record crashes themselves.
@@ -207,6 +98,10 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
         Fault::StoreLossy { ref nodes } => {
             raise_on_nodes(around, length, nodes, |node| &mut node.store_lossy).await
         }
+        Fault::SlowCommits => {
+            raise(around, length, |all| vec![&mut all.slow_commits]).await;
+            Some(FaultKind::SlowCommits)
+        }
         Fault::LoseAnswer { call } => {
             around.conditions.lock().doomed_call = Some(call);
             sleep(length).await;
@@ -228,6 +123,7 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
             Some(FaultKind::ClockDrift { node, parts_per_million })
         }
         Fault::Move { ref performance, to, via, loses_answer } => {
+            let from = around.world.now();
             around.conditions.lock().doomed_call = loses_answer.then_some("transfer");
             let request = MovePerformanceRequest {
                 performance: performance.clone(),
@@ -240,6 +136,9 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
                 around.world.note("operator", format_args!("the move fails: {}", status.message()));
             }
             around.conditions.lock().doomed_call = None;
+            if loses_answer {
+                around.world.record_fault(FaultKind::StoreOutage, from);
+            }
             Some(FaultKind::Move)
         }
         Fault::Drain { node } => {

@@ -4,7 +4,7 @@
 //!  cli.rs ──► search.rs ──► run.rs, one process for each seed
 //!                             ├─ three supervisors, each with a host that runs node.rs ──store_link.rs──► the store in memory
 //!                             │                                              ▲ network.rs
-//!                             └─ one host with buyers/, provider.rs, checks/ ┘, and faults.rs, which sets conditions.rs
+//!                             └─ one host with buyers/, provider.rs, checks/ ┘, and faults.rs, which follows plan.rs and sets conditions.rs
 //! ```
 
 mod buyers;
@@ -17,6 +17,7 @@ mod host;
 mod logs;
 mod network;
 mod node;
+mod plan;
 mod process;
 mod provider;
 mod run;
@@ -31,6 +32,10 @@ mod world;
 use std::process::ExitCode;
 
 use clap::Parser as _;
+use mimalloc::MiMalloc;
+
+#[global_allocator]
+static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> anyhow::Result<ExitCode> {
     Ok(if cli::Cli::parse().run()? { ExitCode::SUCCESS } else { ExitCode::FAILURE })

@@ -58,7 +58,7 @@ fn draw_config(world: &World, node: usize) -> Config {
     config.payments.reconcile_every = Duration::from_secs(60);
     config.jobs.poll_every = Duration::from_secs(60);
     config.grpc.drain_timeout = Duration::from_secs(4);
-    Provider::configure(&mut config.payments);
+    Provider::configure(&mut config.payments, pick(rng, &[500, 2_000]));
     config
 }
 

@@ -24,17 +24,19 @@ pub(crate) struct Provider {
     world: World,
     toss: InProcessSimulator,
     is_silent: Arc<AtomicBool>,
+    /// An answer is outdated by so much when it leaves the provider.
+    answer_delay: Duration,
 }
 
 impl Provider {
     /// Sets a node up for this provider. A node's pauses between tries double, so a payment settles at most about as long after the
     /// faults as they have kept it open: ten seconds after twenty.
-    pub(crate) fn configure(config: &mut PaymentsConfig) {
+    pub(crate) fn configure(config: &mut PaymentsConfig, read_timeout_ms: u64) {
         config.gateway = Gateway::Toss;
         config.retry_after = Duration::from_millis(10);
         config.toss.base_url = "http://provider.invalid".to_owned();
         config.toss.secret_key = Some(SECRET_KEY.into());
-        config.toss.read_timeout = Duration::from_millis(500);
+        config.toss.read_timeout = Duration::from_millis(read_timeout_ms);
     }
 
     /// Call this on the buyers' runtime.
@@ -55,7 +57,8 @@ impl Provider {
             error_done: draw_share(),
         };
         let find_error = draw_share();
-        let provider = Self { world: world.clone(), toss, is_silent: Arc::default() };
+        let answer_delay = Duration::from_millis(if rng.random_bool(0.4) { 100 } else { 0 });
+        let provider = Self { world: world.clone(), toss, is_silent: Arc::default(), answer_delay };
         provider.behave(Behaviour {
             latency_median_ms,
             latency_sigma,
@@ -114,6 +117,7 @@ impl Provider {
             }
             return std::future::pending().await;
         }
+        tokio::time::sleep(self.answer_delay).await;
         Ok(response.map(Body::new))
     }
 }

@@ -16,6 +16,7 @@ use crate::host::Host;
 use crate::logs::{self, RUNNING_NODE};
 use crate::network::Network;
 use crate::node::Surroundings;
+use crate::plan::draw_plan;
 use crate::provider::Provider;
 use crate::supervisor::Supervisor;
 use crate::world::{NODES, World};
@@ -116,11 +117,12 @@ async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
         Ok(sale) => sale,
         Err(error) => return vec![format!("the sale cannot be set up: {error:#}")],
     };
+    let plan = draw_plan(&mut world.rng("faults"), sale.performances.len());
     let faults_and_recovery = async {
-        inject_faults(&around, &sale.movable_names()).await;
+        inject_faults(&around, &sale, &plan).await;
         checks::check_recovery(world, &sale).await
     };
-    let (told, mut violations) = tokio::join!(buyers::play(world, &sale), faults_and_recovery);
+    let (told, mut violations) = tokio::join!(buyers::play(world, &sale, &plan), faults_and_recovery);
     let store = around.database.connect_directly();
     violations.extend(checks::check_run(world, &sale, &told, &store, &around.provider).await);
     violations

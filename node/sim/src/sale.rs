@@ -11,11 +11,6 @@ pub(crate) struct Sale {
 }
 
 impl Sale {
-    /// The resource names that an operator can move to another node.
-    pub(crate) fn movable_names(&self) -> Vec<String> {
-        self.performances.iter().map(|performance| performance.name.clone()).collect()
-    }
-
     /// Whether the performance at this index needs an admission.
     pub(crate) fn is_behind_room(&self, performance: usize) -> bool {
         self.performances[performance].phases.iter().any(|phase| !phase.waiting_room.is_empty())

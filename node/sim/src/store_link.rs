@@ -1,5 +1,6 @@
 //! The way from one process to the store. It delays calls, and loses requests and answers while a fault says so.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,6 +23,9 @@ const LOSS: f64 = 0.2;
 const CONGESTED_MS_MAX: u64 = 120;
 /// The latest that a write lands after its caller was told that its outcome is unknown.
 const LATE_MS_MAX: u64 = 600;
+const SLOW_COMMIT_MS: RangeInclusive<u64> = 50..=300;
+/// The longest that a node needs to connect again after a doomed call.
+const RECONNECT_MS_MAX: u64 = 800;
 const THAW_CHECK_EVERY: Duration = Duration::from_millis(20);
 
 pub(crate) struct FaultyLink {
@@ -62,6 +66,18 @@ impl FaultyLink {
         self.world.note("store", format_args!("{} of {} {fate}", call.name, name_node(self.process.node)));
     }
 
+    /// The node then cannot find out at once what its call has done.
+    fn freeze_until_reconnected(&self) {
+        let span = Duration::from_millis(self.rng.lock().random_range(1..=RECONNECT_MS_MAX));
+        let (conditions, node) = (Arc::clone(&self.conditions), self.process.node);
+        self.world.note("store", format_args!("is frozen for {} for {span:?}", name_node(node)));
+        conditions.lock().nodes[node].store_frozen += 1;
+        self.outside.spawn(async move {
+            sleep(span).await;
+            conditions.lock().nodes[node].store_frozen -= 1;
+        });
+    }
+
     fn deliver_late(&self, call: &StoreCall) -> Delivery {
         let delay = Duration::from_millis(self.rng.lock().random_range(1..=LATE_MS_MAX));
         let (world, conditions, outside) =
@@ -86,6 +102,10 @@ impl FaultyLink {
 impl StoreLink for FaultyLink {
     async fn send(&self, call: &StoreCall) -> Delivery {
         self.process.stop_if_ended().await;
+        if call.name == "append" && self.conditions.lock().slow_commits > 0 {
+            let ms = self.rng.lock().random_range(SLOW_COMMIT_MS);
+            sleep(Duration::from_millis(ms)).await;
+        }
         self.travel().await;
         if self.is_down() {
             return Delivery::Refused;
@@ -111,12 +131,18 @@ impl StoreLink for FaultyLink {
             self.note(call, "commits");
         }
         self.travel().await;
-        let is_doomed = self.conditions.lock().doomed_call.take_if(|name| *name == call.name).is_some();
+        // A refused call has changed nothing. Each handoff begins with such a transfer, to prepare the connection.
+        let is_doomed =
+            !is_refused && self.conditions.lock().doomed_call.take_if(|name| *name == call.name).is_some();
         if !is_doomed && !self.is_down() && !self.draw_loss() {
             return true;
         }
         self.note(call, "loses its answer");
+        if is_doomed && self.rng.lock().random_bool(0.5) {
+            self.freeze_until_reconnected();
+        }
         match call.name {
+            _ if is_refused => {}
             "append" => self.world.count(Situation::CommitLostAnswer),
             "append_room_batch" => self.world.count(Situation::RoomLogLostAnswer),
             "transfer" => self.world.count(Situation::HandoffLostAnswer),

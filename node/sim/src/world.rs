@@ -36,13 +36,15 @@ pub(crate) struct Moment {
 pub(crate) enum FaultKind {
     /// The node's process ends at once, and starts again at the end of the span.
     Crash { node: usize },
-    /// The node stops running. If its clock stops too, as in a paused virtual machine, its reads and refusals may be stale for a
-    /// quarter of a lease afterwards.
+    /// The node stops running. If its clock stops too, as in a paused virtual machine, its reads and refusals may be stale for up to
+    /// a lease afterwards.
     Freeze { node: usize, stops_clock: bool },
     /// Messages between two nodes, or between a node and the buyers, are held up in one direction or both.
     Partition,
     /// The store is unreachable, frozen or lossy, for one node or all.
     StoreOutage,
+    /// The writes of journal entries are slow. Leases are not affected.
+    SlowCommits,
     /// The store fails over to a copy from the beginning of the span. It loses every commit of the span, acknowledged or not.
     StoreFailover,
     /// The store's clock steps. The nodes follow within 10 s plus ten times the step.

@@ -15,7 +15,7 @@ use super::wire::draw_request_id;
 use crate::sale::Sale;
 use crate::situations::Situation;
 use crate::told::{Call, Outcome, Reply, Request};
-use crate::world::World;
+use crate::world::{NODES, World};
 
 const TURN_POLLS_MAX: usize = 10;
 const OFFER_POLLS_MAX: usize = 5;
@@ -41,6 +41,37 @@ impl Buyer {
             }
         }
         self.caller.calls
+    }
+
+    /// Holds seats without a retry. Then pays at once, or reads the hold through every node and releases it.
+    pub(super) async fn run_in_haste(mut self) -> Vec<Call> {
+        self.caller.is_hasty = true;
+        self.shop_in_haste().await.ok();
+        self.caller.calls
+    }
+
+    async fn shop_in_haste(&mut self) -> Result<(), Gone> {
+        let outcome = self.hold().await?;
+        if matches!(outcome, Outcome::Refused(_)) {
+            return Ok(());
+        }
+        let mut hold = if let Outcome::Replied(Reply::Hold(hold)) = outcome { Some(hold) } else { None };
+        if let Some(hold) = hold.take_if(|_| self.rng.random_bool(0.5)) {
+            // The refund leaves the seats to the other buyers.
+            if let Some(order) = self.pay(&hold).await? {
+                self.refund(&order, hold.seats[0]).await?;
+            }
+            return Ok(());
+        }
+        let first = self.rng.random_range(0..NODES);
+        for node in first..first + NODES {
+            self.caller.next_node = Some(node % NODES);
+            hold = hold.or(self.list_holds().await?.pop());
+        }
+        match hold {
+            Some(hold) => self.release(&hold).await,
+            None => Ok(()),
+        }
     }
 
     async fn shop(&mut self) -> Result<(), Gone> {
@@ -172,7 +203,6 @@ impl Buyer {
 
     /// Pays a hold, releases it or lets it expire.
     async fn use_hold(&mut self, hold: &v1::Hold) -> Result<Option<v1::Order>, Gone> {
-        let name = hold.name.clone();
         if self.rng.random_bool(0.12) {
             // The next step races against the expiry.
             let left_ms = hold.remaining.as_ref().map_or(0, duration_ms).cast_unsigned();
@@ -181,8 +211,11 @@ impl Buyer {
             self.think().await?;
         }
         if self.rng.random_bool(0.25) {
-            let extend =
-                v1::ExtendHoldRequest { name: name.clone(), buyer_id: self.id(), request_id: self.draw_id() };
+            let extend = v1::ExtendHoldRequest {
+                name: hold.name.clone(),
+                buyer_id: self.id(),
+                request_id: self.draw_id(),
+            };
             self.caller.insist(Request::ExtendHold(extend)).await?;
             self.think().await?;
         }
@@ -191,14 +224,19 @@ impl Buyer {
         }
         match self.rng.random_range(0..100) {
             0..65 => return self.pay(hold).await,
-            65..90 => {
-                let release =
-                    v1::ReleaseHoldRequest { name, buyer_id: self.id(), request_id: self.draw_id() };
-                self.caller.insist(Request::ReleaseHold(release)).await?;
-            }
+            65..90 => self.release(hold).await?,
             _ => {}
         }
         Ok(None)
+    }
+
+    async fn release(&mut self, hold: &v1::Hold) -> Result<(), Gone> {
+        let release = v1::ReleaseHoldRequest {
+            name: hold.name.clone(),
+            buyer_id: self.id(),
+            request_id: self.draw_id(),
+        };
+        self.caller.insist(Request::ReleaseHold(release)).await.map(drop)
     }
 
     /// Tries a second card if the first is declined.
@@ -206,7 +244,12 @@ impl Buyer {
         for _ in 0..2 {
             let request_id = self.draw_id();
             // The provider's simulator reads this prefix. A slow payment is more likely to meet a fault.
-            let card = if self.rng.random_bool(0.3) { "sim.delay-300." } else { "" };
+            let card = match self.rng.random_range(0..10) {
+                0 => "sim.delay-300.",
+                1..3 => "sim.delay-300.cancel-done-FAILED_INTERNAL_SYSTEM_PROCESSING.",
+                3..6 if self.caller.is_hasty => "sim.silent-done.",
+                _ => "",
+            };
             let pay = v1::PayHoldRequest {
                 hold: hold.name.clone(),
                 buyer_id: self.id(),

@@ -22,6 +22,8 @@ const RETRIES_END: Duration = Duration::from_secs(6);
 const TIMEOUT_MS: RangeInclusive<u64> = 1_000..=4_000;
 /// Some attempts time out while a healthy node works on them, so that the retry meets the first attempt.
 const SHORT_TIMEOUT_MS: RangeInclusive<u64> = 5..=60;
+/// A hasty buyer does not wait for a node that hangs, except during a payment.
+const HASTY_TIMEOUT_MS: RangeInclusive<u64> = 120..=350;
 
 /// The buyer makes no further call: the time is over, or the buyer has vanished.
 pub(super) struct Gone;
@@ -31,6 +33,10 @@ pub(super) struct Caller {
     /// An index into `Sale::performances`.
     pub performance: usize,
     pub calls: Vec<Call>,
+    /// Whether the buyer never retries, and soon gives up waiting.
+    pub is_hasty: bool,
+    /// The node of the next attempt, instead of a random one. An open session takes precedence.
+    pub next_node: Option<usize>,
     world: World,
     rng: StdRng,
     /// No new request starts from this time on.
@@ -48,6 +54,8 @@ impl Caller {
             buyer,
             performance,
             calls: Vec::new(),
+            is_hasty: false,
+            next_node: None,
             world: world.clone(),
             rng,
             end,
@@ -78,7 +86,7 @@ impl Caller {
     pub(super) async fn insist(&mut self, request: Request) -> Result<Outcome, Gone> {
         let mut outcome = self.ask(request).await?;
         let index = self.calls.len() - 1;
-        while needs_retry(&outcome) {
+        while needs_retry(&outcome) && !self.is_hasty {
             let attempts = self.calls[index].attempts.len();
             let pause = Duration::from_millis(self.rng.random_range(0..=300 * attempts as u64));
             let is_late = Instant::now() + pause >= self.end + RETRIES_END;
@@ -120,10 +128,16 @@ impl Caller {
         let in_session = command.is_some();
         let node = match &self.session {
             Some((node, _)) if in_session => *node,
-            _ => self.rng.random_range(0..NODES),
+            _ => self.next_node.take().unwrap_or_else(|| self.rng.random_range(0..NODES)),
         };
         let is_impatient = request.id().is_some() && self.rng.random_bool(0.1);
-        let patience_ms = if is_impatient { SHORT_TIMEOUT_MS } else { TIMEOUT_MS };
+        let patience_ms = if is_impatient {
+            SHORT_TIMEOUT_MS
+        } else if self.is_hasty && !matches!(request, Request::PayHold(_)) {
+            HASTY_TIMEOUT_MS
+        } else {
+            TIMEOUT_MS
+        };
         let patience = Duration::from_millis(self.rng.random_range(patience_ms));
         // A deadline before the time-out lets the buyer hear the node's own answer to it.
         let deadline = self.rng.random_bool(0.5).then(|| patience * 4 / 5);

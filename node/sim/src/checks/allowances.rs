@@ -29,6 +29,7 @@ impl Allowances {
 
     /// Whether the owner that answered may have lost entries that it had decided and not yet committed.
     pub(super) fn may_lose_entries(&self, attempt: &Attempt) -> bool {
+        let committed_ms = self.find_commit_ms(attempt.ended.ms);
         self.faults.iter().any(|fault| {
             let ends_owner = matches!(
                 fault.kind,
@@ -37,9 +38,16 @@ impl Allowances {
                     | FaultKind::StoreOutage
                     | FaultKind::StoreFailover
             );
-            ends_owner
-                && fault.from.ms <= attempt.ended.ms + COMMIT_MS_MAX
-                && attempt.sent.ms <= fault.until.ms + AFTERMATH_MS
+            ends_owner && fault.from.ms <= committed_ms && attempt.sent.ms <= fault.until.ms + AFTERMATH_MS
+        })
+    }
+
+    /// The latest time at which an entry is committed that was decided at `ms`, while the store works.
+    fn find_commit_ms(&self, ms: u64) -> u64 {
+        // The faults are in the order of their ends, so one span can lead into the next.
+        let slow = self.faults.iter().filter(|fault| fault.kind == FaultKind::SlowCommits);
+        slow.fold(ms + COMMIT_MS_MAX, |latest_ms, fault| {
+            if fault.from.ms <= latest_ms { latest_ms.max(fault.until.ms + COMMIT_MS_MAX) } else { latest_ms }
         })
     }
 
@@ -82,7 +90,10 @@ impl Allowances {
             FaultKind::Freeze { stops_clock: true, .. } | FaultKind::StoreFailover => {
                 fault.from.ms <= expired_ms + CLOCK_ERROR_MS
             }
-            FaultKind::Freeze { .. } | FaultKind::StoreOutage | FaultKind::ClockDrift { .. } => {
+            FaultKind::Freeze { .. }
+            | FaultKind::StoreOutage
+            | FaultKind::SlowCommits
+            | FaultKind::ClockDrift { .. } => {
                 fault.from.ms <= expired_ms + CLOCK_ERROR_MS && deadline_ms <= fault.until.ms + AFTERMATH_MS
             }
             _ => false,
