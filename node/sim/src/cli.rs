@@ -1,6 +1,6 @@
 //! The commands of `simulate`, and what they print.
 
-use std::io::Write as _;
+use std::io::{Write as _, stdout};
 use std::time::Duration;
 
 use clap::Parser;
@@ -28,16 +28,20 @@ pub(crate) enum Cli {
         #[arg(long, default_value_t = 1)]
         first: u32,
         /// Starts no further seed after so many seconds
-        #[arg(long)]
+        #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
         seconds: Option<u64>,
-        /// Prints only the result, as JSON
+        /// Prints only the first failure, as JSON, and does not check for rare situations
         #[arg(long)]
         json: bool,
     },
     /// Prints the history of one seed, and its violations
-    Replay { seed: u64 },
+    Replay {
+        /// The seed to replay
+        seed: u64,
+    },
     /// Runs each seed in several processes, and fails if it has a violation or if the runs differ
     Compare {
+        /// The seeds to compare
         #[arg(required = true)]
         seeds: Vec<u64>,
     },
@@ -70,7 +74,7 @@ impl Cli {
                         return Ok(false);
                     }
                 }
-                println!("{} seeds passed, each with the same history in two processes.", seeds.len());
+                writeln!(stdout(), "Every seed passed, with the same history in two processes.")?;
                 Ok(true)
             }
             Self::Run { seed, history } => {
@@ -83,7 +87,7 @@ impl Cli {
 
 /// Unlike `println!`, it does not panic when a pager is closed.
 fn print_lines(lines: &[String]) -> std::io::Result<()> {
-    let mut output = std::io::stdout().lock();
+    let mut output = stdout().lock();
     lines.iter().try_for_each(|line| writeln!(output, "{line}"))
 }
 
@@ -113,27 +117,28 @@ fn print_json(totals: &SearchTotals) -> anyhow::Result<bool> {
 fn print_search(totals: &SearchTotals) -> anyhow::Result<bool> {
     if let Some(failure) = &totals.failure {
         let history = run_in_child(failure.seed, true)?.history;
-        println!("The faults of seed {}:", failure.seed);
+        writeln!(stdout(), "The faults of seed {}:", failure.seed)?;
         print_lines(&history.iter().filter(|line| line.contains(" FAULT ")).cloned().collect::<Vec<_>>())?;
-        println!("\nThe end of its history:");
+        writeln!(stdout(), "\nThe end of its history:")?;
         print_lines(&history[history.len().saturating_sub(HISTORY_TAIL_LINES)..])?;
         return print_verdict(failure);
     }
     let count_seeds =
         |situation: &Situation| totals.situations.get(situation.describe()).copied().unwrap_or(0);
-    println!("  seeds  in which");
+    writeln!(stdout(), "  seeds  in which")?;
     for situation in Situation::ALL {
-        println!("{:7}  {}", count_seeds(situation), situation.describe());
+        writeln!(stdout(), "{:7}  {}", count_seeds(situation), situation.describe())?;
     }
     let (passed, hours) = (totals.seeds_passed, totals.simulated.as_secs_f64() / 3_600.0);
     let speed = totals.simulated.div_duration_f64(totals.spent);
-    println!(
+    writeln!(
+        stdout(),
         "\n{passed} seeds passed: {hours:.1} simulated hours, {speed:.0} times faster than real time on each core."
-    );
+    )?;
     let has_gaps =
         passed >= LONG_RUN_SEEDS && Situation::ALL.iter().any(|situation| count_seeds(situation) == 0);
     if has_gaps {
-        println!("FAILED: no seed reached the situations with a 0 above, so they are not tested.");
+        writeln!(stdout(), "FAILED: no seed reached the situations with a 0 above, so they are not tested.")?;
     }
     Ok(!has_gaps)
 }
@@ -142,14 +147,14 @@ fn print_search(totals: &SearchTotals) -> anyhow::Result<bool> {
 fn compare_runs(seed: u64) -> anyhow::Result<bool> {
     let (first, second) = (run_in_child(seed, true)?, run_in_child(seed, true)?);
     if let Some(line) = first.history.iter().zip(&second.history).position(|(one, other)| one != other) {
-        println!("Two runs of seed {seed} differ from line {} on:", line + 1);
+        writeln!(stdout(), "Two runs of seed {seed} differ from line {} on:", line + 1)?;
         print_lines(&first.history[line.saturating_sub(10)..line])?;
-        println!("first run:\n{}\nsecond run:\n{}", first.history[line], second.history[line]);
+        writeln!(stdout(), "first run:\n{}\nsecond run:\n{}", first.history[line], second.history[line])?;
         return Ok(false);
     }
     let searched = RunOutcome { history: first.history.clone(), ..run_in_child(seed, false)? };
     if first != second || first != searched {
-        println!("The runs of seed {seed} have different outcomes.");
+        writeln!(stdout(), "The runs of seed {seed} have different outcomes.")?;
         return Ok(false);
     }
     Ok(first.violations.is_empty() || print_verdict(&first)?)

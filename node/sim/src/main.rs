@@ -29,14 +29,25 @@ mod supervisor;
 mod told;
 mod world;
 
+use std::io;
 use std::process::ExitCode;
 
 use clap::Parser as _;
 use mimalloc::MiMalloc;
 
+/// The exit code that a shell reports for a program whose reader has gone.
+const ENDED_BY_SIGPIPE: u8 = 141;
+
 #[global_allocator]
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> anyhow::Result<ExitCode> {
-    Ok(if cli::Cli::parse().run()? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    let is_pipe_closed = |error: &anyhow::Error| {
+        error.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == io::ErrorKind::BrokenPipe)
+    };
+    match cli::Cli::parse().run() {
+        Ok(has_passed) => Ok(if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }),
+        Err(error) if is_pipe_closed(&error) => Ok(ExitCode::from(ENDED_BY_SIGPIPE)),
+        Err(error) => Err(error),
+    }
 }

@@ -226,9 +226,5 @@ async fn payment_of_a_lost_order_does_not_pay_the_next_order_with_its_number() {
     let after = until_ok(pay_with_bad_card).await;
     let declined = PaymentOutcome::Declined { reason: "REJECT_CARD_PAYMENT".to_owned() };
     assert_eq!(node.payments.settle_payment(&after, OrderId(1)).await, declined);
-    assert_eq!(
-        node.payments.settle_payment(&before, OrderId(1)).await,
-        PaymentOutcome::Unknown,
-        "told to ann"
-    );
+    assert_eq!(node.payments.settle_payment(&before, OrderId(1)).await, PaymentOutcome::Lost, "told to ann");
 }

@@ -167,7 +167,10 @@ impl Payments {
 
     /// Closes the account of a deposit that the bank took back, and then frees the order's seats.
     pub(super) async fn run_reversion(&self, performance: &PerformanceId, order: OrderId, guard: &TaskGuard) {
-        let look = |state: &State| read_bill(performance, state, order, OrderStateName::Paid);
+        let look = |state: &State| {
+            guard.remember_start(state);
+            read_bill(performance, state, order, OrderStateName::Paid)
+        };
         let Ok(Some(bill)) = self.read_state(performance, look).await else { return };
         match self.close_account(&bill, REVERSION_MARK, guard).await {
             None | Some(ChargeAnswer::Captured(_) | ChargeAnswer::CapturedOtherwise(_)) => return,

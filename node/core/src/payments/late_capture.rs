@@ -38,7 +38,10 @@ impl Payments {
         order: OrderId,
         guard: &TaskGuard,
     ) {
-        let look = |state: &State| read_bill(performance, state, order, OrderStateName::Declined);
+        let look = |state: &State| {
+            guard.remember_start(state);
+            read_bill(performance, state, order, OrderStateName::Declined)
+        };
         let mut backoff = self.provider_backoff();
         let receipt = loop {
             // The order is read before every question: another node may have settled it meanwhile.

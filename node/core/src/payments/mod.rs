@@ -106,6 +106,8 @@ pub enum PaymentOutcome {
     AwaitingDeposit,
     /// Not definite yet; the node goes on asking the provider.
     Unknown,
+    /// A database failover has lost the order. Another buyer's order may have its number.
+    Lost,
 }
 
 /// The durable outcome of a refund.
@@ -181,7 +183,11 @@ impl Payments {
     pub async fn settle_payment(self: &Arc<Self>, shard: &Arc<Shard>, order: OrderId) -> PaymentOutcome {
         let task = Task::Payment(shard.performance().id.clone(), order);
         self.wait_for_task(task.clone()).await;
-        let Some(shard) = self.current_shard(shard, &task).await else { return PaymentOutcome::Unknown };
+        let began_at = shard.read_state(|state| task.find_start(state));
+        let Some(shard) = self.current_shard(shard).await else { return PaymentOutcome::Unknown };
+        if shard.read_state(|state| task.is_lost(began_at, state)) {
+            return PaymentOutcome::Lost;
+        }
         outcome::payment_outcome(&shard, order)
     }
 
@@ -190,7 +196,11 @@ impl Payments {
     pub async fn settle_refund(self: &Arc<Self>, shard: &Arc<Shard>, refund: RefundId) -> RefundOutcome {
         let task = Task::Refund(shard.performance().id.clone(), refund);
         self.wait_for_task(task.clone()).await;
-        let Some(shard) = self.current_shard(shard, &task).await else { return RefundOutcome::Unknown };
+        let began_at = shard.read_state(|state| task.find_start(state));
+        let Some(shard) = self.current_shard(shard).await else { return RefundOutcome::Unknown };
+        if shard.read_state(|state| task.is_lost(began_at, state)) {
+            return RefundOutcome::Unknown;
+        }
         let order = shard.read_state(|state| state.refund(refund).map(|refund| refund.order));
         let waits = order.is_some_and(|order| self.awaits_account(&shard.performance().id, order));
         match outcome::refund_outcome(&shard, refund) {
@@ -290,13 +300,10 @@ impl Payments {
     }
 
     /// The open shard of a performance. The one that a caller has may have been restarted during the settlement.
-    /// None if a failover has lost the task's order or refund.
-    async fn current_shard(&self, shard: &Arc<Shard>, task: &Task) -> Option<Arc<Shard>> {
+    async fn current_shard(&self, shard: &Arc<Shard>) -> Option<Arc<Shard>> {
         if shard.is_open() {
             return Some(Arc::clone(shard));
         }
-        let current = self.directory.get()?.upgrade()?.get_shard(task.performance()).await.ok()?;
-        let start_in = |shard: &Shard| shard.read_state(|state| task.find_start(state));
-        (start_in(&current) == start_in(shard)).then_some(current)
+        self.directory.get()?.upgrade()?.get_shard(&shard.performance().id).await.ok()
     }
 }

@@ -49,6 +49,17 @@ impl Task {
             | Self::LateCapture(_, order) => state.order(*order).map(|order| order.began_at),
         }
     }
+
+    /// Whether the state lacks the task's order or refund that began at this time. An evicted order is not lost.
+    pub(super) fn is_lost(&self, began_at: Option<Timestamp>, state: &State) -> bool {
+        let is_evicted = match self {
+            Self::Payment(_, order) | Self::WrongAmount(_, order) | Self::LateCapture(_, order) => {
+                state.has_forgotten(*order)
+            }
+            Self::Refund(..) | Self::Reversion(..) => false,
+        };
+        began_at.is_some() && began_at != self.find_start(state) && !is_evicted
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -129,10 +140,12 @@ impl RunningTasks {
     /// outcome to the next order or refund with that number, and keep that one's own task from starting.
     pub(super) fn stop_lost_tasks(&self, performance: &PerformanceId, state: &State) {
         self.running.lock().retain(|task, running| {
-            let is_lost = task.performance() == performance
-                && running.began_at.is_some()
-                && running.began_at != task.find_start(state);
+            let is_lost = task.performance() == performance && task.is_lost(running.began_at, state);
             if is_lost {
+                tracing::warn!(
+                    ?task,
+                    "the database has lost an order or refund whose money may have moved; reconcile"
+                );
                 running.lost.cancel();
                 self.ended.lock().remove(task);
             }

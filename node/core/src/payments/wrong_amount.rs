@@ -58,6 +58,7 @@ impl Payments {
         guard: &TaskGuard,
     ) {
         let look = |state: &State| {
+            guard.remember_start(state);
             let bill = read_bill(performance, state, order, OrderStateName::Declined);
             bill.filter(|_| is_unclaimed_for_good(state, order))
         };

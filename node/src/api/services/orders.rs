@@ -39,6 +39,7 @@ impl Api {
                 let message = format!("the payment was declined: {reason}");
                 Err(Problem::new(Reason::PaymentDeclined, message).with_fact("provider_reason", reason))
             }
+            Ok(PaymentOutcome::Lost) => Err(Problem::owner_lost()),
             // The next owner settles the payment, and the same request sent there gets the outcome.
             Ok(PaymentOutcome::Unknown) if !self.node.directory.serves_bucket(shard.performance().bucket) => {
                 Err(Problem::between_owners())

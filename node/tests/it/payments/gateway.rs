@@ -156,6 +156,7 @@ async fn every_documented_code_is_final_unless_a_retry_may_help() {
         "INVALID_TRANSACTION_KEY",
         "NOT_FOUND",
         "NOT_FOUND_PAYMENT",
+        "NOT_MATCHES_REFUNDABLE_AMOUNT",
         "PROVIDER_ERROR",
         "UNAPPROVED_ORDER_ID",
         "UNKNOWN_PAYMENT_ERROR",

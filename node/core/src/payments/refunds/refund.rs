@@ -36,6 +36,8 @@ const ACCOUNT_REFUSALS: [&str; 6] = [
     "FAILED_CLOSED_ACCOUNT_REFUND",
 ];
 
+/// The provider's code for a refund whose `if_balance_minor` no longer holds.
+const BALANCE_CHANGED: &str = "NOT_MATCHES_REFUNDABLE_AMOUNT";
 /// Why a refund fails whose money went back by hand, at least in part. Whoever asked can book it as paid by the provider.
 const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
 /// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
@@ -124,8 +126,8 @@ impl Payments {
         loop {
             // 1. Send the refund, if it is certain that none is on its way.
             if may_cancel {
-                attempts += 1;
-                if let Some(answer) = self.send_refund(repayment, &mut answered, &mut refusal).await
+                if let Some(answer) =
+                    self.send_refund(repayment, &mut attempts, &mut answered, &mut refusal).await
                     && (knows_tax_free || !self.has_lacked_tax_free(repayment, &answer).await)
                 {
                     return Some(answer);
@@ -249,10 +251,11 @@ impl Payments {
     }
 
     /// Sends a refund once. Returns the provider's answer if it is definite; else `answered` counts it, and the next one gets
-    /// another key.
+    /// another key. `attempts` counts the calls that may have had an effect.
     async fn send_refund(
         &self,
         repayment: &mut Repayment,
+        attempts: &mut u32,
         answered: &mut u32,
         refusal: &mut RepeatedRefusal,
     ) -> Option<RefundAnswer> {
@@ -265,7 +268,10 @@ impl Payments {
             // Under the same key, the provider would repeat its refusal of an attempt without the tax-free part.
             cancellation.idempotency_key.push_str(":tax-free");
         }
-        match self.send_cancellation(cancellation).await {
+        let sent = self.send_cancellation(cancellation).await;
+        let is_outdated = matches!(&sent, Err(GatewayError::Unknown { code, .. }) if code == BALANCE_CHANGED);
+        *attempts += u32::from(!is_outdated);
+        match sent {
             Ok(()) => return Some(RefundAnswer::Done),
             Err(GatewayError::Declined(reason))
                 if ACCOUNT_REFUSALS.contains(&&*reason) && !repayment.is_asked_for =>

@@ -13,9 +13,10 @@ use crate::config::{Config, PaymentsConfig};
 use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, pay, provider, until};
 use crate::payments::compare::{Difference, DifferenceKind};
+use crate::payments::refunds::refund::Repayment;
 use crate::payments::settlement::read_pending_refund;
 use crate::payments::tasks::{RunningTasks, Task};
-use crate::payments::{PaymentName, RefundOutcome, order_reference};
+use crate::payments::{Cancellation, PaymentName, RefundOutcome, order_reference};
 use crate::runtime::time::to_store;
 use crate::sale::DueBacklog;
 use crate::sale::shard::Shard;
@@ -164,24 +165,41 @@ async fn a_refund_by_hand_stays_known_when_the_payment_is_not_found() {
     node.drain().await;
 }
 
-/// Two owners use different idempotency keys if only one of them has had an answer that was not definite.
-#[tokio::test(flavor = "multi_thread")]
-async fn partial_refund_that_two_owners_send_is_paid_once() {
-    let house = House::new();
-    let (simulator, node, shard) = sell(&house, "sim.delay-1500.1").await;
+/// Begins a refund of 400, which the node is still sending when this returns.
+async fn begin_slow_partial_refund(house: &House) -> (Simulator, Arc<Node>, Arc<Shard>, Repayment) {
+    let (simulator, node, shard) = sell(house, "sim.delay-1500.1").await;
     let (by, seats) = (RefundBy::Admin { fee_minor: 600 }, Seats::new());
     let refund = Action::BeginRefund { by, order: OrderId(1), seats, note: "".into(), to_account: false };
     shard.submit_and_wait(command(3, refund), None).await.expect("the order is paid");
+    let pending = shard.read_state(|state| read_pending_refund(&shard.performance().id, state, RefundId(1)));
+    (simulator, node, shard, pending.expect("the provider is slow"))
+}
 
-    let performance = &shard.performance().id;
-    let pending = shard.read_state(|state| read_pending_refund(performance, state, RefundId(1)));
-    let mut again = pending.expect("the provider is slow");
+#[tokio::test(flavor = "multi_thread")]
+async fn partial_refund_that_two_owners_send_is_paid_once() {
+    let house = House::new();
+    let (simulator, node, shard, mut again) = begin_slow_partial_refund(&house).await;
+    // This changes the idempotency key, so the provider processes both calls.
     again.began_at.0 += 1;
     let other_node = Arc::new(RunningTasks::new(DueBacklog::new(1)));
-    let (_, guard) = other_node.join_or_begin(Task::Refund(performance.clone(), RefundId(1)));
+    let (_, guard) = other_node.join_or_begin(Task::Refund(shard.performance().id.clone(), RefundId(1)));
     node.payments.refund_until_definite(&mut again, true, &guard.expect("it is the only task")).await;
 
     assert_eq!(node.payments.settle_refund(&shard, RefundId(1)).await, RefundOutcome::Refunded);
+    assert_eq!(simulator.provider().read(|ledger| ledger.lines()[0].refunded_amount), 400);
+    node.drain().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn refund_by_hand_just_before_a_partial_refund_is_not_taken_for_it() {
+    let house = House::new();
+    let (simulator, node, shard, ours) = begin_slow_partial_refund(&house).await;
+    let (reason, idempotency_key) = ("by hand".to_owned(), "by hand".to_owned());
+    let by_hand = Cancellation { reason, idempotency_key, ..ours.cancellation };
+    node.payments.send_cancellation(&by_hand).await.expect("the payment has the money");
+
+    let failed = RefundOutcome::Failed { reason: "PAID_BACK_BY_HAND".to_owned() };
+    assert_eq!(node.payments.settle_refund(&shard, RefundId(1)).await, failed);
     assert_eq!(simulator.provider().read(|ledger| ledger.lines()[0].refunded_amount), 400);
     node.drain().await;
 }
