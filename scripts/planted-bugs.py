@@ -75,6 +75,8 @@ def build_simulation(copy: Path, target: Path) -> Path:
     """Builds the copy, and returns the path of the program."""
     cargo = shlex.split(os.environ.get("CARGO") or "cargo")
     command = [*cargo, "build", "--locked", "-p", "earlybird-sim", "--bin", "simulate"]
+    # Most patches rebuild the server crate, and optimising it takes longer than the few seeds that follow.
+    command += ["--config", "profile.dev.package.earlybird.opt-level=0"]
     # Cargo gives the crates of the copy the same file names as those of the checkout. With a shared target folder, a
     # later build of the checkout could link a planted bug.
     env = {**os.environ, "CARGO_TARGET_DIR": str(target)}

@@ -25,7 +25,9 @@ pub(super) fn check_hold_numbers(evidence: &Evidence<'_>) -> Vec<String> {
         let clash = given[..index].iter().find(|(earlier_call, earlier, earlier_number)| {
             let is_newer = is_new_hold(call) && earlier.ended < first_sent(call);
             let is_reused = number == *earlier_number && (is_newer || call.buyer != earlier_call.buyer);
-            let is_lower = number < *earlier_number && is_newer && !evidence.allowances.may_be_stale(attempt);
+            // A paused former owner may load the new owner's entries, and then skip numbers beyond them.
+            let may_be_stale = [attempt, earlier].iter().any(|told| evidence.allowances.may_be_stale(told));
+            let is_lower = number < *earlier_number && is_newer && !may_be_stale;
             (is_reused || is_lower) && !may_forget_numbers(evidence, earlier, attempt)
         });
         if let Some((earlier_call, earlier, _)) = clash {
@@ -68,6 +70,17 @@ mod tests {
         assert_eq!(check_hold_numbers(&give_numbers(7, 8).evidence()), [""; 0]);
         assert_one(&check_hold_numbers(&give_numbers(7, 7).evidence()), "repeat or go down");
         assert_one(&check_hold_numbers(&give_numbers(7, 6).evidence()), "repeat or go down");
+    }
+
+    #[test]
+    fn paused_virtual_machine_may_give_a_higher_number_but_not_the_same() {
+        for (second, violations) in [(6, 0), (7, 1)] {
+            let mut scene = Scene::new();
+            scene.call("kim", hold_request(1, 3), 100, hold_reply(7, 3));
+            scene.call("lee", hold_request(2, 4), 5_000, hold_reply(second, 4));
+            scene.fault(FaultKind::Freeze { node: 0, stops_clock: true }, 0, 90);
+            assert_eq!(check_hold_numbers(&scene.evidence()).len(), violations);
+        }
     }
 
     #[test]
