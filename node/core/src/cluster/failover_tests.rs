@@ -4,7 +4,7 @@ use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Command, HoldId, OrderId};
+use earlybird_engine::{Action, Command, HoldId, OrderId, RefundBy, RefundId, Seats};
 use earlybird_persistence::Bucket;
 use earlybird_proto::cluster::PrepareRequest;
 use earlybird_proto::cluster::peer_server::Peer as _;
@@ -14,8 +14,8 @@ use tonic::Request;
 use super::peer_service::PeerService;
 use super::tests::Database;
 use crate::node::Node;
-use crate::node::node_tests::{House, held, hold, pay, provider, until};
-use crate::payments::PaymentOutcome;
+use crate::node::node_tests::{House, command, held, hold, pay, provider, until};
+use crate::payments::{PaymentOutcome, RefundOutcome};
 use crate::sale::directory::ActivateError;
 use crate::sale::reply::{Failure, Unavailable};
 use crate::sale::shard::Shard;
@@ -227,4 +227,40 @@ async fn payment_of_a_lost_order_does_not_pay_the_next_order_with_its_number() {
     let declined = PaymentOutcome::Declined { reason: "REJECT_CARD_PAYMENT".to_owned() };
     assert_eq!(node.payments.settle_payment(&after, OrderId(1)).await, declined);
     assert_eq!(node.payments.settle_payment(&before, OrderId(1)).await, PaymentOutcome::Lost, "told to ann");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lost_refund_does_not_complete_the_next_refund_with_its_number() {
+    let Some(database) = Database::new().await else { return };
+    let carmen = House::new().create(&*database.open().await, "carmen").await;
+    let (_simulator, config) = provider().await;
+    let node = Node::start_for_tests(&config, database.open().await).await.expect("the node starts");
+    let before = until_ok(async || node.directory.get_shard(&carmen).await).await;
+    let (slow, never_refunded) = ("sim.delay-6000.1", "sim.cancel-EXCEED_MAX_REFUND_DUE.2");
+    for (number, buyer, key) in [(1, "ann", slow), (2, "ben", never_refunded)] {
+        let id = until_held(&before, hold(number, buyer, number.into())).await;
+        until_ok(async || before.submit_and_wait(pay(10 + number, buyer, id, key), None).await).await;
+        assert_eq!(node.payments.settle_payment(&before, OrderId(number.into())).await, PaymentOutcome::Paid);
+    }
+    let refund = |number, order| {
+        let (by, seats, note) = (RefundBy::Admin { fee_minor: 0 }, Seats::new(), "".into());
+        command(number, Action::BeginRefund { by, order: OrderId(order), seats, note, to_account: false })
+    };
+    let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
+    until_ok(async || before.submit_and_wait(refund(21, 1), None).await).await;
+
+    database.postgres.replace_database(&database.url, &copy).await.expect("the standby takes over");
+    let refund_ben = async || {
+        let shard = node.directory.get_shard(&carmen).await.map_err(|_| "it cannot be loaded yet")?;
+        let begun = shard.submit_and_wait(refund(22, 2), None).await;
+        begun.map(|_| shard).map_err(|_| "the refund is refused")
+    };
+    let after = until_ok(refund_ben).await;
+    let failed = RefundOutcome::Failed { reason: "EXCEED_MAX_REFUND_DUE".to_owned() };
+    assert_eq!(node.payments.settle_refund(&after, RefundId(1)).await, failed);
+    assert_eq!(
+        node.payments.settle_refund(&before, RefundId(1)).await,
+        RefundOutcome::Unknown,
+        "told to ann"
+    );
 }
