@@ -110,7 +110,7 @@ test-simulation: ## Whether simulated runs repeat, the kept seeds, and a minute 
 
 .PHONY: simulate
 simulate: ## Run three nodes under simulated faults: SEEDS=1000 tries seeds from FIRST=1 on, and SEED=17 replays one
-	$(CARGO) run --locked -p earlybird-sim -- $(if $(SEED),replay $(SEED),search --seeds $(or $(SEEDS),1000) --first $(or $(FIRST),1))
+	$(CARGO) run --locked --profile simulation -p earlybird-sim -- $(if $(SEED),replay $(SEED),search --seeds $(or $(SEEDS),1000) --first $(or $(FIRST),1))
 
 .PHONY: test-web
 test-web: ## Seat map, shop, console and demo in a browser, against the programs that test-rust has built
