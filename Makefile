@@ -57,9 +57,11 @@ own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http:/
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent generate && exec node shop/main.mjs
 
 # PLAN is a seating plan of your own, and ORIGIN a page that may call the node: make shop PLAN=my-hall.json ORIGIN=http://localhost:5173
+# earlybirdctl is built separately: its dependencies' features would rebuild the server that `make demo` has built.
 .PHONY: shop
 shop: ## Open a shop on this machine, with concerts and a play to sell and payments that are simulated
-	$(CARGO) build --locked --profile quick --bin earlybird --bin earlybirdctl --bin toss-sim
+	$(CARGO) build --locked --profile quick --bin earlybird --bin toss-sim
+	$(CARGO) build --locked --profile quick -p earlybirdctl
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; export PROGRAMS="$(TARGET)/quick"; \
 	(cd node/web && npm ci --silent && npm run --silent generate); exec node node/web/shop/local.mjs $${PLAN:+"$$PLAN"}
 
@@ -82,7 +84,7 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 
 .PHONY: test
-test: setup check-format check-sources check-crates check-pages check-venues check-manifests check-planted-bugs check-web test-rust test-simulation test-web test-sdk-typescript test-sdk-python test-java test-openapi test-packages ## Everything that must pass before a change lands
+test: setup check-format check-sources check-makefile check-crates check-pages check-venues check-manifests check-planted-bugs check-web test-rust test-simulation test-web test-sdk-typescript test-sdk-python test-java test-openapi test-packages ## Everything that must pass before a change lands
 
 # What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
 # then the features of all crates are those of the tests, and no other crate is built twice.
@@ -207,6 +209,10 @@ check-crates: ## Whether deny.toml accepts every crate: bans, licences, sources,
 
 .PHONY: check-sources
 check-sources: check-javascript check-python check-shell check-proto check-breaking ## All checks of the languages other than Rust
+
+.PHONY: check-makefile
+check-makefile: ## Whether cargo can find the programs that these targets build
+	$(PYTHON) scripts/check-makefile.py
 
 .PHONY: check-javascript
 check-javascript: ## Biome and tsc on TypeScript and JavaScript
