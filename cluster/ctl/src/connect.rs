@@ -25,6 +25,7 @@ use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
 
 use crate::cli::Connection;
+use crate::credential_file::read_file;
 use crate::failure::{Failure, with_causes};
 
 /// A node that has not answered a ping for so long is gone, also while a long call is under way.
@@ -213,13 +214,6 @@ fn read_tls(connection: &Connection) -> Result<Option<ClientTlsConfig>, Failure>
         (None, None) => Ok(Some(tls)),
         _ => Err(Failure::usage("--cert-file and --key-file belong together")),
     }
-}
-
-pub(crate) fn read_file(option: &str, path: &Path) -> Result<Vec<u8>, Failure> {
-    let bytes = std::fs::read(path)
-        .map_err(|error| Failure::usage(format!("{option} {}: {error}", path.display())))?;
-    // Windows saves text with a byte order mark or as UTF-16. Other bytes are left to the parser of the token or of the PEM.
-    Ok(earlybird_text::encoding::decode_text(&bytes).map(|text| text.as_bytes().to_vec()).unwrap_or(bytes))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ mod code_list;
 mod commands;
 mod confirm;
 mod connect;
+mod credential_file;
 mod failure;
 mod help;
 mod kafka;

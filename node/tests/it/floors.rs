@@ -1,4 +1,4 @@
-//! The modules of the server, the core and the stores form layers, and an import runs downwards only. No files import each other
+//! The modules of the server, the core, the stores and `earlybirdctl` form layers, and an import runs downwards only. No files import each other
 //! in a cycle. Within a crate a type name has one meaning.
 //!
 //! Text is enough for all of it: rustfmt writes each `use` in one way, and a name that a module hands on (`pub use`) is followed to
@@ -46,16 +46,30 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["base"],
 ];
 
+const CTL_LAYERS: Layers = &[
+    &["commands"],
+    &["confirm", "connect", "rows", "wrong_port"],
+    &["cli"],
+    &["code_list", "kafka", "sale_file"],
+    &["credential_file", "member_list", "output", "period", "seat_names"],
+    &["failure", "help", "names", "plan_picture", "spelling"],
+];
+
 /// Crates with layers: their folders, from `node/`.
-const LAYERED_CRATES: [(&str, Layers); 3] =
-    [("src", SERVER_LAYERS), ("core/src", CORE_LAYERS), ("../persistence/src", PERSISTENCE_LAYERS)];
+const LAYERED_CRATES: [(&str, Layers); 4] = [
+    ("src", SERVER_LAYERS),
+    ("core/src", CORE_LAYERS),
+    ("../persistence/src", PERSISTENCE_LAYERS),
+    ("../cluster/ctl/src", CTL_LAYERS),
+];
 
 /// Crates without circles, and without two types of one name: their folders, from `node/`.
-const CRATES: [&str; 7] = [
+const CRATES: [&str; 8] = [
     "src",
     "core/src",
     "engine/src",
     "../persistence/src",
+    "../cluster/ctl/src",
     "../benches/src",
     "../benches/rush/src",
     "../benches/toss-sim/src",

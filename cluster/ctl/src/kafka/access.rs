@@ -10,7 +10,7 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ClientConfig, RootCertStore};
 
-use crate::connect::read_file;
+use crate::credential_file::read_file;
 use crate::failure::Failure;
 
 /// The password has no flag, because other users of a machine can read command lines.

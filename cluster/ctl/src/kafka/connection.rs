@@ -45,13 +45,13 @@ trait Transport: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
 
-pub(super) struct Connection {
+pub(super) struct BrokerConnection {
     messenger: Messenger<BufStream<Box<dyn Transport>>>,
     /// The pause that the broker's quota requires before the next batch.
     throttle: Duration,
 }
 
-impl Connection {
+impl BrokerConnection {
     /// Connects and authenticates.
     pub(super) async fn open(address: &str, access: &Access) -> Result<Self, Cause> {
         limit_time(async {

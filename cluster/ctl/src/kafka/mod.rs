@@ -12,7 +12,7 @@ use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
 
 pub(crate) use access::{Access, AccessFlags};
-use connection::Connection;
+use connection::BrokerConnection;
 pub(crate) use connection::Record;
 use error::Cause;
 pub(crate) use error::KafkaError;
@@ -30,7 +30,7 @@ pub(crate) struct Producer {
     /// The address of the leader of each partition; empty while they are not known.
     leaders: Vec<String>,
     /// Open connections by address.
-    connections: HashMap<String, Connection>,
+    connections: HashMap<String, BrokerConnection>,
 }
 
 impl Producer {
@@ -107,10 +107,10 @@ impl Producer {
         Err(error)
     }
 
-    async fn connect(&mut self, address: &str) -> Result<&mut Connection, Cause> {
+    async fn connect(&mut self, address: &str) -> Result<&mut BrokerConnection, Cause> {
         Ok(match self.connections.entry(address.to_owned()) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(Connection::open(address, &self.access).await?),
+            Entry::Vacant(entry) => entry.insert(BrokerConnection::open(address, &self.access).await?),
         })
     }
 }
