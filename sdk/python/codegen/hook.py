@@ -12,5 +12,3 @@ class GenerateHook(BuildHookInterface):  # type: ignore[type-arg]
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         root = Path(self.root)
         subprocess.run([sys.executable, "-B", root / "codegen/generate.py"], check=True)
-        licence = root.parents[1] / "LICENSE"
-        build_data["extra_metadata"][str(licence)] = "LICENSE"
