@@ -25,7 +25,7 @@ stage_shared_files() {
   install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/proto/google/rpc" proto/google/rpc/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/venues" venues/{arena.json,club.json,carmen.toml,refunds-korea.json}
-  install -D -m 644 -t "$prefix/share/doc/earlybird" README.md
+  install -D -m 644 -t "$prefix/share/doc/earlybird" README.md "$work"/notices/*
   cp -R --no-preserve=mode docs "$prefix/share/doc/earlybird"
 }
 
@@ -86,5 +86,6 @@ for program in earlybird earlybirdctl rush toss-sim; do
   strip -o "$work/stripped/$program" "$programs/$program"
   chmod 755 "$work/stripped/$program"
 done
+packaging/notices.py "$work/notices"
 pack_tarball
 pack_debian

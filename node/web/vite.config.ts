@@ -2,6 +2,7 @@ import { fileURLToPath } from "node:url";
 import { fromBinary } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
+import { addNotices } from "./notices.ts";
 
 // Five builds: the seat map and the waiting room, each as one module for any page, the page of the demo, the console, and the scanner.
 // Names are fixed, since they are committed.
@@ -37,17 +38,18 @@ function writeDescriptor(base64: string): string {
 const COMPILE_AT_ONCE = "//# allFunctionsCalledOnLoad";
 
 const element: UserConfig = {
-  plugins: [squeezeStyle, decodeDescriptors],
+  plugins: [squeezeStyle, decodeDescriptors, addNotices("summary")],
   resolve: { alias: [{ find: /^\.\/(from|to)-json\.js$/, replacement: fileURLToPath(new URL("src/no-json.ts", import.meta.url)) }] },
   build: { outDir: "dist/element", rolldownOptions: { input: { "earlybird-seat-map": "src/element/index.ts" }, output: { ...output, postBanner: COMPILE_AT_ONCE } } },
 };
 
 const waitingRoom: UserConfig = {
-  plugins: [squeezeStyle],
+  plugins: [squeezeStyle, addNotices("summary")],
   build: { outDir: "dist/waiting-room", rolldownOptions: { input: { "earlybird-waiting-room": "src/waiting-room/index.ts" }, output } },
 };
 
 const page = (name: string): UserConfig => ({
+  plugins: [addNotices("full")],
   root: `src/${name}`,
   base: "./",
   publicDir: "../public",

@@ -6,6 +6,7 @@ The packages are unpacked, not installed, so the maintainer scripts and systemd 
 import configparser
 import json
 import os
+import re
 import shlex
 import subprocess
 import tempfile
@@ -140,6 +141,21 @@ class PackageChecks:
         ]:
             completions = self.prefix / "share/bash-completion/completions" / words[0]
             self.assertEqual(self.call("/bin/bash", "-c", script, completions, *words).strip(), flag)
+
+    def test_notices_have_the_licences_of_shipped_code_only(self):
+        documents = self.prefix / "share/doc/earlybird"
+        notices = (documents / "THIRD-PARTY-NOTICES.txt").read_text()
+        for source, text in [
+            ("a crate's licence file", "Tokio Contributors"),
+            ("the C code of mimalloc", "Microsoft Corporation, Daan Leijen"),
+            ("a crate without a licence file", "Copyright Supranational LLC"),
+            ("a crate with a broken link as its licence file", "Copyright (c) Hao Hou"),
+            ("an npm package's licence file", "Jake Archibald"),
+            ("an npm package without a licence file", "The Connect Authors"),
+        ]:
+            self.assertTrue(text in notices, f"{source}: {text}")
+        self.assertEqual(re.findall(r"(?m)^(?:--- )?(proptest|cc|windows-sys|playwright-core) \d", notices), [])
+        self.assertIn("Rust Standard Library", (documents / "THIRD-PARTY-NOTICES-rust.html").read_text())
 
     def test_protos_come_with_their_imports(self):
         protos = self.prefix / "share/earlybird/proto"

@@ -17,7 +17,7 @@ process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 
 const staging = await mkdtemp(join(tmpdir(), "earlybird-seat-map-"));
 try {
-  await build({ logLevel: "warn", build: { outDir: staging, emptyOutDir: true, license: { fileName: "THIRD-PARTY-LICENSES.md" } } });
+  await build({ logLevel: "warn", build: { outDir: staging, emptyOutDir: true } });
   await cp("src/element/contract.ts", join(staging, "earlybird-seat-map.d.ts"));
   await build({ mode: "waiting-room", logLevel: "warn", build: { outDir: staging, emptyOutDir: false } });
   await cp("src/waiting-room/contract.ts", join(staging, "earlybird-waiting-room.d.ts"));

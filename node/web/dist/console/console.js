@@ -11,3 +11,339 @@ var e=Object.create,t=Object.defineProperty,n=Object.getOwnPropertyDescriptor,r=
 `,s=`"`,c=s+s,l=!1,u=null,d=!1,f=((()=>{if(typeof t==`object`){if(typeof t.delimiter!=`string`||o.BAD_DELIMITERS.filter(function(e){return t.delimiter.indexOf(e)!==-1}).length||(i=t.delimiter),typeof t.quotes!=`boolean`&&typeof t.quotes!=`function`&&!Array.isArray(t.quotes)||(n=t.quotes),typeof t.skipEmptyLines!=`boolean`&&typeof t.skipEmptyLines!=`string`||(l=t.skipEmptyLines),typeof t.newline==`string`&&(a=t.newline),typeof t.quoteChar==`string`&&(s=t.quoteChar,c=s+s),typeof t.header==`boolean`&&(r=t.header),Array.isArray(t.columns)){if(t.columns.length===0)throw Error(`Option columns is empty`);u=t.columns}t.escapeChar!==void 0&&(c=t.escapeChar+s),t.escapeFormulae instanceof RegExp?d=t.escapeFormulae:typeof t.escapeFormulae==`boolean`&&t.escapeFormulae&&(d=/^[=+\-@\t\r].*$/)}})(),new RegExp(m(s),`g`));if(typeof e==`string`&&(e=JSON.parse(e)),Array.isArray(e)){if(!e.length)return p(u,e,l);if(Array.isArray(e[0]))return p(null,e,l);if(typeof e[0]==`object`)return p(u||Object.keys(e[0]),e,l)}else if(typeof e==`object`)return typeof e.data==`string`&&(e.data=JSON.parse(e.data)),Array.isArray(e.data)&&(e.fields||(e.fields=e.meta&&e.meta.fields||u),e.fields||(e.fields=Array.isArray(e.data[0])?e.fields:typeof e.data[0]==`object`?Object.keys(e.data[0]):[]),Array.isArray(e.data[0])||typeof e.data[0]==`object`||(e.data=[e.data])),p(e.fields||[],e.data||[],l);throw Error(`Unable to serialize unrecognized input`);function p(e,t,n){var o=``,s=(typeof e==`string`&&(e=JSON.parse(e)),typeof t==`string`&&(t=JSON.parse(t)),Array.isArray(e)&&0<e.length),c=!Array.isArray(t[0]);if(s&&r){for(var l=0;l<e.length;l++)0<l&&(o+=i),o+=h(e[l],l);0<t.length&&(o+=a)}for(var u=0;u<t.length;u++){var d=(s?e:t[u]).length,f=!1,p=s?Object.keys(t[u]).length===0:t[u].length===0;if(n&&!s&&(f=n===`greedy`?t[u].join(``).trim()===``:t[u].length===1&&(t[u][0]==null||t[u][0].length===0)),n===`greedy`&&s){for(var m=[],g=0;g<d;g++){var _=c?e[g]:g;m.push(t[u][_])}f=m.join(``).trim()===``}if(!f){for(var v=0;v<d;v++){0<v&&!p&&(o+=i);var y=s&&c?e[v]:v;o+=h(t[u][y],v)}u<t.length-1&&(!n||0<d&&!p)&&(o+=a)}}return o}function h(e,t){var r,a,l;return e==null?``:e.constructor===Date?isNaN(e.getTime())?``:e.toISOString():(l=!1,r=e.toString(),d&&typeof e!=`number`&&typeof e!=`bigint`&&typeof e!=`boolean`&&d.test(r)&&(e=r=`'`+r,l=!0),a=r.replace(f,c),(l=l||!0===n||typeof n==`function`&&n(e,t)||Array.isArray(n)&&n[t]||((e,t)=>{for(var n=0;n<t.length;n++)if(-1<e.indexOf(t[n]))return!0;return!1})(a,o.BAD_DELIMITERS)||-1<a.indexOf(i)||-1<r.indexOf(s)||a.charAt(0)===` `||a.charAt(a.length-1)===` `)?s+a+s:a)}},o.RECORD_SEP=``,o.UNIT_SEP=``,o.BYTE_ORDER_MARK=`﻿`,o.BAD_DELIMITERS=[`\r`,`
 `,`"`,o.BYTE_ORDER_MARK],o.WORKERS_SUPPORTED=!n&&!!t.Worker,o.NODE_STREAM_INPUT=1,o.LocalChunkSize=0xa00000,o.RemoteChunkSize=5242880,o.DefaultDelimiter=`,`,o.Parser=h,o.ParserHandle=p,o.NetworkStreamer=l,o.FileStreamer=u,o.StringStreamer=d,o.ReadableStreamStreamer=f,r&&(t.onmessage=function(e){e=e.data,o.WORKER_ID===void 0&&e&&(o.WORKER_ID=e.workerId),typeof e.input==`string`?t.postMessage({workerId:o.WORKER_ID,results:o.parse(e.input,e.config),finished:!0}):(t.File&&e.input instanceof File||e.input instanceof Object)&&(e=o.parse(e.input,e.config))&&t.postMessage({workerId:o.WORKER_ID,results:e,finished:!0})}),(l.prototype=Object.create(c.prototype)).constructor=l,(u.prototype=Object.create(c.prototype)).constructor=u,(d.prototype=Object.create(d.prototype)).constructor=d,(f.prototype=Object.create(c.prototype)).constructor=f,o})}))(),1),lm=`﻿`,um=/^(\s*[=+\-@]|[\t\r])/,dm=6e4;async function fm({api:e,sale:{hall:t,performance:n}}){let r=(await fc(t=>e.tickets.listTickets({parent:n.name,pageSize:Qp,pageToken:t,withoutCodes:!0},$),e=>e.tickets)).map(({seat:e,entryNumber:n,ticketType:r,buyerId:i,order:a,reference:o,presence:s})=>[t.blocks[t.block[e]].name,...zc(t,e)?[``,``,n]:[t.row[e],t.number[e],``],r,i,Z(a),o,J.presence[ms[s]]]),i=cm.default.unparse([J.columns,...r],{escapeFormulae:um}),a=URL.createObjectURL(new Blob([lm,i,`\r
 `],{type:`text/csv;charset=utf-8`}));x(`a`,{href:a,download:`door-list-${Z(n.name)}.csv`}).click(),setTimeout(()=>URL.revokeObjectURL(a),dm)}var pm=[1,3,7,31],mm=86400n,hm=8,gm=class{door;element=x(`div`,{class:`pairing`,"data-key":`pairing`,tabindex:-1});step={is:`closed`};sender=new Nf(()=>this.render());constructor(e){this.door=e,Hu(this.element,e=>{this.sender.dismiss(),e===`retry`?this.sender.retry():this.step=e===`pair`?{is:`form`,view:this.describeForm()}:{is:`closed`},this.render()}),this.element.addEventListener(`submit`,e=>{e.preventDefault();let t=new FormData(e.target);this.sender.run(e=>this.create(t,e))})}render(){let{step:e,sender:t}=this,n=e.is===`code`&&this.door.scanners.some(({number:t,contactTime:n})=>t===e.number&&n);e.is===`form`&&e.view.querySelector(`fieldset`)?.toggleAttribute(`disabled`,t.isLocked),e.is===`code`&&S(e.view.querySelector(`[role=status]`),n?[x(`b`,{},J.paired)]:[]),S(this.element,[e.is===`closed`?G(`pair`,J.pair):e.view,t.describe()])}async create(e,t){let n=await this.door.api.checkIns.createScanner({performance:this.door.sale.performance.name,requestId:t,ttl:{seconds:BigInt(String(e.get(`days`)))*mm},scanner:{displayName:String(e.get(`name`)).trim(),zones:e.getAll(`zone`).map(String),onlineOnly:e.has(`onlineOnly`)}},$);this.step={is:`code`,view:_m(n),number:n.number},this.render(),this.step.view.focus(),await this.door.refresh()}describeForm(){let e=[...new Set(this.door.sale.hall.blocks.map(({name:e})=>e))],t=(e,t,n)=>x(`label`,{class:`check`},x(`input`,{type:`checkbox`,name:e,value:t}),n);return x(`form`,{class:`asked`,"data-key":`form`},x(`fieldset`,{},x(`h3`,{},J.pair),x(`div`,{class:`fields`},x(`label`,{},J.name,x(`input`,{name:`name`,required:!0,pattern:`.*\\S.*`,maxlength:200,placeholder:J.nameExample,autocomplete:`off`,autofocus:!0})),x(`label`,{},J.validFor,x(`select`,{name:`days`},pm.map(e=>x(`option`,{value:e},J.days(e)))))),e.length>1&&x(`details`,{open:e.length<=hm},x(`summary`,{},J.zones),x(`div`,{class:`old`},e.map(e=>t(`zone`,e,e)))),t(`onlineOnly`,`yes`,J.onlineOnlyHint),x(`div`,{class:`acts`},x(`button`,{class:`main`},J.create),G(`close`,K.keep))))}};function _m({displayName:e,pairingLink:t,token:n}){let r=x(`input`,{readonly:!0,value:t||n});return r.addEventListener(`focus`,()=>r.select()),x(`div`,{class:`asked`,"data-key":`code`,tabindex:-1},x(`h3`,{},J.pairNamed(e)),t!==``&&Mf(t,J.pairingCode),x(`p`,{role:`status`}),x(`p`,{},t?J.pairHint:J.noLink),t.startsWith(`http:`)&&x(`p`,{class:`danger`},J.notHttps),x(`label`,{},t?J.link:J.token,r),x(`div`,{class:`acts`},G(`close`,J.done)))}var vm=1e4,ym=new Intl.RelativeTimeFormat(rd),bm=class{door;element=x(`div`,{"data-key":`scanners`,tabindex:-1});nowMs=0;asked=0;sender=new Nf(()=>this.render());constructor(e){this.door=e,Hu(this.element,(e,t)=>{let{asked:n}=this;this.asked=Number(t),this.sender.dismiss(),e===`confirm`&&this.sender.run(()=>this.revoke(n)),e===`retry`&&this.sender.retry(),this.render()})}render(e=this.nowMs){this.nowMs=e;let t=this.door.scanners.toSorted((e,t)=>Number(this.isActive(t))-Number(this.isActive(e)));S(this.element,[this.sender.describe(),t.length?x(`ul`,{class:`rows`},t.map(e=>this.describe(e))):x(`p`,{class:`hint`},J.noScanners)])}async revoke(e){await this.door.api.checkIns.revokeScanner({performance:this.door.sale.performance.name,scanner:e},$),await this.door.refresh()}isActive({revoked:e,expireTime:t}){return!e&&V(t)>this.nowMs}describe(e){let{number:t,displayName:n,zones:r,onlineOnly:i,scans:a,expireTime:o}=e,s=this.isActive(e),[c,l]=this.nameContact(e),u=[r.join(`, `)||J.allZones,i&&J.onlineOnly,J.countScans(X(a)),s&&K.until(dd(o))];return x(`li`,{"data-key":t},x(`p`,{},x(`b`,{},n),x(`span`,{class:`plain dot`,"--color":`var(--${l})`},c),x(`span`,{},u.filter(Boolean).join(` · `))),t===this.asked?Jp(J.askRevoke(n),J.revokeNow):s&&G(`revoke`,J.revoke,{"data-id":t,"aria-label":`${J.revoke}: ${n}`,disabled:this.sender.isLocked}))}nameContact(e){if(!this.isActive(e))return[e.revoked?J.revoked:J.expired,`taken`];if(!e.contactTime)return[J.noContact,`free`];let t=this.nowMs-V(e.contactTime);return t<vm?[J.online,`good`]:[J.lastContact(xm(t)),`amber`]}};function xm(e){let[t,n]=e<6e4?[`second`,1e3]:e<36e5?[`minute`,6e4]:[`hour`,36e5];return ym.format(-Math.floor(e/n),t)}var Sm=2e3;async function Cm(e,t,{head:n,main:r},i){let a=await ll.load(e.buyers,t,null,i).catch(e=>{i.aborted||(S(n,[Op()]),S(r,[x(`p`,{class:`empty`,role:`alert`},Q(e))]))});if(!a||i.aborted)return;cd(a.venue.timeZone);let o=x(`div`,{class:`counts`}),s=x(`p`,{class:`band danger`,role:`alert`,hidden:!0}),c=x(`h2`,{},J.conflicts),l=0,u=async n=>{let r=await e.checkIns.getDoorStatus({performance:t},$);n===l&&(f.scanners=r.scanners,S(o,wm(r)),c.textContent=r.conflicts?`${J.conflicts} (${X(r.conflicts)})`:J.conflicts,g.render(V(r.serverTime)),_.render())},d=async()=>{let e=++l,t=await u(e).then(()=>Promise.all([m.read(),h.read(),p.readScans()])).then(()=>``,e=>J.stale(Q(e)));e===l&&t!==s.textContent&&(s.textContent=t,s.hidden=!t)},f={api:e,sale:a,names:new Bd(a.hall),scanners:[],refresh:d},p=new sm(f),m=new Zp(f,{},e=>p.showUndo(e)),h=new Zp(f,{conflictsOnly:!0},e=>p.showUndo(e)),g=new bm(f),_=new gm(f),{displayName:v,startTime:y}=a.performance;for(S(n,[Op(),x(`h1`,{},`${J.title}: ${v}`,x(`span`,{},ud(y))),x(`div`,{class:`links`},x(`a`,{class:`door`,href:`#/${t}/box-office`},q.title),x(`a`,{class:`door`,href:`#/${t}`},q.liveSale))]),S(r,[x(`div`,{"data-key":`left`},s,o,p.element,x(`section`,{class:`part`,"data-key":`conflicts`},c,h.element)),x(`div`,{"data-key":`right`},x(`section`,{class:`part`,"data-key":`scanners`},x(`h2`,{},J.scanners),_.element,g.element),x(`section`,{class:`part`,"data-key":`latest`},x(`h2`,{},J.latest),m.element),Tm(f))]);!i.aborted;await pc(Sm))await d()}function wm({tickets:e,inside:t,exited:n}){let r=[[ms.INSIDE,t],[ms.EXITED,n],[ms.NOT_ENTERED,e-t-n]],i=e=>`var(--${om[e]})`;return[x(`p`,{},x(`b`,{},X(t)),` ${J.insideOf(X(e))}`),x(`div`,{class:`split`},r.filter(([,e])=>e>0).map(([e,t])=>x(`i`,{"--share":t,"--color":i(e)}))),x(`div`,{class:`legend`},r.map(([e,t])=>x(`span`,{"--color":i(e)},`${J.presence[ms[e]]} ${X(t)}`)))]}function Tm(e){let t=x(`section`,{class:`part download`,tabindex:-1}),n=()=>S(t,[G(`download`,J.download,{disabled:r.isLocked}),r.describe()]),r=new Nf(n);return Hu(t,t=>void(t===`retry`?r.retry():r.run(()=>fm(e)))),n(),t}var Em=2e3,Dm=200,Om=[];async function km(e,{head:t,main:n},r){S(t,Ap(`nodes`));let i=null,a=[],o=Dm,s=null,c=0;r.addEventListener(`abort`,()=>Om=Om.filter(e=>!e.isOver));let l=()=>{if(r.aborted||!i)return;let{nodes:e}=i,t=e.filter(e=>e.state===ws.ACTIVE),c=Om.filter(e=>e.text);S(n,[x(`section`,{class:`asked`,"data-key":`asked`,"aria-live":`polite`,hidden:!c.length&&!s},s&&x(`p`,{"data-key":`question`},s.text),s&&x(`div`,{class:`acts`,"data-key":`acts`},G(`yes`,s.yes,{class:`main`}),G(`no`,K.keep)),c.map(({text:e,done:t,total:n,isOver:r})=>x(`div`,{},x(`p`,{},e),!r&&n>0&&x(`progress`,{max:n,value:t,"aria-label":e})))),x(`header`,{"data-key":`head`},x(`h2`,{},K.countNodes(e.length)),t.length>1&&G(`balance`,K.balance)),jm(K.nodes,[K.node,``,K.commands,K.inMemory,K.shareOfShows,K.leaseLeft,``],e.map(e=>Mm(e,i,t.length))),x(`h2`,{"data-key":`owners`},K.whoSellsWhat),jm(K.whoSellsWhat,[K.performance,K.node,K.commands,K.waiters,t.length>1?K.moveIt:``],a.map(e=>Nm(e,t))),x(`p`,{"data-key":`more`,hidden:a.length<o},G(`more`,K.morePerformances))])},u=async(e,t,n)=>{let r={text:e,done:0,total:0,isOver:!1,node:n};Om=[...Om.filter(e=>!e.isOver),r],s=null,c++,l();try{r.text=await t(r)}catch(e){r.text=Q(e)}r.isOver=!0,await m()},d=async(e,t)=>{let[n,r]=[``,``];for await(let{event:i}of t){if(i.case===`progress`){let{done:t,failed:n,total:a,error:o}=i.value;Object.assign(e,{done:t,total:a}),r=o||r,e.text=Am(K.countOf(X(t-n),X(a)),n,r)}else i.case===`summary`&&(n=Am(X(i.value.moved),i.value.failed,r));l()}return n},f=e=>{s=e,Om=Om.filter(e=>!e.isOver),c++,l(),n.querySelector(`[data-do="no"]`)?.focus()},p={drain:({dataset:{node:t=``}})=>f({text:K.askDrain(Z(t)),yes:K.drainNow(Z(t)),run:()=>u(K.draining(Z(t)),n=>d(n,e.cluster.drainNode({name:t})),t)}),undrain:({dataset:{node:t=``}})=>u(``,async()=>(await e.cluster.undrainNode({name:t}),K.undrained(Z(t)))),balance:()=>u(``,async()=>{let t=c,n=await e.cluster.planRebalance({});return c===t?n.moves.length?(f({text:K.askBalance(X(n.moves.length),n.nodes.map(e=>K.nodeShare(Z(e.node),X(e.bucketsBefore),X(e.bucketsAfter))).join(`, `)),yes:K.moveThem,run:()=>u(K.moving,t=>d(t,e.cluster.applyRebalance({})))}),``):K.isBalanced:``}),move:({dataset:{performance:t=``},parentElement:n})=>{let r=n.querySelector(`select`).value;return u(K.movesTo(Z(t),Z(r)),async()=>(await e.cluster.movePerformance({performance:t,node:r}),K.sellsNow(Z(t),Z(r))))},more:()=>(o+=Dm,m()),yes:()=>s?.run(),no:()=>{s=null,c++,l()}};n.addEventListener(`click`,e=>{let t=e.target.closest(`[data-do]`);t&&p[t.dataset.do]?.(t)},{signal:r});async function m(){try{let t=fc(t=>e.cluster.listPlacements({pageSize:Dm,pageToken:t}),e=>e.placements,o);[i,a]=await Promise.all([e.cluster.getCluster({}),t]),l()}catch(e){!i&&!r.aborted&&S(n,[x(`p`,{class:`empty`,role:`alert`},K.noAnswer(H(e).message))])}}for(;!r.aborted;)await m(),await pc(Em)}var Am=(e,t,n)=>K.moved(e,t?X(t):``,n),jm=(e,t,n)=>x(`div`,{class:`scroll`,tabindex:0,role:`region`,"aria-label":e,"data-key":e},x(`table`,{},x(`thead`,{},x(`tr`,{},t.map(e=>x(e?`th`:`td`,{},e)))),x(`tbody`,{},n)));function Mm(e,t,n){let r=e.state===ws.DEAD,i=e.suspected?K.silent:K.nodeStates[ws[e.state]],a=e.state===ws.DRAINING,o=a&&e.buckets>0&&n>0&&!Om.some(t=>t.node===e.name&&!t.isOver),s=x(`div`,{class:`move`},(!a&&!r&&n>1||o)&&G(`drain`,K.drain,{"data-node":e.name}),a&&G(`undrain`,K.undrain,{"data-node":e.name})),c=t.buckets?e.buckets/t.buckets:0;return x(`tr`,{"data-key":e.name},x(`td`,{},x(`b`,{},Z(e.name))),x(`td`,{class:(e.suspected||r)&&`danger`},i),x(`td`,{},r?``:X(e.commandsPerS)),x(`td`,{},r?``:X(e.performancesActive)),x(`td`,{},`${Math.round(c*100)}%`),x(`td`,{},r?``:pd(e.leaseRemaining)),x(`td`,{},s))}function Nm({performance:e,node:t,pinnedTo:n,commandsPerS:r,waiters:i},a){let o=a.filter(e=>e.name!==t),s=o.length>0&&x(`div`,{class:`move`},x(`select`,{"aria-label":K.anotherNode(Z(e))},o.map(e=>x(`option`,{value:e.name,"data-key":e.name},Z(e.name)))),G(`move`,K.move,{"data-performance":e}));return x(`tr`,{"data-key":e},x(`td`,{},x(`a`,{href:`#/${e}`},x(`b`,{},Z(e)))),x(`td`,{},t?Z(t):x(`span`,{class:`danger`},K.nobody),n&&K.staysThere),x(`td`,{},X(r)),x(`td`,{},X(i)),x(`td`,{},s))}function Pm(e,t){let[n,r]=e<60?[`second`,1]:e<5400?[`minute`,60]:[`hour`,3600];return new Intl.NumberFormat(t,{style:`unit`,unit:String(n),unitDisplay:`long`}).format(Math.ceil(e/Number(r)))}var Fm={min:5e3,max:6e4},Im=({entered:e,called:t})=>Math.max(0,e-t),Lm=({dates:e})=>e.filter(({state:e})=>e!==Ls.CLOSED).flatMap(({categories:e})=>e).reduce((e,{free:t})=>e+t,0),Rm=class{samples=[];add(e){let{state:t,entered:n,called:r,callsPerMinute:i,unlikelyFrom:a,updateTime:o}=e,s=a?Math.max(0,n-Math.max(r,a-1)):0;if(t!==Ls.ADMITTING)return this.samples=[],{queueSeconds:null,seatsSeconds:null,unlikely:s};let c={atMs:V(o),free:Lm(e)};this.samples=[...this.samples.filter(({atMs:e})=>e>=c.atMs-Fm.max),c];let[l]=this.samples,[u,d,f]=[c.atMs-l.atMs,l.free-c.free,Im(e)];return{queueSeconds:f&&i?f/i*60:null,seatsSeconds:u>=Fm.min&&d>0&&c.free?c.free/d*(u/1e3):null,unlikely:s}}},zm={min:3e4,max:12e4},Bm=class{element=x(`div`,{class:`strips`,"data-key":`strips`});spanMs=zm.min;points=[];openings=[];add(e){let t=Date.now();for(this.points.push({at:t,values:e.map(e=>e.values)});this.points[0].at<t-zm.max-2e3;)this.points.shift();this.spanMs=Math.min(zm.max,Math.max(zm.min,t-this.points[0].at));let n=e.map(({name:e,text:t,unit:n})=>x(`div`,{"data-key":e},x(`h2`,{},e),x(`p`,{},t,` `,x(`small`,{},n)),x(`canvas`,{"aria-hidden":!0}))),r=this.openings.map(({at:e,name:n})=>({name:n,share:1-(t-e)/this.spanMs})).filter(({share:e})=>e>.1&&e<.9),i=x(`div`,{class:`axis`,"data-key":`axis`,"aria-hidden":!0},x(`span`,{"--at":`0%`},K.secondsAgo(Math.round(this.spanMs/1e3))),r.map(({name:e,share:t})=>x(`b`,{"--at":`${t*100}%`},e)),x(`span`,{"--at":`100%`},K.now));S(this.element,[...n,i]),this.element.querySelectorAll(`canvas`).forEach((n,r)=>this.draw(n,e[r],r,t))}draw(e,t,n,r){let i=devicePixelRatio||1,{clientWidth:a,clientHeight:o}=e;e.width=a*i,e.height=o*i;let s=e.getContext(`2d`);s.scale(i,i);let c=getComputedStyle(e),[l,u]=[c.getPropertyValue(`--ink`),c.getPropertyValue(`--edge`)],d=e=>a*(1-(r-e)/this.spanMs),f=Math.max(1,...this.points.map(({values:e})=>e[n][0]??0))*1.08,p=e=>{let n=t.isRatio?Math.log10(Math.max(.1,e)/.1)/5:e/f;return o-1-Math.min(1,n)*(o-3)};s.setLineDash([2,3]),s.strokeStyle=u;for(let{at:e}of this.openings)Vm(s,[[d(e),0],[d(e),o]]);s.setLineDash([]),s.lineWidth=1.5;for(let e=t.values.length-1;e>=0;e--){let r=this.points.flatMap(({at:t,values:r})=>{let i=r[n][e];return i===null?[]:[[d(t),p(i)]]});r.length&&(s.strokeStyle=s.fillStyle=e?u:l,Vm(s,r),t.isFilled&&(s.globalAlpha=.16,s.lineTo(r.at(-1)[0],o),s.lineTo(r[0][0],o),s.fill(),s.globalAlpha=1))}}};function Vm(e,t){e.beginPath();for(let[n,r]of t)e.lineTo(n,r);e.stroke()}var Hm=e=>Y.states[Ls[e]]??``,Um=(e,t)=>t||Z(e),Wm=class{element=x(`div`,{"data-key":`figures`});strips=new Bm;forecaster=new Rm;add(e){let{state:t,entered:n,called:r,admitted:i,callsPerMinute:a,admissionsPerMinute:o,dates:s}=e,c=Im(e);S(this.element,[x(`div`,{class:`counts`,"data-key":`counts`},x(`p`,{class:`dot`,"--color":`var(--${t===Ls.ADMITTING?`good`:t===Ls.PAUSED?`amber`:`taken`})`},Hm(t)),x(`p`,{},x(`b`,{},X(c)),` ${Y.inQueue}`),x(`span`,{class:`hint`},Y.totals(X(n),X(r),X(i)))),Gm(this.forecaster.add(e),e),this.strips.element,s.length?Km(s):x(`p`,{class:`empty`,"data-key":`no-dates`},Y.noDates)]);let l=(e,t,n=``)=>({name:e,values:[t],text:X(t),unit:n,isFilled:!0});this.strips.add([l(Y.queue,c),l(Y.calls,a,Y.perMinute),l(Y.admissions,o,Y.perMinute),l(Y.freeSeats,Lm(e))])}};function Gm({queueSeconds:e,seatsSeconds:t,unlikely:n},{unlikelyFrom:r}){let i=e=>e!==null&&Y.about(Pm(e,rd)),a=(e,t,n)=>x(`div`,{},x(`dt`,{},e),x(`dd`,{class:!t&&`hint`},t||Y.noForecast,n&&x(`small`,{},n)));return x(`section`,{"data-key":`forecast`,"aria-label":Y.forecast},x(`dl`,{class:`forecast`},a(Y.queueThrough,i(e)),a(Y.seatsGone,i(t)),a(Y.unlikely,r>0&&Y.fromNumber(X(r)),n>0&&Y.affected(X(n)))))}function Km(e){let t=[Y.performance,Y.state,Y.ready,Y.choosing,K.states.FREE,K.states.HELD];return x(`div`,{class:`dates`,"data-key":`dates`},x(`div`,{class:`scroll`,tabindex:0,role:`region`,"aria-label":K.sales},x(`table`,{},x(`thead`,{},x(`tr`,{},t.map(e=>x(`th`,{},e)))),e.map(qm))),x(`p`,{class:`hint`},Y.datesNote))}function qm({performance:e,displayName:t,startTime:n,timeZone:r,state:i,ready:a,choosing:o,categories:s}){let c=e=>s.reduce((t,n)=>t+n[e],0),l=(...e)=>e.map(e=>x(`td`,{},X(e)));return x(`tbody`,{"data-key":e},x(`tr`,{},x(`td`,{},x(`a`,{href:`#/${e}`},Um(e,t)),x(`span`,{},ud(n,r))),x(`td`,{},Hm(i)),l(a,o,c(`free`),c(`held`))),s.length>1?s.map(({category:e,free:t,held:n})=>x(`tr`,{class:`hint`},x(`td`,{colspan:4},e),l(t,n))):[])}var Jm=6e4,Ym={usual:10,max:1440},Xm=Intl.DateTimeFormat().resolvedOptions().timeZone,Zm=class{current;element=x(`div`,{class:`setting`,"data-key":`form`,tabindex:-1});form=null;sender=new Nf(()=>this.render());constructor(e,t){this.current=t,Hu(this.element,e=>{this.sender.dismiss(),e===`retry`?this.sender.retry():this.form=e===`open`?Qm(t?.()):null,this.render()}),this.element.addEventListener(`input`,e=>e.target.setCustomValidity(``)),this.element.addEventListener(`submit`,t=>{t.preventDefault();let n=$m(t.target);n&&this.sender.run(async()=>{await e(n),this.form=null,this.element.focus()})}),this.render()}render(){S(this.element,[this.form??G(`open`,this.current?Y.edit:Y.create),this.sender.describe()])}};function Qm(e){let t=(e,t,n=``,r={})=>x(`label`,{},t,x(`input`,{name:e,value:n,autocomplete:`off`,...r})),n=(e,n,r)=>t(e,n,r&&nc(V(r)),{type:`datetime-local`}),r=V(e?.admissionTtl)/Jm||Ym.usual;return x(`form`,{class:`asked`,"data-key":`fields`},x(`div`,{class:`fields`},!e&&t(`id`,Y.id,``,{required:!0,maxlength:63,pattern:`[a-z]([a-z0-9\\-]*[a-z0-9])?`,autofocus:!0}),t(`display_name`,Y.name,e?.displayName,{maxlength:200,autofocus:!!e}),n(`open_time`,Y.openTime,e?.openTime),n(`draw_time`,Y.drawTime,e?.drawTime),t(`grades`,Y.grades,e?.grades.join(`, `)),t(`admission_ttl`,Y.admissionMinutes,String(r),{type:`number`,required:!0,min:.01,max:Ym.max,step:`any`})),x(`p`,{class:`hint`},Y.timesIn(Xm)),x(`div`,{class:`acts`},x(`button`,{class:`main`},e?K.save:Y.createNow),G(`close`,K.keep)))}function $m(e){let t=[...e.querySelectorAll(`input`)],n=e=>t.find(t=>t.name===e)?.value.trim()??``,r=t.find(({type:e,value:t})=>e===`datetime-local`&&t&&ic(t)===null);if(r)return r.setCustomValidity(K.noSuchTime(r.value.replace(`T`,` `),Xm)),r.reportValidity(),null;let i=e=>n(e)?ti(ic(n(e))):void 0;return{id:n(`id`),waitingRoom:{displayName:n(`display_name`),openTime:i(`open_time`),drawTime:i(`draw_time`),grades:n(`grades`).split(`,`).map(e=>e.trim()).filter(Boolean),admissionTtl:ii(Math.round(Number(n(`admission_ttl`))*Jm))},paths:t.filter(({value:e,defaultValue:t})=>e!==t).map(({name:e})=>e)}}var eh=2**32-1;async function th({api:e,room:{name:t},refresh:n},r,i){i.length&&await e.waitingRooms.updateWaitingRoom({name:t,waitingRoom:r,updateMask:{paths:i}},$),await n()}function nh(e){let t=x(`button`,{type:`button`,class:`main`,"data-key":`pause`}),n=x(`div`,{"data-key":`pause`,class:`room-pause`,tabindex:-1}),r=()=>{let{paused:r}=e.room;t.textContent=r?Y.resume:Y.pause,S(n,[x(`p`,{class:`pause on`,role:`status`,hidden:!r},Y.pausedNote),i.describe()])},i=new Nf(r);return t.addEventListener(`click`,t=>{let n=!e.room.paused;t.detail<=1&&i.run(()=>th(e,{paused:n},[`paused`]))}),Hu(n,()=>void i.retry()),{element:n,render:r,toggle:t}}function rh(e,t,n){let r=x(`form`,{class:`part`,"data-key":e,tabindex:-1}),i=()=>S(r,[...t(),a.describe()]),a=new Nf(i);return Hu(r,()=>void a.retry()),r.addEventListener(`submit`,e=>{e.preventDefault();let t=new FormData(r);a.run(()=>n(t))}),{element:r,render:i}}function ih(e){let t=x(`input`,{name:`cap`,type:`number`,min:1,max:eh,autocomplete:`off`}),n=x(`div`,{class:`typed`},x(`label`,{},Y.capField,t),x(`button`,{},Y.setCap)),r=0;return rh(`cap`,()=>{let i=e.room.admissionsPerMinuteMax;return i!==r&&(t.value=i?String(i):``),r=i,[x(`h2`,{},Y.cap),x(`p`,{role:`status`},i?Y.capped(X(i)):Y.noCap),n]},t=>th(e,{admissionsPerMinuteMax:Number(t.get(`cap`))},[`admissions_per_minute_max`]))}function ah(e){let t=``,n=()=>(e.status?.dates??[]).filter(({state:e})=>e!==Ls.CLOSED).map(({performance:e,displayName:t,startTime:n,timeZone:r})=>({performance:e,label:[Um(e,t),ud(n,r)].filter(Boolean).join(`, `)})),r=rh(`admit`,()=>{let e=n();return r.element.hidden=!e.length,[x(`h2`,{},Y.admit),x(`p`,{class:`hint`},Y.admitNote),x(`label`,{},Y.performance,x(`select`,{name:`performance`},e.map(({performance:e,label:t})=>x(`option`,{value:e,"data-key":e},t)))),x(`div`,{class:`typed`},x(`label`,{},Y.buyer,x(`input`,{name:`buyer`,required:!0,autocomplete:`off`,spellcheck:`false`})),x(`button`,{},Y.admitNow)),x(`p`,{role:`status`,class:`result`,hidden:!t},t)]},async n=>{t=``;let r={name:e.room.name,buyerId:String(n.get(`buyer`)).trim(),performance:String(n.get(`performance`))},{buyerId:i,performance:a,remaining:o}=await e.api.waitingRooms.admitBuyer(r,$),{displayName:s=``}=e.status?.dates.find(e=>e.performance===a)??{};t=Y.admitted(i,Um(a,s),Pm(V(o)/1e3,rd))});return r}function oh(e,t,n){let r=x(`section`,{class:`part`,"data-key":e,tabindex:-1}),i=!1,a=()=>S(r,[...t(i),o.describe()]),o=new Nf(a);return Hu(r,e=>{i=e===`ask`,o.dismiss(),e===`confirm`&&o.run(n),e===`retry`&&o.retry(),a()}),{element:r,render:a}}function sh(e){return oh(`draw`,t=>{let{status:n}=e;if(!n)return[];let r=t?Jp(Y.askDraw,Y.drawNow):G(`ask`,Y.drawLocally);return[x(`h2`,{},Y.draw),x(`p`,{role:`status`},ch(n)),...n.state===Ls.DRAWING?[r]:[]]},async()=>{await e.api.waitingRooms.drawLocally({name:e.room.name},$),await e.refresh()})}function ch({state:e,drawTime:t,draw:n}){return t?n?.randomness.length?n.beacon?Y.drawnByBeacon(X(n.count),String(n.beacon.round)):Y.drawnLocally(X(n.count)):n?.beacon?Y.awaitsRound(X(n.count),String(n.beacon.round),dd(n.beacon.roundTime)):e===Ls.DRAWING?Y.drawDue:Y.drawAt(ud(t)):Y.noDraw}function lh(e){let t=x(`p`),n=new Zm(({waitingRoom:t,paths:n})=>th(e,t,n),()=>e.room);return{element:x(`section`,{class:`part`,"data-key":`settings`},x(`h2`,{},Y.settings),t,n.element),render:()=>{let{openTime:n,grades:r,admissionTtl:i}=e.room,a=[Y.openTo(r.join(`, `)),n&&Y.opens(ud(n)),i&&Y.lasts(Pm(V(i)/1e3,rd))];S(t,[new Text(a.filter(Boolean).join(` `))])}}}function uh(e,t){return oh(`delete`,t=>[t?Jp(Y.askRemove(Um(e.room.name,e.room.displayName)),Y.removeNow):G(`ask`,Y.remove,{class:`bad`})],async()=>{await e.api.waitingRooms.deleteWaitingRoom({name:e.room.name},$).catch(e=>{if(H(e).reason!==`WAITING_ROOM_NOT_FOUND`)throw e}),t()})}var dh=1e3,fh=`#/waitingRooms`;async function ph(e,t,{head:n,main:r},i){let a=await e.waitingRooms.getWaitingRoom({name:t},$).catch(e=>{i.aborted||(S(n,Ap(`waitingRooms`)),S(r,[x(`p`,{class:`empty`,role:`alert`},Q(e))]))});if(!a||i.aborted)return;let o=new Wm,s=x(`p`,{class:`band danger`,role:`alert`,hidden:!0}),c=0,l=async()=>{let n=++c,[r,a]=await Promise.allSettled([e.waitingRooms.getWaitingRoom({name:t},$),e.waitingRooms.getWaitingRoomStatus({name:t},$)]);if(n!==c||i.aborted)return;r.status===`fulfilled`&&(u.room=r.value),a.status===`fulfilled`&&(u.status=a.value,o.add(a.value));let l=[r,a].find(e=>e.status===`rejected`);s.hidden=!l,S(s,l?[new Text(J.stale(Q(l.reason)))]:[]),m()},u={api:e,room:a,status:null,refresh:l},d=nh(u),f=[sh(u),ih(u),ah(u),lh(u),uh(u,()=>i.aborted||location.assign(fh))],p=x(`h1`),m=()=>{S(p,[new Text(Um(t,u.room.displayName)),x(`span`,{},`${Y.room} ${Z(t)}`)]);for(let e of[d,...f])e.render()};for(S(n,[Op(),p,x(`div`,{class:`links`},x(`a`,{class:`door`,href:fh},K.waitingRooms),d.toggle)]),S(r,[d.element,x(`div`,{class:`entrance`},x(`div`,{},s,o.element),x(`div`,{},f.map(e=>e.element)))]),m();!i.aborted;await pc(dh))await l()}var mh=3e3,hh=50,gh=e=>fc(t=>e.waitingRooms.listWaitingRooms({pageSize:1e3,pageToken:t},$),e=>e.waitingRooms);async function _h(e,{head:t,main:n},r){let i=x(`div`,{"data-key":`list`}),a=new Zm(async({id:t,waitingRoom:n})=>{let{name:i}=await e.waitingRooms.createWaitingRoom({name:`waitingRooms/${t}`,waitingRoom:n},$);r.aborted||(location.hash=`#/${i}`)});for(S(t,Ap(`waitingRooms`)),S(n,[i,a.element]);!r.aborted;await pc(mh))S(i,[await vh(e).catch(e=>x(`p`,{class:`empty`,role:`alert`},K.noAnswer(Q(e))))])}async function vh(e){let t=await gh(e);if(!t.length)return x(`p`,{class:`empty`},Y.noRooms);let n=await Promise.all(t.slice(0,hh).map(({name:t})=>e.waitingRooms.getWaitingRoomStatus({name:t},{timeoutMs:mh}).catch(()=>void 0)));return x(`ul`,{class:`shows`},t.map((e,t)=>yh(e,n[t])))}function yh({name:e,displayName:t},n){return x(`li`,{"data-key":e},x(`a`,{href:`#/${e}`},x(`b`,{},Um(e,t)),x(`span`,{},Z(e),n&&` · ${Y.countDates(n.dates.length)}`),x(`strong`,{},n&&Y.countWaiting(X(Im(n)))),x(`span`,{class:`state`},n&&Hm(n.state))))}var bh=2e3,xh=class{api;sale;takings;band=x(`section`,{class:`band`,"data-key":`band`,"aria-live":`polite`,hidden:!0});door=x(`form`,{class:`cancel`,"data-key":`cancel`});isAsked=!1;isBusy=!1;message=``;done;jobs;constructor(e,t,n,r){this.api=e,this.sale=t,this.takings=n,this.jobs=new xp(e),this.door.addEventListener(`submit`,e=>e.preventDefault()),this.door.addEventListener(`click`,e=>{let t=e.target.dataset.do;if(t){if(t===`yes`)return void this.cancel(this.door.querySelector(`input`).value);this.isAsked=t===`ask`,this.message=``,this.render(),this.door.querySelector(`[data-do="keep"], [data-do="ask"]`)?.focus()}}),this.done=t.performance.cancellation,this.render(),this.follow(r)}async follow(e){for(;!e.aborted;)await this.refresh().catch(()=>{}),await pc(bh)}async refresh(){if(this.done=(await this.api.catalog.getPerformance({name:this.sale.performance.name})).cancellation,this.render(),!this.done)return;let{jobs:e}=await this.api.jobs.listJobs({pageSize:1e3});this.jobs.show(e.filter(e=>bp(e,this.sale.performance.name)).slice(0,1))}async cancel(e){this.isBusy=!0,this.message=``,this.render();try{await U(()=>this.api.admin.cancelPerformance({name:this.sale.performance.name,reason:e})),await this.refresh()}catch(e){this.message=Q(e)}this.isBusy=!1,this.render()}render(){let{band:e,door:t,done:n,jobs:r,isBusy:i,message:a,sale:{performance:o}}=this;e.hidden=!n,t.hidden=!!n,n?S(e,[x(`h2`,{},K.cancelledAt(dd(n.cancelTime),n.cancelledBy)),x(`p`,{hidden:!n.reason},n.reason),r.element]):this.isAsked?S(t,[x(`h2`,{},K.askCancel(o.displayName)),x(`p`,{},this.describeLoss()),x(`label`,{"data-key":`reason`},K.why,x(`input`,{name:`reason`,maxlength:200,autocomplete:`off`})),x(`p`,{"data-key":`message`,role:`alert`,hidden:!a},a),x(`div`,{class:`acts`},G(`yes`,K.cancelNow,{class:`bad main`,disabled:i}),G(`keep`,K.keep,{disabled:i}))]):S(t,[G(`ask`,K.cancel,{class:`bad`})])}describeLoss(){let{sale:{states:e,performance:t},takings:{total:n}}=this,r=e.reduce((e,t)=>e+Number(t===W.SOLD),0);return K.loss(r,n===null?``:od(n,t.currencyCode))}},Sh=class{requests;limits=[0,1,2,3,4];most=0;constructor(e=[]){this.requests=e;for(let t of e)this.most=Math.max(this.most,t);for(let e=2;e<5;e++){let t=(e-1)/4;this.limits[e]=Math.max(this.limits[e-1]+1,Math.ceil((this.most+1)**t))}}stepOf(e){let t=this.requests[e]??0;return this.limits.findLastIndex(e=>e<=t)}describe(e){let t=this.limits.filter(e=>e<=this.most),n=(e,t)=>e===0?K.never:t===void 0?e===this.most?X(e):K.range(X(e),X(this.most)):t===e+1?X(e):K.range(X(e),X(t-1));return x(`p`,{class:`legend`,"data-key":`legend`},K.askedFor,t.map((r,i)=>x(`span`,{"--color":e[i]},n(r,t[i+1]))))}},Ch=[`state`,`demand`,`price`],wh=5;function Th(e,{colors:t,hall:n,freeOfBlock:r}){let i=g[e],{prices:a,onPrices:o}=_(i,t),s=[yc(i.free,i.ink),yc(i.held,`#17161d`),yc(i.paying,i.onink),yc(i.sold,i.onink),bc(i.taken)],{colors:c,inks:l}=v[e];return{ground:i.ground,plate:i.ground,ink:i.ink,muted:i.ink2,stage:i.soft,stageInk:i.ink2,font:y,styleStanding:e=>({fill:i.soft,edge:i.taken,facts:[K.left(X(r[e])),K.ofAll(X(n.blocks[e].end-n.blocks[e].first))]}),seats:[...s,...c.map((e,t)=>yc(e,l[t])),...a.map((e,t)=>yc(e,o[t]))]}}function Eh(e,{hall:t,prices:n,states:r},i,a){return e===`demand`?wh+i.stepOf(a):e===`price`&&r[a]===W.FREE?wh+5+n[t.category[a]].color:r[a]}var Dh=1e3,Oh=2/3;async function kh(e,t,n){let r=null;for(;!t.aborted;){let i=await e().catch(()=>null),a=performance.now();if(t.aborted)return;let o=r?.figures.generation===i?.generation?r:null;n(Ah(o?.figures??i,i,(a-(o?.at??0))/Dh)),r=i&&{figures:i,at:a},await pc(Dh)}}function Ah(e,t,n){let r=new Map;for(let[i,a]of Object.entries(t?.refused??{})){let t=Number(a-(e?.refused[i]??0n));t>0&&r.set(i,t/n)}let i=new Map(e?.answered.map(({below:e,count:t})=>[V(e),t])),a=(t?.answered??[]).map(({below:e,count:t})=>[V(e),Number(t-(i.get(V(e))??0n))]);return{refused:r,medianMs:jh(a,.5),p99Ms:jh(a,.99),waiting:t?.waiters??0}}function jh(e,t){let n=t*e.reduce((e,[,t])=>e+t,0);if(n<=0)return null;for(let[t,r]of e){if(r>=n)return t*(Oh+n/r*.33333333333333337);n-=r}return null}var Mh=class{api;sale;door=x(`button`,{type:`button`,class:`main`,"data-key":`pause`});band=x(`form`,{"data-key":`pause`});isAsked=!1;isBusy=!1;message=``;constructor(e,t){this.api=e,this.sale=t,this.door.addEventListener(`click`,()=>{this.sale.pause?this.act():this.ask(!this.isAsked)}),this.band.addEventListener(`click`,e=>e.target.dataset.do===`keep`&&this.ask(!1)),this.band.addEventListener(`submit`,e=>{e.preventDefault(),this.act()}),this.render()}ask(e){Object.assign(this,{isAsked:e,message:``}),this.render(),(this.band.querySelector(`input`)??this.door).focus()}async act(){if(this.isBusy)return;let{api:e,sale:{pause:t,performance:{name:n}}}=this,[r,i]=this.band.querySelectorAll(`input`);Object.assign(this,{isBusy:!0,message:``});try{t?await U(t=>e.admin.resumeSale({performance:n,requestId:t})):await U(t=>e.admin.pauseSale({performance:n,reason:r.value.trim(),holdsWait:i.checked,requestId:t})),this.isAsked=!1}catch(e){this.message=Q(e)}this.isBusy=!1,this.render(),this.message||this.door.focus()}render(){let{band:e,door:t,isAsked:n,message:r,sale:{pause:i,isCancelled:a}}=this;t.hidden=a,t.textContent=i?K.resume:K.pause,e.hidden=a||!(i||n),e.className=i?`pause on`:`pause`;let o=x(`p`,{"data-key":`message`,role:`alert`,hidden:!r},r);if(i){let t=Math.max(1,(Date.now()-V(i.pauseTime))/1e3);S(e,[x(`b`,{},K.pausedFor(Pm(t,rd))),x(`p`,{},K.pauseNote(i.holdsWait),` `,x(`q`,{hidden:!i.reason},i.reason)),o])}else S(e,n?[x(`label`,{"data-key":`reason`},K.why,x(`input`,{name:`reason`,maxlength:200,autocomplete:`off`})),x(`label`,{class:`check`,"data-key":`holds`},x(`input`,{name:`holds`,type:`checkbox`}),K.holdsWait),x(`div`,{class:`acts`,"data-key":`acts`},G(`pause`,K.pauseNow,{type:`submit`,class:`main`}),G(`keep`,K.keep)),o]:[])}},Nh=[`display_name`,`start_time`,`phases`,`prices`,`ticket_types`,`booking_fee_minor`],Ph=class{api;element=x(`form`,{class:`terms`,"data-key":`terms`});before=null;rooms=[];message=``;timeZone;constructor(e,t){this.api=e,this.timeZone=t.venue.timeZone||Intl.DateTimeFormat().resolvedOptions().timeZone,this.element.addEventListener(`click`,e=>{let n=e.target.dataset.do;n===`open`&&this.try(()=>this.open(t.performance.name)),n===`keep`&&this.try(async()=>this.before=null)}),this.element.addEventListener(`submit`,e=>{e.preventDefault(),this.try(()=>this.save(this.before))}),this.render()}async try(e){this.message=``;let t=this.before!==null;try{await e()}catch(e){this.message=Q(e)}this.render(),t!==(this.before!==null)&&this.element.querySelector(`input, button`).focus(),t||this.element.scrollIntoView({block:`nearest`})}async open(e){let[t,n]=await Promise.all([this.api.catalog.getPerformance({name:e}),gh(this.api).catch(()=>[])]);this.rooms=[...new Set([...n.map(e=>e.name),...t.phases.map(e=>e.waitingRoom)])].filter(Boolean),this.before=t}async save(e){let t=e=>this.element.querySelector(`[name="${e}"]`),n=e=>t(e).value,r=(e,n)=>{throw t(e).focus(),Error(`${t(e).parentElement.textContent}: ${n}`)},i=e=>ti(ic(n(e),this.timeZone)??r(e,K.noSuchTime(n(e).replace(`T`,` `),this.timeZone))),a=(e,t)=>n(e)===this.toField(t)?t:n(e)?i(e):void 0,o=e.currencyCode,s=e=>qu(n(e),o)??r(e,K.noAmount(o,Wu(o),Ku(125050,o))),c=(e,t)=>t.map((t,n)=>({...t,amountMinor:s(`${e}-${n}`)})),l={...e,displayName:n(`name`).trim(),startTime:a(`start`,e.startTime),phases:e.phases.map((e,t)=>({...e,openTime:a(`open-${t}`,e.openTime),closeTime:a(`close-${t}`,e.closeTime),waitingRoom:n(`room-${t}`)})),prices:c(`price`,e.prices),ticketTypes:e.ticketTypes.map((e,t)=>({...e,prices:c(`type-${t}`,e.prices)})),bookingFeeMinor:s(`fee`)};await U(e=>this.api.admin.updatePerformance({performance:l,updateMask:{paths:Nh},requestId:e})),this.before=null}toField(e){return e?nc(V(e),this.timeZone):``}render(){let{before:e,message:t}=this,n=x(`p`,{"data-key":`message`,role:`alert`,hidden:!t},t);if(!e)return S(this.element,[G(`open`,K.changeTerms),n]);let r=(e,t,n,r={})=>x(`label`,{"data-key":e},t,x(`input`,{name:e,value:n,required:!0,autocomplete:`off`,...r})),i=(e,t,n,i={})=>r(e,t,this.toField(n),{type:`datetime-local`,...i}),a=(t,n,i)=>r(t,n,Ku(i,e.currencyCode),{inputmode:`decimal`}),o=(e,t,n)=>n.map(({category:n,amountMinor:r},i)=>a(`${e}-${i}`,K.priceOf(n,t),r)),s=(e,t,n)=>x(`label`,{"data-key":e,hidden:!this.rooms.length},t,x(`select`,{name:e},[``,...this.rooms].map(e=>x(`option`,{value:e,selected:e===n},e?Z(e):Y.none))));S(this.element,[x(`h2`,{},K.terms),x(`p`,{},K.termsNote(this.timeZone,e.currencyCode)),x(`div`,{class:`fields`,"data-key":`fields`},r(`name`,K.displayName,e.displayName,{maxlength:200}),i(`start`,K.begins,e.startTime,{required:!1}),e.phases.flatMap(({grades:e,openTime:t,closeTime:n,waitingRoom:r},a)=>{let o=e.length?K.presaleFor(e.join(`, `)):K.generalSale;return[i(`open-${a}`,K.phaseOpens(o),t),i(`close-${a}`,K.phaseCloses(o),n),s(`room-${a}`,Y.ofPhase(o),r)]}),o(`price`,``,e.prices),e.ticketTypes.flatMap((e,t)=>o(`type-${t}`,e.name,e.prices)),a(`fee`,K.bookingFee,e.bookingFeeMinor)),n,x(`div`,{class:`acts`,"data-key":`acts`},G(`save`,K.save,{type:`submit`,class:`main`}),G(`keep`,K.keep))])}},Fh=2e3,Ih=matchMedia(`(prefers-color-scheme: dark)`),Lh=()=>Ih.matches?`dark`:`light`;async function Rh(e,t,{head:n,main:r},i){let a;try{a=await ll.load(e.buyers,t,null,i)}catch(e){return i.aborted?void 0:(S(n,[Op()]),S(r,[x(`p`,{class:`empty`,role:`alert`},H(e).message)]))}if(i.aborted)return;cd(a.venue.timeZone);let{hall:o,performance:s}=a,c=x(`div`,{class:`hall`,"data-key":`hall`}),l=x(`div`,{class:`tools`,"data-key":`tools`}),u=x(`div`,{"data-key":`numbers`}),d=x(`section`,{"data-key":`side`},u),f=new Hp(e,t,i),p=new vp(e,a,i,e=>{e.length&&E.showSeat(e[e.length>>1]),E.redraw()}),m=new xh(e,a,f,i);d.prepend(m.band,p.element);let h=new Mh(e,a),g=new Ph(e,a);d.append(g.element,m.door);let _=new Bm,y=()=>{let{displayName:e,startTime:r,phases:i}=a.performance;S(n,[Op(),x(`h1`,{},e,x(`span`,{},ud(r))),p.search,p.ordersButton,x(`a`,{class:`door`,href:`#/${t}/box-office`},q.title),x(`a`,{class:`door`,href:`#/${t}/door`},J.title),zh(i),h.door]),_.openings=i.map(e=>({at:V(e.openTime),name:e.grades.length?K.members:K.everyone}))};y(),S(r,[h.band,x(`div`,{class:`left`,"data-key":`left`},l,c),d]);let b=`state`,C=new Sh,w=new Uint8Array(o.count),T=e=>{e||(E.skin=Th(Lh(),a));for(let t of e??w.keys())w[t]=Eh(b,a,C,t);E.update(e)},E=new Vu(c,{hall:o,looks:w,skin:Th(Lh(),a),inset:[12,24,24,24],labels:{},drawOver:(e,t)=>{for(let n of p.seats)n<o.seated&&Vh(e(),t.locate(n),Math.max(12,o.pitch*t.view.scale*.72),t.skin.ink);return!1},on:{press:e=>p.showPlace(e),openBlock:e=>E.showBlock(e),point:()=>{},move:()=>{}}});T(null),h.render();let D=()=>{let e=Ch.map(e=>x(`button`,{type:`button`,"data-look":e,"aria-pressed":String(e===b)},K.looks[e]));S(l,[x(`div`,{class:`choice`},e),...b===`demand`?[C.describe(v[Lh()].colors)]:[],x(`button`,{type:`button`,class:`whole`},K.wholeHall)])},ee=async()=>{let n=b===`demand`,r=await e.admin.getSaleFigures({performance:t,showRequests:n});if(n&&b===`demand`){C=new Sh(r.requests);let e=[];w.forEach((t,n)=>t!==Eh(b,a,C,n)&&e.push(n)),e.length&&T(e),D()}return r};l.addEventListener(`click`,e=>{let t=e.target;if(t.className===`whole`)return E.showHall();let n=Ch.find(e=>e===t.dataset.look);n&&(b=n,D(),T(null),b===`demand`&&ee().catch(()=>{}))}),D();let te=()=>{E.skin=Th(Lh(),a),D()};Ih.addEventListener(`change`,te),i.addEventListener(`abort`,()=>{Ih.removeEventListener(`change`,te),E.close()});let O=null;Uh(e,t,i,e=>O=e);let k=-1;kh(ee,i,e=>{let t=Hh(a),n=ad.map((e,n)=>t.reduce((e,t)=>e+t[n],0)),r=[...e.refused.values()].reduce((e,t)=>e+t,0),i=k<0?0:Math.max(0,n[W.SOLD]-k);k=n[W.SOLD],p.render(),h.render(),g.element.hidden=a.isCancelled,_.add([{name:K.states.SOLD,values:[i],text:X(i),unit:K.aSecond,isFilled:!0},{name:K.refused,values:[r],text:X(r),unit:K.aSecond,isFilled:!0},{name:K.inLine,values:[e.waiting],text:X(e.waiting),unit:K.people(e.waiting)},{name:K.answeredIn,values:[e.medianMs,e.p99Ms],text:e.medianMs===null?`–`:Bh(e.medianMs),unit:e.p99Ms===null?``:K.slowest(Bh(e.p99Ms)),isRatio:!0},{name:K.moneyKept,values:[f.total===null?null:Number(f.total)],text:f.total===null?`–`:od(f.total,s.currencyCode),unit:``,isFilled:!0}]),S(u,[Wh(n),_.element,x(`div`,{class:`tables`},Kh(a,f,t),qh(e)),...f.isMixed?f.describe(a):[],Jh(O)])});let ne=await a.follow(i,e=>{i.aborted||(T(e),h.render(),e||(y(),k=-1))});ne&&!i.aborted&&S(u,[x(`p`,{class:`empty`,role:`alert`},ne.message)])}function zh(e){let t=e.filter(e=>e.waitingRoom).sort((e,t)=>V(e.openTime)-V(t.openTime)),n=t.find(e=>V(e.closeTime)>Date.now())??t.at(-1);return x(`a`,{class:`door`,href:n&&`#/${n.waitingRoom}`,hidden:!n},Y.room)}var Bh=e=>e<10?e.toFixed(1):X(e);function Vh(e,[t,n],r,i){e.strokeStyle=i,e.lineWidth=2.5,e.beginPath(),e.arc(t,n,r,0,7),e.stroke()}function Hh({hall:e,states:t,prices:n}){let r=n.map(()=>[0,0,0,0,0]);return t.forEach((t,n)=>r[e.category[n]][t]++),r}async function Uh(e,t,n,r){for(;!n.aborted;){let n=await Promise.all([e.cluster.getCluster({}),e.cluster.getRouting({performance:t})]).catch(()=>null);n&&r({view:n[0],owner:n[1].node}),await pc(Fh)}}var Wh=e=>x(`div`,{class:`places`,"data-key":`places`},Bp(e),x(`dl`,{},ad.map(({state:t,name:n,color:r})=>x(`div`,{},x(`dt`,{"--color":`var(--${r})`},n),x(`dd`,{},X(e[t])))))),Gh=(...e)=>x(`thead`,{},x(`tr`,{},e.map(e=>x(e?`th`:`td`,{},e))));function Kh({prices:e,performance:t},n,r){let i=e.map(({category:e},i)=>{let a=r[i],o=n.total===null?`–`:od(n.byCategory.get(e)??0,t.currencyCode);return x(`tr`,{},x(`td`,{},x(`b`,{},e)),x(`td`,{class:`wide`},Bp(a)),x(`td`,{},X(a[W.SOLD])),x(`td`,{},X(a[W.FREE])),x(`td`,{},o))});return x(`table`,{"data-key":`prices`},Gh(K.price,``,K.states.SOLD,K.seatsLeft,K.money),x(`tbody`,{},i))}function qh({refused:e}){let t=[...e].sort(([,e],[,t])=>t-e).slice(0,5).map(([e,t])=>x(`tr`,{},x(`td`,{},hd(e)),x(`td`,{},X(t))));return x(`table`,{"data-key":`refused`},Gh(K.refusedBecause,K.aSecond),x(`tbody`,{},t.length?t:x(`tr`,{},x(`td`,{},K.nobodyRefused),x(`td`,{}))))}function Jh(e){let t=e?.view.nodes.map(t=>x(`tr`,{},x(`td`,{},x(`b`,{},Z(t.name)),t.name===e.owner&&x(`span`,{},K.sellsThis),t.suspected&&x(`span`,{class:`danger`},` ${K.silent}`)),x(`td`,{},X(t.commandsPerS)),x(`td`,{},X(t.performancesActive)),x(`td`,{},pd(t.leaseRemaining))));return x(`table`,{"data-key":`nodes`},Gh(K.node,K.commands,K.inMemory,K.leaseLeft),x(`tbody`,{},t??[]))}var Yh=new CSSStyleSheet;Yh.replaceSync(`:root{${b(g.light)};--font:${y}}@media(prefers-color-scheme:dark){:root{${b(g.dark)}}}`),document.adoptedStyleSheets=[Yh],document.documentElement.lang=rd,document.title=K.title;var Xh={head:document.querySelector(`header`),main:document.querySelector(`main`)},Zh=new AbortController;function Qh(){Zh.abort();let e=x(`form`,{class:`token`},x(`h1`,{},K.whoAreYou),x(`label`,{},K.yourToken,x(`input`,{type:`password`,name:`token`,required:!0,autocomplete:`off`})),x(`button`,{class:`main`},K.openConsole));e.addEventListener(`submit`,t=>{t.preventDefault(),sessionStorage.setItem(hc,e.querySelector(`input`).value.trim()),$h()}),S(Xh.head,[]),Xh.main.className=``,S(Xh.main,[e])}function $h(){Zh.abort(),Zh=new AbortController,cd(``),S(Xh.head,[]),S(Xh.main,[]);let e=gc(Qh),t=location.hash.replace(`#/`,``),n=t.startsWith(`performances/`),[,r]=/^(performances\/[^/]+)\/door$/.exec(t)??[],i=t.startsWith(`waitingRooms/`);Xh.main.className=i?`room`:r?`entrance`:n?`show`:t===`nodes`?`nodes`:`sales`;let[,a]=/^(performances\/[^/]+)\/box-office$/.exec(t)??[];a?Kp(e,a,Xh,Zh.signal):r?Cm(e,r,Xh,Zh.signal):n?Rh(e,t,Xh,Zh.signal):i?ph(e,t,Xh,Zh.signal):t===`waitingRooms`?_h(e,Xh,Zh.signal):(t===`nodes`?km:jp)(e,Xh,Zh.signal)}addEventListener(`hashchange`,$h),$h();
+/*! Third-party notices
+
+--- @bufbuild/protobuf 2.17.0: (Apache-2.0 AND BSD-3-Clause) ---
+
+Copyright 2021-2026 Buf Technologies, Inc.
+
+Licensed under the Apache License, Version 2.0 (the "License");
+you may not use this file except in compliance with the License.
+You may obtain a copy of the License at
+
+     http://www.apache.org/licenses/LICENSE-2.0
+
+Unless required by applicable law or agreed to in writing, software
+distributed under the License is distributed on an "AS IS" BASIS,
+WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+See the License for the specific language governing permissions and
+limitations under the License.
+
+Copyright 2008 Google Inc.  All rights reserved.
+
+Redistribution and use in source and binary forms, with or without
+modification, are permitted provided that the following conditions are
+met:
+
+* Redistributions of source code must retain the above copyright
+notice, this list of conditions and the following disclaimer.
+* Redistributions in binary form must reproduce the above
+copyright notice, this list of conditions and the following disclaimer
+in the documentation and/or other materials provided with the
+distribution.
+* Neither the name of Google Inc. nor the names of its
+contributors may be used to endorse or promote products derived from
+this software without specific prior written permission.
+
+THIS SOFTWARE IS PROVIDED BY THE COPYRIGHT HOLDERS AND CONTRIBUTORS
+"AS IS" AND ANY EXPRESS OR IMPLIED WARRANTIES, INCLUDING, BUT NOT
+LIMITED TO, THE IMPLIED WARRANTIES OF MERCHANTABILITY AND FITNESS FOR
+A PARTICULAR PURPOSE ARE DISCLAIMED. IN NO EVENT SHALL THE COPYRIGHT
+OWNER OR CONTRIBUTORS BE LIABLE FOR ANY DIRECT, INDIRECT, INCIDENTAL,
+SPECIAL, EXEMPLARY, OR CONSEQUENTIAL DAMAGES (INCLUDING, BUT NOT
+LIMITED TO, PROCUREMENT OF SUBSTITUTE GOODS OR SERVICES; LOSS OF USE,
+DATA, OR PROFITS; OR BUSINESS INTERRUPTION) HOWEVER CAUSED AND ON ANY
+THEORY OF LIABILITY, WHETHER IN CONTRACT, STRICT LIABILITY, OR TORT
+(INCLUDING NEGLIGENCE OR OTHERWISE) ARISING IN ANY WAY OUT OF THE USE
+OF THIS SOFTWARE, EVEN IF ADVISED OF THE POSSIBILITY OF SUCH DAMAGE.
+
+Code generated by the Protocol Buffer compiler is owned by the owner
+of the input file used when generating it.  This code is not
+standalone and requires a support library to be linked with it.  This
+support library is itself covered by the above license.
+
+--- @connectrpc/connect-web 2.3.0: Apache-2.0 ---
+
+Copyright 2021-2026 The Connect Authors
+
+Licensed under the Apache License, Version 2.0 (the "License");
+you may not use this file except in compliance with the License.
+You may obtain a copy of the License at
+
+     http://www.apache.org/licenses/LICENSE-2.0
+
+Unless required by applicable law or agreed to in writing, software
+distributed under the License is distributed on an "AS IS" BASIS,
+WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+See the License for the specific language governing permissions and
+limitations under the License.
+
+--- @connectrpc/connect 2.3.0: Apache-2.0 ---
+
+Copyright 2021-2026 The Connect Authors
+
+Licensed under the Apache License, Version 2.0 (the "License");
+you may not use this file except in compliance with the License.
+You may obtain a copy of the License at
+
+     http://www.apache.org/licenses/LICENSE-2.0
+
+Unless required by applicable law or agreed to in writing, software
+distributed under the License is distributed on an "AS IS" BASIS,
+WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+See the License for the specific language governing permissions and
+limitations under the License.
+
+--- papaparse 5.7.2: MIT ---
+
+The MIT License (MIT)
+
+Copyright (c) 2015 Matthew Holt
+
+Permission is hereby granted, free of charge, to any person obtaining a copy of
+this software and associated documentation files (the "Software"), to deal in
+the Software without restriction, including without limitation the rights to
+use, copy, modify, merge, publish, distribute, sublicense, and/or sell copies of
+the Software, and to permit persons to whom the Software is furnished to do so,
+subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in all
+copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY, FITNESS
+FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE AUTHORS OR
+COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER LIABILITY, WHETHER
+IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM, OUT OF OR IN
+CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE SOFTWARE.
+
+--- uqr 0.1.3: MIT ---
+
+MIT License
+
+Copyright (c) Project Nayuki
+Copyright (c) 2023 Anthony Fu <https://github.com/antfu>
+
+Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the "Software"), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in all
+copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE
+SOFTWARE.
+
+--- Text of Apache-2.0 ---
+
+
+                                 Apache License
+                           Version 2.0, January 2004
+                        http://www.apache.org/licenses/
+
+   TERMS AND CONDITIONS FOR USE, REPRODUCTION, AND DISTRIBUTION
+
+   1. Definitions.
+
+      "License" shall mean the terms and conditions for use, reproduction,
+      and distribution as defined by Sections 1 through 9 of this document.
+
+      "Licensor" shall mean the copyright owner or entity authorized by
+      the copyright owner that is granting the License.
+
+      "Legal Entity" shall mean the union of the acting entity and all
+      other entities that control, are controlled by, or are under common
+      control with that entity. For the purposes of this definition,
+      "control" means (i) the power, direct or indirect, to cause the
+      direction or management of such entity, whether by contract or
+      otherwise, or (ii) ownership of fifty percent (50%) or more of the
+      outstanding shares, or (iii) beneficial ownership of such entity.
+
+      "You" (or "Your") shall mean an individual or Legal Entity
+      exercising permissions granted by this License.
+
+      "Source" form shall mean the preferred form for making modifications,
+      including but not limited to software source code, documentation
+      source, and configuration files.
+
+      "Object" form shall mean any form resulting from mechanical
+      transformation or translation of a Source form, including but
+      not limited to compiled object code, generated documentation,
+      and conversions to other media types.
+
+      "Work" shall mean the work of authorship, whether in Source or
+      Object form, made available under the License, as indicated by a
+      copyright notice that is included in or attached to the work
+      (an example is provided in the Appendix below).
+
+      "Derivative Works" shall mean any work, whether in Source or Object
+      form, that is based on (or derived from) the Work and for which the
+      editorial revisions, annotations, elaborations, or other modifications
+      represent, as a whole, an original work of authorship. For the purposes
+      of this License, Derivative Works shall not include works that remain
+      separable from, or merely link (or bind by name) to the interfaces of,
+      the Work and Derivative Works thereof.
+
+      "Contribution" shall mean any work of authorship, including
+      the original version of the Work and any modifications or additions
+      to that Work or Derivative Works thereof, that is intentionally
+      submitted to Licensor for inclusion in the Work by the copyright owner
+      or by an individual or Legal Entity authorized to submit on behalf of
+      the copyright owner. For the purposes of this definition, "submitted"
+      means any form of electronic, verbal, or written communication sent
+      to the Licensor or its representatives, including but not limited to
+      communication on electronic mailing lists, source code control systems,
+      and issue tracking systems that are managed by, or on behalf of, the
+      Licensor for the purpose of discussing and improving the Work, but
+      excluding communication that is conspicuously marked or otherwise
+      designated in writing by the copyright owner as "Not a Contribution."
+
+      "Contributor" shall mean Licensor and any individual or Legal Entity
+      on behalf of whom a Contribution has been received by Licensor and
+      subsequently incorporated within the Work.
+
+   2. Grant of Copyright License. Subject to the terms and conditions of
+      this License, each Contributor hereby grants to You a perpetual,
+      worldwide, non-exclusive, no-charge, royalty-free, irrevocable
+      copyright license to reproduce, prepare Derivative Works of,
+      publicly display, publicly perform, sublicense, and distribute the
+      Work and such Derivative Works in Source or Object form.
+
+   3. Grant of Patent License. Subject to the terms and conditions of
+      this License, each Contributor hereby grants to You a perpetual,
+      worldwide, non-exclusive, no-charge, royalty-free, irrevocable
+      (except as stated in this section) patent license to make, have made,
+      use, offer to sell, sell, import, and otherwise transfer the Work,
+      where such license applies only to those patent claims licensable
+      by such Contributor that are necessarily infringed by their
+      Contribution(s) alone or by combination of their Contribution(s)
+      with the Work to which such Contribution(s) was submitted. If You
+      institute patent litigation against any entity (including a
+      cross-claim or counterclaim in a lawsuit) alleging that the Work
+      or a Contribution incorporated within the Work constitutes direct
+      or contributory patent infringement, then any patent licenses
+      granted to You under this License for that Work shall terminate
+      as of the date such litigation is filed.
+
+   4. Redistribution. You may reproduce and distribute copies of the
+      Work or Derivative Works thereof in any medium, with or without
+      modifications, and in Source or Object form, provided that You
+      meet the following conditions:
+
+      (a) You must give any other recipients of the Work or
+          Derivative Works a copy of this License; and
+
+      (b) You must cause any modified files to carry prominent notices
+          stating that You changed the files; and
+
+      (c) You must retain, in the Source form of any Derivative Works
+          that You distribute, all copyright, patent, trademark, and
+          attribution notices from the Source form of the Work,
+          excluding those notices that do not pertain to any part of
+          the Derivative Works; and
+
+      (d) If the Work includes a "NOTICE" text file as part of its
+          distribution, then any Derivative Works that You distribute must
+          include a readable copy of the attribution notices contained
+          within such NOTICE file, excluding those notices that do not
+          pertain to any part of the Derivative Works, in at least one
+          of the following places: within a NOTICE text file distributed
+          as part of the Derivative Works; within the Source form or
+          documentation, if provided along with the Derivative Works; or,
+          within a display generated by the Derivative Works, if and
+          wherever such third-party notices normally appear. The contents
+          of the NOTICE file are for informational purposes only and
+          do not modify the License. You may add Your own attribution
+          notices within Derivative Works that You distribute, alongside
+          or as an addendum to the NOTICE text from the Work, provided
+          that such additional attribution notices cannot be construed
+          as modifying the License.
+
+      You may add Your own copyright statement to Your modifications and
+      may provide additional or different license terms and conditions
+      for use, reproduction, or distribution of Your modifications, or
+      for any such Derivative Works as a whole, provided Your use,
+      reproduction, and distribution of the Work otherwise complies with
+      the conditions stated in this License.
+
+   5. Submission of Contributions. Unless You explicitly state otherwise,
+      any Contribution intentionally submitted for inclusion in the Work
+      by You to the Licensor shall be under the terms and conditions of
+      this License, without any additional terms or conditions.
+      Notwithstanding the above, nothing herein shall supersede or modify
+      the terms of any separate license agreement you may have executed
+      with Licensor regarding such Contributions.
+
+   6. Trademarks. This License does not grant permission to use the trade
+      names, trademarks, service marks, or product names of the Licensor,
+      except as required for reasonable and customary use in describing the
+      origin of the Work and reproducing the content of the NOTICE file.
+
+   7. Disclaimer of Warranty. Unless required by applicable law or
+      agreed to in writing, Licensor provides the Work (and each
+      Contributor provides its Contributions) on an "AS IS" BASIS,
+      WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or
+      implied, including, without limitation, any warranties or conditions
+      of TITLE, NON-INFRINGEMENT, MERCHANTABILITY, or FITNESS FOR A
+      PARTICULAR PURPOSE. You are solely responsible for determining the
+      appropriateness of using or redistributing the Work and assume any
+      risks associated with Your exercise of permissions under this License.
+
+   8. Limitation of Liability. In no event and under no legal theory,
+      whether in tort (including negligence), contract, or otherwise,
+      unless required by applicable law (such as deliberate and grossly
+      negligent acts) or agreed to in writing, shall any Contributor be
+      liable to You for damages, including any direct, indirect, special,
+      incidental, or consequential damages of any character arising as a
+      result of this License or out of the use or inability to use the
+      Work (including but not limited to damages for loss of goodwill,
+      work stoppage, computer failure or malfunction, or any and all
+      other commercial damages or losses), even if such Contributor
+      has been advised of the possibility of such damages.
+
+   9. Accepting Warranty or Additional Liability. While redistributing
+      the Work or Derivative Works thereof, You may choose to offer,
+      and charge a fee for, acceptance of support, warranty, indemnity,
+      or other liability obligations and/or rights consistent with this
+      License. However, in accepting such obligations, You may act only
+      on Your own behalf and on Your sole responsibility, not on behalf
+      of any other Contributor, and only if You agree to indemnify,
+      defend, and hold each Contributor harmless for any liability
+      incurred by, or claims asserted against, such Contributor by reason
+      of your accepting any such warranty or additional liability.
+
+   END OF TERMS AND CONDITIONS
+
+   APPENDIX: How to apply the Apache License to your work.
+
+      To apply the Apache License to your work, attach the following
+      boilerplate notice, with the fields enclosed by brackets "[]"
+      replaced with your own identifying information. (Don't include
+      the brackets!)  The text should be enclosed in the appropriate
+      comment syntax for the file format. We also recommend that a
+      file or class name and description of purpose be included on the
+      same "printed page" as the copyright notice for easier
+      identification within third-party archives.
+
+   Copyright [yyyy] [name of copyright owner]
+
+   Licensed under the Apache License, Version 2.0 (the "License");
+   you may not use this file except in compliance with the License.
+   You may obtain a copy of the License at
+
+       http://www.apache.org/licenses/LICENSE-2.0
+
+   Unless required by applicable law or agreed to in writing, software
+   distributed under the License is distributed on an "AS IS" BASIS,
+   WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+   See the License for the specific language governing permissions and
+   limitations under the License.
+*/
