@@ -55,7 +55,7 @@ def kustomization_faults(path):
     kustomization = load(path.read_text(encoding="utf-8"))[0]
     where = path.parent.relative_to(ROOT)
     documents = []
-    for entry in kustomization.get("resources", []):
+    for entry in kustomization.get("resources", []) + kustomization.get("components", []):
         target = (path.parent / entry).resolve()
         if target.is_file():
             documents += load(target.read_text(encoding="utf-8"))
@@ -151,7 +151,8 @@ def main():
     faults += monitoring.faults(MANIFESTS / "base" / "monitoring", runbook)
     for path in kustomizations:
         faults += kustomization_faults(path)
-        if render:
+        # A component renders only as part of an overlay.
+        if render and not path.is_relative_to(MANIFESTS / "components"):
             faults += rendered_faults(render, path.parent, page)
     for fault in faults:
         print(fault, file=sys.stderr)

@@ -5,6 +5,8 @@ namespace: earlybird-dev
 resources:
   - namespace.yaml
   - ../../base
+components:
+  - ../../components/without-prometheus-operator
 configMapGenerator:
   - name: earlybird-config
     behavior: merge
@@ -18,17 +20,7 @@ secretGenerator:
       - key=known-to-everybody-and-good-for-a-laptop-alone
 patches:
   - path: small.yaml
-  # A laptop's cluster has no Prometheus operator, and whoever is on it may call.
-  - patch: |-
-      apiVersion: monitoring.coreos.com/v1
-      kind: ServiceMonitor
-      metadata: {name: earlybird}
-      $patch: delete
-  - patch: |-
-      apiVersion: monitoring.coreos.com/v1
-      kind: PrometheusRule
-      metadata: {name: earlybird}
-      $patch: delete
+  # Every pod on a laptop's cluster may call.
   - patch: |-
       apiVersion: networking.k8s.io/v1
       kind: NetworkPolicy

@@ -1,4 +1,5 @@
 # Nodes on machines of their own, TLS on their gRPC port, and tokens checked. The Secrets and what to set first are in docs/operations/kubernetes.md.
+# It needs the Prometheus operator, unless your overlay adds ../../components/without-prometheus-operator.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: earlybird
