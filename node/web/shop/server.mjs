@@ -23,7 +23,7 @@ import { findTurn, sendTimeLeft, showWaitingRoom } from "./waiting-room.mjs";
 import { WORDS } from "./words.mjs";
 
 const here = path => new URL(path, import.meta.url);
-const FILES = {
+export const FILES = {
   "/shop.css": ["text/css", here("public/shop.css")],
   "/seats.js": ["text/javascript", here("public/seats.js")],
   "/queue.js": ["text/javascript", here("public/queue.js")],
@@ -55,7 +55,7 @@ const policy = (shop, withToss) => [
   `connect-src 'self' ${withToss ? TOSS : shop.browsers}`, ...(withToss ? [`frame-src ${TOSS}`] : []),
 ].join("; ");
 
-const ROUTES = [
+export const ROUTES = [
   ["GET", /^\/$/, listPerformances],
   ["GET", /^\/(performances\/[^/]+)$/, showSeats],
   ["GET", /^\/queue\/(performances\/[^/]+)$/, showWaitingRoom],
