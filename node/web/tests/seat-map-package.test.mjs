@@ -9,7 +9,10 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { findMap, house, open, page, press, shows } from "./seat-map.mjs";
+import { listDeclaredNames } from "../../../sdk/typescript/tests/declared-names.mjs";
+import { checkReleasedNames } from "../../../sdk/typescript/tests/released.mjs";
+import { listElementNames } from "./element-names.mjs";
+import { findMap, house, openWithoutPage, page, press, shows, visit } from "./seat-map.mjs";
 
 const MANUAL = await readFile(new URL("../../../docs/api/seat-map.md", import.meta.url), "utf8");
 /** The language of each example, which is also the extension of its file. */
@@ -90,6 +93,10 @@ test("the type check accepts the examples and reports each mistake", async () =>
   }
 });
 
+test("every released export, attribute, event, part and style of the elements still exists", async () => {
+  checkReleasedNames("seat-map.txt", [...listDeclaredNames(join(project, "node_modules/@earlybird/seat-map")), ...(await listElementNames())]);
+});
+
 test("a server without a DOM can import each entry point", async () => {
   const imports = ["", "/react", "/vue", "/waiting-room"].map(entry => `import "@earlybird/seat-map${entry}";`).join("");
   const { stdout } = await run(process.execPath, "--input-type=module", "--eval", `${imports} console.log(typeof HTMLElement);`);
@@ -98,7 +105,8 @@ test("a server without a DOM can import each entry point", async () => {
 
 for (const use of Object.keys(LANGUAGES)) {
   test(`the built ${use} example holds seats and pays for them`, async () => {
-    await open({ payments: true });
+    await openWithoutPage({ payments: true });
+    await visit("about:blank");
     const shop = new URL(house.page());
     await page.route("**/assets/*", async route => {
       const script = await readFile(join(project, "dist", new URL(route.request().url()).pathname), "utf8");

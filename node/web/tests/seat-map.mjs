@@ -28,14 +28,19 @@ export async function visit(url, options) {
 
 /** Waits until the map shows the seats as they are, and follows them. */
 export async function findMap() {
-  await page.waitForSelector("earlybird-seat-map .surface");
+  await element().locator(".surface").waitFor();
   await eventually("seat map", () => page.evaluate(() => document.querySelector("earlybird-seat-map").state?.sale.liveSince < Infinity));
 }
 
-/** Opens a house, and its page with these attributes. The one before it is closed: a node that still runs keeps its tests from ending. */
-export async function open(options, attributes) {
+/** Opens a house. The one before it is closed: a node that still runs keeps its tests from ending. */
+export async function openWithoutPage(options) {
   await close();
   house = await openHouse(options);
+}
+
+/** Opens a house, and its page with these attributes. */
+export async function open(options, attributes) {
+  await openWithoutPage(options);
   await visit(house.page(attributes), options?.browser);
   await findMap();
 }
