@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Prints the path of Chromium, in which the pages are tested, after installing it when it is missing.
+# CHROMIUM selects a browser by its path or its name.
 set -euo pipefail
 # shellcheck source=scripts/lib/packages.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib/packages.sh"
@@ -8,6 +9,12 @@ set -euo pipefail
 find_browser() {
   command -v chromium-headless-shell || command -v chromium || command -v chromium-browser || command -v google-chrome
 }
+
+if [[ -n ${CHROMIUM:-} ]]; then
+  if command -v "$CHROMIUM"; then exit 0; fi
+  say "CHROMIUM is $CHROMIUM, which is not a program. Install it, or unset CHROMIUM."
+  exit 1
+fi
 
 if find_browser; then exit 0; fi
 

@@ -12,7 +12,7 @@ import { BoxOffice } from "../api/earlybird/v1/box_office_pb.js";
 import { CheckIns, Scan_Direction, Scan_Verdict } from "../api/earlybird/v1/check_ins_pb.js";
 import { Tickets } from "../api/earlybird/v1/tickets_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
-import { checkPage, findFreePort, openHouse } from "./house.mjs";
+import { checkPage, eventually, findFreePort, openHouse } from "./house.mjs";
 import { FLOOR, PERFORMANCE as performance, photograph, range, sellInventory } from "./inventory.mjs";
 
 const CASH = 1;
@@ -291,7 +291,8 @@ test("the page says when its figures are stale, and recovers", async () => {
 
 test("the box office prints the tickets of a sale and of an order, and nothing else", async () => {
   await open({ path: "box-office", colorScheme: "dark" });
-  await page.evaluate(() => addEventListener("beforeprint", () => (window.prints = (window.prints ?? 0) + 1)));
+  // The full browser makes no PDF while its print dialog is open, and Playwright cannot close that. So only the last print opens it.
+  await page.evaluate(() => Object.assign(window, { openPrintDialog: print, prints: 0, print: () => window.prints++ }));
   await page.getByLabel("Add seats by name").fill("A 3-10");
   await page.keyboard.press("Enter");
   await press("Hold 8 seats");
@@ -313,7 +314,9 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
 
   await page.getByRole("searchbox").fill("#1");
   await page.keyboard.press("Enter");
+  await page.evaluate(() => Object.assign(window, { print: window.openPrintDialog, onbeforeprint: () => window.prints++ }));
   await press("Print tickets");
+  await eventually("second print", () => page.evaluate(() => window.prints === 2));
   assert.equal(await decode(page.locator(".ticket .qr").last()), await readCode(1));
   assert.equal(await page.locator(".ticket").count(), 2);
   await photograph(page, "counter-tickets");
