@@ -10,6 +10,10 @@ import { Earlybird } from "@earlybird/sdk";
 import { concert, payThrough, sell, start } from "../shop/local.mjs";
 import { findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 
+/** The tests in Rust are left out by the same variable. */
+export const skip = process.env.EARLYBIRD_SKIP_POSTGRES === "1" && "it needs PostgreSQL";
+if (skip && process.env.CI === "true") throw new Error("EARLYBIRD_SKIP_POSTGRES=1 is not accepted when CI=true");
+
 async function startPostgres() {
   const server = spawn(join(PROGRAMS, "temp-postgres"), { stdio: ["pipe", "pipe", "inherit"] });
   const exit = once(server, "exit");

@@ -22,12 +22,11 @@ import { Seating, SeatState } from "../api/earlybird/v1/seating_pb.js";
 import { ErrorInfoSchema, RetryInfoSchema } from "../api/google/rpc/error_details_pb.js";
 import { payThrough, sell, start } from "../shop/local.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
-import { openCluster } from "./cluster.mjs";
+import { openCluster, skip } from "./cluster.mjs";
 import { eventually, PLANS, PROGRAMS } from "./house.mjs";
 
 const SECRET = "a secret of more than thirty-two bytes";
 const SERVICES = { admin: Admin, browsers: Browsers, catalog: Catalog, cluster: Cluster, orders: Orders, seating: Seating };
-const skip = process.env.EARLYBIRD_SKIP_POSTGRES === "1" && "it needs PostgreSQL";
 
 /** Closed after the tests, the last first. */
 const opened = [];

@@ -4,11 +4,8 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
 import { openBrowser, openPage } from "./browser.mjs";
-import { openCluster } from "./cluster.mjs";
-import { checkPage } from "./house.mjs";
-
-/** The tests in Rust are left out by the same variable. */
-const skip = process.env.EARLYBIRD_SKIP_POSTGRES === "1" && "it needs PostgreSQL";
+import { openCluster, skip } from "./cluster.mjs";
+import { checkPage, eventually } from "./house.mjs";
 
 let browser;
 let cluster;
@@ -61,8 +58,8 @@ test("an operator moves a performance, empties a node and shares the work out an
   await page.getByRole("progressbar").waitFor();
   await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await node.getByRole("cell", { name: /^(4|5)\d%$/ }).waitFor();
+  await eventually("sixth sale", () => bought > 5);
   isOver = true;
   await sales;
-  assert.ok(bought > 5, `${bought} tickets were sold meanwhile`);
   assert.deepEqual(page.faults, []);
 });
