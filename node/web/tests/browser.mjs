@@ -1,15 +1,32 @@
 // Debian's Chromium, driven by Playwright.
 
-import { chromium } from "playwright-core";
+import { createRequire } from "node:module";
+
+// An `import` would scan Playwright's bundle for its exports, for half a second in each test file.
+const { chromium } = createRequire(import.meta.url)("playwright-core");
 
 const PROGRAM = process.env.CHROMIUM ?? "/usr/bin/chromium";
 
+const DISABLED_FEATURES = [
+  // The full browser loads its address bar as web pages in each context, which costs more than most tests.
+  "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup", "PreloadTopChromeWebUI",
+  // A spare process belongs to one context, so the next test cannot use it.
+  "SpareRendererForSitePerProcess",
+  // Chromium reads only the last list, so these repeat Playwright's.
+  "AimEnabled", "AvoidCorsURLLoaderRestartOnRedirect", "AvoidUnnecessaryBeforeUnloadCheckSync", "DestroyProfileOnBrowserClose",
+  "HttpsFirstBalancedModeAutoEnable", "HttpsUpgrades", "LensOverlay", "MediaRouter", "NetworkTimeServiceQuerying", "OptimizationHints",
+  "PaintHolding", "PreconnectToSearch", "ThirdPartyStoragePartitioning",
+];
+
+/** Options for a page with animations. Other pages have none, because each frame costs CPU time. */
+export const ANIMATED = { reducedMotion: "no-preference" };
+
 /** Opens a browser for as long as a test file runs. */
-export const openBrowser = (args = []) => chromium.launch({ executablePath: PROGRAM, args });
+export const openBrowser = (args = []) => chromium.launch({ executablePath: PROGRAM, args: [`--disable-features=${DISABLED_FEATURES}`, ...args] });
 
 /** Opens a page, and fails the test on what the browser finds wrong with it, such as a violation of its policy. */
 export async function openPage(browser, url, options = {}) {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options });
+  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce", ...options });
   const page = await context.newPage();
   page.faults = [];
   page.on("pageerror", error => page.faults.push(error.message));

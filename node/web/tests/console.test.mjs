@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
-import { after, before, test } from "node:test";
+import { after, afterEach, before, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { Waitlist } from "../api/earlybird/v1/waitlist_pb.js";
@@ -19,6 +20,8 @@ before(async () => {
   process.env.EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX = "1";
   house = await openShopHouse();
 });
+// An open console keeps polling and drawing.
+afterEach(() => Promise.all(browser.contexts().map(context => context.close())));
 after(async () => {
   await browser?.close();
   await house?.close();
@@ -29,6 +32,8 @@ const performance = "performances/late-set";
 const PAID = 2;
 const REFUNDING = 4;
 const REFUNDED = 6;
+/** The pause between the calls of a simulated buyer, who would otherwise take all CPU time from the page. */
+const PACE_MS = 100;
 const nameSeat = ({ zone, row, number }) => `${zone.split(" ").at(-1)} ${row} ${number}`;
 
 async function buy(buyerId, seats, { of = performance, paymentKey = randomUUID() } = {}) {
@@ -97,6 +102,7 @@ test("an operator blocks a seat in a burst of holds, while a buyer looks at it",
   let held = 0;
   const rush = async crowd => {
     for (let buyer = 0; !isOver; buyer++) {
+      await sleep(PACE_MS);
       const buyerId = `crowd-${crowd}-${buyer}`;
       const wanted = (buyer * 7 + crowd) % seat;
       const hold = await house.api.seating.holdSeats({ performance, buyerId, seats: [wanted], requestId: randomUUID() }).catch(() => null);
@@ -160,7 +166,7 @@ test("a sale is shown with its own money, refusals and demand", async () => {
 
   let isSeen = false;
   const refusals = (async () => {
-    while (!isSeen) await seating.holdSeats({ performance: name, buyerId: "late", seats: [0], requestId: randomUUID() }).catch(() => {});
+    for (; !isSeen; await sleep(PACE_MS)) await seating.holdSeats({ performance: name, buyerId: "late", seats: [0], requestId: randomUUID() }).catch(() => {});
   })();
   await page.getByRole("cell", { name: "Seat already taken" }).waitFor();
   await page.getByRole("button", { name: "Demand" }).click();
@@ -184,6 +190,7 @@ test("what was sold before the page was opened is not sold now", async () => {
   await page.goto(`${house.console}/#/${name}`);
   const rate = await page.waitForFunction(() => document.querySelector(".places dd")?.textContent === "2" && document.querySelector(".strips p").textContent);
   assert.equal(await rate.jsonValue(), "0 per second");
+  await page.unrouteAll({ behavior: "wait" });
   assert.deepEqual(page.faults, []);
 });
 

@@ -7,7 +7,6 @@ import { createServer as listen } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import axe from "axe-core";
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { Earlybird } from "@earlybird/sdk";
@@ -26,6 +25,7 @@ export const PROGRAMS = process.env.PROGRAMS ?? new URL("target/debug", ROOT).pa
 export const PLANS = new URL("venues/", ROOT).pathname;
 const MATINEE = "performances/matinee";
 const PATIENCE_MS = 30_000;
+const AXE = new URL(import.meta.resolve("axe-core/axe.min.js"));
 
 const POLICY = node => `default-src 'none'; script-src 'self'; connect-src 'self' ${node}; base-uri 'none'`;
 const PAGE = attributes => `<!doctype html><html lang="${attributes.lang ?? "en"}"><head><meta charset="utf-8"><title>Seats</title>
@@ -54,8 +54,10 @@ export async function eventually(what, get) {
 
 /** Fails on what axe finds on a page. */
 export async function checkPage(page, what = page.url()) {
-  const { violations } = await page.evaluate(`${axe.source}; axe.run()`);
-  assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), [], what);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(`${await readFile(AXE, "utf8")};0`);
+  // All rules run, but axe does not describe the elements that pass.
+  const violations = await page.evaluate(async () => (await axe.run({ resultTypes: ["violations"] })).violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`));
+  assert.deepEqual(violations, [], what);
 }
 
 /** A port for what has to be known before it listens. */

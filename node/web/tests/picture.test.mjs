@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
+import { PNG } from "pngjs";
+import { ANIMATED } from "./browser.mjs";
 import { eventually } from "./house.mjs";
 import { element, house, locate, open, openBlockOf, page, readPicture, rest, seatInSight } from "./seat-map.mjs";
 
@@ -16,11 +18,7 @@ async function readColor(seat) {
     return map.view.scale * state.sale.hall.pitch;
   });
   const picture = await page.screenshot({ clip: { x: Math.floor(x), y: Math.floor(y - unit * 0.27), width: 1, height: 1 } });
-  return page.evaluate(async bytes => {
-    const context = new OffscreenCanvas(1, 1).getContext("2d");
-    context.drawImage(await createImageBitmap(new Blob([new Uint8Array(bytes)])), 0, 0);
-    return context.getImageData(0, 0, 1, 1).data.slice(0, 3).join(" ");
-  }, [...picture]);
+  return PNG.sync.read(picture).data.subarray(0, 3).join(" ");
 }
 
 test("a hall that has changed looks as one that is painted anew", async () => {
@@ -118,7 +116,7 @@ test("a window that grows shows the hall as large as it fits, and what changes i
 });
 
 test("a zoom shows nothing that was painted for an earlier one", async () => {
-  await open({ plan: "arena" });
+  await open({ plan: "arena", browser: ANIMATED });
   await element().evaluate(({ map }) => map.zoomBy(1.8));
   await rest();
   await element().evaluate(({ map }) => map.showHall());

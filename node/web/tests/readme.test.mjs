@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { element, findMap, house, open, page, press, shows } from "./seat-map.mjs";
+import { element, findMap, house, open, openWithoutPage, page, press, shows, visit } from "./seat-map.mjs";
 
 const readPage = name => readFile(new URL(`../../../docs/api/${name}.md`, import.meta.url), "utf8");
 const README = await readPage("seat-map");
@@ -12,7 +12,8 @@ const PLANS = await readPage("seating-plans");
 const example = language => (README + PLANS).match(new RegExp(`\`\`\`${language}\\n(.+?)\`\`\``, "s"))[1];
 
 test("the plain page holds seats and pays for them", async () => {
-  await open({ payments: true });
+  await openWithoutPage({ payments: true });
+  await visit("about:blank");
   const shop = new URL(house.page());
   const html = example("html")
     .replace("https://seats.example", shop.searchParams.get("server"))

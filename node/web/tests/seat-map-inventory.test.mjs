@@ -7,10 +7,10 @@ import { AccessCodes } from "../api/earlybird/v1/access_codes_pb.js";
 import { Allotments } from "../api/earlybird/v1/allotments_pb.js";
 import { checkPage, eventually } from "./house.mjs";
 import { COMPANION, FLOOR, fromNow, PERFORMANCE, photograph, range, sellInventory, WHEELCHAIR } from "./inventory.mjs";
-import { chosen, element, findMap, hears, house, isAt, locate, open, page, panel, PHONE, press, rest, seesFree, shows, tabTo, visit } from "./seat-map.mjs";
+import { chosen, element, findMap, hears, house, isAt, locate, openWithoutPage, page, panel, PHONE, press, rest, seesFree, shows, tabTo, visit } from "./seat-map.mjs";
 
 async function openInventory(terms, attributes, browser) {
-  await open();
+  await openWithoutPage();
   await sellInventory(house, terms);
   await house.client(AccessCodes).createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", codes: ["TIDE-FAN"], requestId: randomUUID() });
   await revisit(attributes, browser);
