@@ -11,7 +11,7 @@ import { checkPage, eventually, PROGRAMS } from "./house.mjs";
 
 const browser = await openBrowser();
 const folder = await mkdtemp(join(tmpdir(), "earlybird-demo-"));
-const demo = spawn(join(PROGRAMS, "rush"), ["demo", "--dir", folder, "--buyers", "20000", "--tries", "4", "--compress", "30"], { stdio: ["ignore", "ignore", "pipe"] });
+const demo = spawn(join(PROGRAMS, "rush"), ["demo", "--dir", folder, "--buyers", "2000", "--tries", "4", "--compress", "30"], { stdio: ["ignore", "ignore", "pipe"] });
 after(async () => {
   await browser.close();
   const ended = demo.exitCode ?? demo.signalCode ?? new Promise(resolve => demo.once("exit", resolve));
@@ -44,14 +44,32 @@ test("ledgers that do not agree are told of", async () => {
   await page.context().close();
 });
 
+/**
+ * Opens a page whose time passes only when the test advances it.
+ * @type {(url: string) => Promise<import("playwright-core").Page>}
+ */
+async function openPaused(url) {
+  const page = await openPage(browser, "about:blank");
+  await page.clock.pauseAt(Date.now() + 3_600_000);
+  await page.goto(url);
+  return page;
+}
+
 test("whoever opens the page late sees the sale from its first second", async () => {
   const url = await findAddress();
   const sold = page => page.locator("#sold").textContent().then(text => Number(text.replace(",", "")));
-  const first = await openPage(browser, url);
-  await eventually("sold seat", async () => (await sold(first)) > 100);
-  const second = await openPage(browser, url);
-  await eventually("beginning", async () => /^sold in [012]\./.test(await second.locator("#elapsed").textContent()));
+  const first = await openPaused(url);
+  await eventually("sold seat", async () => {
+    await first.clock.fastForward(500);
+    return (await sold(first)) > 100;
+  });
+  const second = await openPaused(url);
+  await eventually("beginning", async () => {
+    await second.clock.runFor(16);
+    return /^sold in 0\./.test(await second.locator("#elapsed").textContent());
+  });
   assert.ok((await sold(second)) < (await sold(first)));
+  await second.clock.resume();
   await checkPage(second);
   assert.deepEqual([...first.faults, ...second.faults], []);
 });

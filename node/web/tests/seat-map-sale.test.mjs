@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, holdFor, house, open, openBlockOf, page, panel, press, setHidden, shows, visit } from "./seat-map.mjs";
+import { element, holdFor, house, open, openBlockOf, openWithoutPage, page, panel, press, setHidden, shows, visit } from "./seat-map.mjs";
 
 const ask = () => page.evaluate(() => document.querySelector("earlybird-seat-map").refresh());
 
 test("a hold that lapses is told of, and the seat is free again", async () => {
   await open({ limits: { holdTtl: { seconds: 2n, nanos: 0 } } });
   await press("Find the best 2 seats");
-  await shows("to pay");
+  await eventually("hold", () => page.evaluate(() => window.told.some(([name, { hold }]) => name === "change" && hold)));
   await shows("Your reservation has expired and the seats were released.");
   await shows("Find the best 2 seats");
 });
@@ -86,7 +86,7 @@ test("tabs that nobody sees take no connection from the one that is seen", async
   for (const buyer of ["bob", "cat", "dan"]) {
     const tab = await page.context().newPage();
     await tab.goto(house.page({ buyer }));
-    await tab.waitForSelector("earlybird-seat-map .surface");
+    await tab.locator("earlybird-seat-map .surface").waitFor();
     await setHidden(tab, true);
   }
   await press("Find the best 2 seats");
@@ -224,7 +224,7 @@ test("a hall that does not come is told of", async () => {
 });
 
 test("a page on an origin that is not allowed names CORS as a cause", async () => {
-  await open();
+  await openWithoutPage();
   // The node allows this server only as 127.0.0.1.
   await visit(house.page().replace("127.0.0.1", "localhost"));
   await element().getByText("cannot be reached, or it does not allow this origin (CORS)").waitFor();

@@ -3,11 +3,12 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
+import { ANIMATED } from "./browser.mjs";
 import { checkPage, eventually } from "./house.mjs";
-import { chosen, close, element, hears, holdFor, house, isAt, locate, open, openBlockOf, page, panel, PHONE, press, seatInSight, seesFree, shows, tabTo, visit } from "./seat-map.mjs";
+import { chosen, close, element, hears, holdFor, house, isAt, locate, open, openBlockOf, openWithoutPage, page, panel, PHONE, press, seatInSight, seesFree, shows, tabTo, visit } from "./seat-map.mjs";
 
 test("two seats are chosen, held and given back by mouse", async () => {
-  await open({ plan: "arena" });
+  await open({ plan: "arena", browser: ANIMATED });
   const [x, y] = await locate(0);
   await page.mouse.click(x, y);
   await shows("All blocks");
@@ -73,7 +74,7 @@ test("places for wheelchairs are told apart, on the map and in the list", async 
 });
 
 test("a seat is held by touch", async () => {
-  await open({ plan: "arena", browser: PHONE });
+  await open({ plan: "arena", browser: { ...PHONE, ...ANIMATED } });
   await page.touchscreen.tap(...(await locate(0)));
   await shows("All blocks");
   await locate(0);
@@ -83,7 +84,7 @@ test("a seat is held by touch", async () => {
 });
 
 test("the best seats are shown, also where the panel takes room from the map", async () => {
-  await open({ plan: "arena", browser: { viewport: { width: 390, height: 844 } } });
+  await open({ plan: "arena", browser: { ...ANIMATED, viewport: { width: 390, height: 844 } } });
   await press("Find the best 2 seats");
   await shows("to pay");
   const { holds } = await house.seating.listHolds({ parent: house.performance, buyerId: "ann" });
@@ -161,7 +162,7 @@ test("who loses a seat hears of it, takes another of the row, or is offered it w
 });
 
 test("an offer is taken and paid for", async () => {
-  await open({ payments: true });
+  await open({ payments: true, browser: ANIMATED });
   const hold = await holdFor("bob", [3]);
   await openBlockOf(3);
   await eventually("taken seat", () => element().evaluate(map => map.state.sale.states[3]));
@@ -232,8 +233,13 @@ test("a seat that was given back a moment ago is left to others, and the page sa
 test("more time is given as often as the performance allows", async () => {
   await open({ limits: { holdTtl: { seconds: 100n, nanos: 0 } } });
   await press("Find the best 2 seats");
+  await shows(/^1:[0-3]\d$/);
+  // The clock shows the full time for only a second, which a busy test would miss.
+  await panel().evaluate(each => new MutationObserver(() => {
+    window.hadFullTime ||= each.textContent.includes("1:40");
+  }).observe(each, { childList: true, subtree: true, characterData: true }));
   await press("Extend time");
-  await shows("1:40");
+  await eventually("full time on the clock", () => page.evaluate(() => window.hadFullTime));
   await panel().getByRole("button", { name: "Extend time" }).waitFor({ state: "detached" });
   // A page that was loaded anew does not know how often there was more.
   await page.reload();
@@ -249,7 +255,7 @@ test("no more seats are searched for than one may hold", async () => {
 });
 
 test("a performance that does not exist is told of", async () => {
-  await open();
+  await openWithoutPage();
   await visit(house.page({ performance: "performances/none" }));
   await element().getByText("Performance not found.").waitFor();
   const told = await page.evaluate(() => window.told.map(([name, detail]) => [name, detail.reason]));

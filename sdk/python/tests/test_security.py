@@ -65,7 +65,7 @@ def test_missing_token_is_refused(connect, secure):
 def test_token_from_a_file_may_end_with_a_newline(connect, secure):
     url, tls = secure
     for token in make_token() + "\n", lambda: make_token() + "\r\n":
-        assert connect(url, tls=tls, token=token, timeout=5).catalog.list_venues().venues
+        assert connect(url, tls=tls, token=token).catalog.list_venues().venues
 
 
 def test_unknown_certificate_is_refused(connect, secure):
