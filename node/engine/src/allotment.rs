@@ -2,6 +2,7 @@
 
 use earlybird_text::names::find_name;
 use prost::Message;
+use serde::Serialize;
 
 use crate::{Grade, InvalidSetup, Layout, SeatIndex, Timestamp};
 
@@ -9,7 +10,7 @@ use crate::{Grade, InvalidSetup, Layout, SeatIndex, Timestamp};
 pub const ALLOTMENTS_MAX: usize = 32;
 
 /// Seats that are set aside for a fan club, a partner or the house.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct Allotment {
     /// Unique within the performance.
     #[prost(string, tag = "1")]
@@ -31,7 +32,7 @@ pub struct Allotment {
 }
 
 /// How a hold was made, if not in the public sale.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct HoldOrigin {
     /// The id of the allotment that its seats came from; empty for public seats.
     #[prost(string, tag = "1")]

@@ -1,5 +1,7 @@
 //! Bytes for the journal and for snapshots: postcard, of which the first byte is the form.
 
+mod door;
+
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -50,13 +52,30 @@ pub fn encode_entry(entry: &Entry) -> Vec<u8> {
         Form::V4 => encode(&EntryV4::from(entry.clone())),
         _ => {
             let mut bytes = encode(&BorrowedEntry::from(entry));
-            if entry.extension.is_some() || entry.terms().next().is_some() {
-                debug_assert!(entry.form >= Form::V9 || !has_extension(&entry.extension, entry.terms()));
-                Trailer::append(&mut bytes, entry.extension.as_deref(), entry.terms());
+            if entry.extension.is_some() || entry.events.iter().any(may_have_extension) {
+                append_extensions(&mut bytes, entry);
             }
             bytes
         }
     }
+}
+
+fn may_have_extension(event: &Event) -> bool {
+    matches!(
+        event,
+        Event::TermsChanged { .. }
+            | Event::Scanned { .. }
+            | Event::ScanAmended { .. }
+            | Event::ScanUndone { .. }
+            | Event::ScannerCreated { .. }
+    )
+}
+
+#[cold]
+fn append_extensions(bytes: &mut Vec<u8>, entry: &Entry) {
+    debug_assert!(entry.form >= Form::V9 || !has_extension(&entry.extension, entry.terms()));
+    let with_door = door::collect_extensions(entry);
+    Trailer::append(bytes, with_door.as_ref().or(entry.extension.as_deref()), entry.terms());
 }
 
 /// The journal entry of some bytes.
@@ -67,7 +86,7 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
         // The form of today first: a recovery reads millions of them.
-        [5..=9, ..] => match postcard::take_from_bytes::<ReadEntry>(bytes) {
+        [5..=10, ..] => match postcard::take_from_bytes::<ReadEntry>(bytes) {
             Ok((entry, [])) => entry.into_entry().ok_or(CodecError::Buyers),
             Ok((entry, trailer)) => extend_entry(entry, trailer),
             Err(error) => Err(CodecError::Malformed(error)),
@@ -90,6 +109,7 @@ fn extend_entry(entry: ReadEntry, trailer: &[u8]) -> Result<Entry, CodecError> {
         return Err(CodecError::TrailingBytes(trailer.len()));
     }
     entry.extension = Trailer::read(trailer, entry.terms_mut())?;
+    door::distribute_extensions(&mut entry)?;
     Ok(entry)
 }
 
@@ -147,7 +167,7 @@ pub(crate) fn encode_since_form_5(snapshot: &Snapshot<impl Serialize>, room: usi
 pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
-        [6..=9, ..] => {
+        [6..=10, ..] => {
             let ((mut snapshot, last_paused_hold), trailer): ((Snapshot, u64), _) =
                 postcard::take_from_bytes(bytes).map_err(CodecError::Malformed)?;
             if snapshot.form < Form::V9 && !trailer.is_empty() {

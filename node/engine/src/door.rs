@@ -1,8 +1,9 @@
-//! The data of the door: scans and scanners. From format 9 on. Entries and snapshots store these types by position.
+//! The data of the door: scans and scanners. From format 9 on. Entries and snapshots store these types by position,
+//! so a new field goes into `door_extension.rs`.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{OrderId, RequestId, SeatIndex, Timestamp, ZoneIndex};
+use crate::{OrderId, RequestId, ScanExtension, ScannerExtension, SeatIndex, Timestamp, ZoneIndex};
 
 /// The most scans in one command.
 pub const SCANS_PER_BATCH_MAX: usize = 200;
@@ -109,6 +110,8 @@ pub struct Scan {
     /// Whether it changed the presence of its ticket.
     pub has_passed: bool,
     pub is_undone: bool,
+    #[serde(skip)]
+    pub extension: Option<ScanExtension>,
 }
 
 /// The ticket that a seat had at the time of a scan.
@@ -140,6 +143,8 @@ pub struct Scanner {
     pub is_revoked: bool,
     /// The number of its recorded scans.
     pub scans: u32,
+    #[serde(skip)]
+    pub extension: Option<ScannerExtension>,
 }
 
 impl Scanner {

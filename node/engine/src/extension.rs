@@ -1,4 +1,4 @@
-//! The extensions of format 9: tagged fields behind the body of an entry, a snapshot, terms or a venue.
+//! Extensions, from format 9 on: tagged fields behind the body of an entry, a snapshot, terms or a venue.
 //!
 //! ```text
 //! format 8    body (postcard, positional, frozen)
@@ -7,16 +7,17 @@
 //!
 //! A record without an extension has the bytes of format 8, apart from the format number. A new field gets the next
 //! tag of its message here; `docs/internals/formats.md` has the steps. An extension must not contain a buyer's id,
-//! because erasure replaces only the ids at the start of a body.
+//! because erasure replaces only the ids at the start of a body. `Serialize` gives the golden files their field names.
 
 use std::collections::BTreeMap;
 
 use prost::Message;
+use serde::Serialize;
 
-use crate::{Allotment, HoldOrigin, OrderExtras, OrderOrigin, TicketRules};
+use crate::{Allotment, DoorExtensions, HoldOrigin, OrderExtras, OrderOrigin, TicketRules};
 
 /// Fields of a journal entry and of its events.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct EntryExtension {
     /// The sale is over, so the entry leaves a seat free that a waiter would have been offered.
     #[prost(bool, tag = "1")]
@@ -38,6 +39,9 @@ pub struct EntryExtension {
     /// The origin of the order that the entry's `PaymentBegun` creates. None for an online order from the public sale.
     #[prost(message, optional, boxed, tag = "10")]
     pub origin: Option<Box<OrderOrigin>>,
+    /// From format 10 on. Only the codec sets it: in a decoded entry, each scan and scanner has its own extension.
+    #[prost(message, optional, boxed, tag = "11")]
+    pub door_extensions: Option<Box<DoorExtensions>>,
 }
 
 /// Fields of a snapshot.
@@ -67,6 +71,9 @@ pub struct SnapshotExtension {
     /// Lower bounds for the issue times of tickets, by seat.
     #[prost(btree_map = "uint32, uint64", tag = "26")]
     pub earliest_issue_ms: BTreeMap<u32, u64>,
+    /// The extensions of the scanners and scans in `door`. From format 10 on.
+    #[prost(message, optional, tag = "27")]
+    pub door_extensions: Option<DoorExtensions>,
     /// Admissions by waiting rooms, oldest first.
     #[prost(message, repeated, tag = "31")]
     pub admissions: Vec<SnapshotAdmission>,
@@ -95,7 +102,7 @@ pub struct SnapshotAdmission {
 }
 
 /// Fields of [`crate::Settings`], in every record that stores them.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct TermsExtension {
     #[prost(message, repeated, tag = "5")]
     pub allotments: Vec<Allotment>,

@@ -21,11 +21,13 @@ impl Form {
     pub const V8: Self = Self(8);
     /// The body of format 8, and an optional extension: see `extension.rs`.
     pub const V9: Self = Self(9);
+    /// As format 9, with further tags. Scans, scanners and the records of waiting rooms have extensions too.
+    pub const V10: Self = Self(10);
 
     /// The oldest that can still be written.
     pub const OLDEST: Self = Self::V2;
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self::V9;
+    pub const NEWEST: Self = Self::V10;
 
     /// The form of this number, if it can be written.
     #[must_use]

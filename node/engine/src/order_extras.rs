@@ -3,6 +3,7 @@
 //! The types are protobuf messages, because the extensions of entries and snapshots store them as they are.
 
 use prost::{Enumeration, Message};
+use serde::Serialize;
 use smallvec::SmallVec;
 
 use crate::{RequestStamp, SeatIndex, Timestamp};
@@ -18,7 +19,7 @@ pub enum SalesChannel {
 }
 
 /// How an order was sold, and from which seats.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct OrderOrigin {
     #[prost(enumeration = "SalesChannel", tag = "1")]
     pub channel: i32,

@@ -206,6 +206,7 @@ impl State {
             references: references.collect(),
             order_extras: extras.collect(),
             door: door::encode(self),
+            door_extensions: door::collect_extensions(self),
             earliest_issue_ms: (*self.door.earliest_issue_ms).clone(),
             admissions,
             admitted_holds: self.admissions.holds,
@@ -369,7 +370,7 @@ impl Restoration {
             self.state.orders.get_mut(OrderId(id)).reference = Some(reference.as_str().into());
         }
         self.state.door.earliest_issue_ms.get_mut().clone_from(&extension.earliest_issue_ms);
-        door::restore(&mut self.state, &extension.door).map_err(|fault| CorruptSnapshot(fault.into()))
+        door::restore(&mut self.state, extension).map_err(|fault| CorruptSnapshot(fault.into()))
     }
 
     /// Comes after the holds.

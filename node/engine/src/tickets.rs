@@ -15,7 +15,7 @@ pub struct TicketType {
 }
 
 /// The rules of one ticket type. By default every buyer may choose it, and pays the booking fee.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct TicketRules {
     #[prost(bool, tag = "1")]
     pub box_office_only: bool,

@@ -1,9 +1,10 @@
 //! Facts about a hall that an operator names, so that the import need not guess them. Format 9 stores these messages.
 
 use prost::{Message, Oneof};
+use serde::Serialize;
 
 /// The front of a hall and its wheelchair places. An empty field is guessed from the plan's labels.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct SeatingHints {
     #[prost(oneof = "NamedFront", tags = "1, 2")]
     pub front: Option<NamedFront>,
@@ -12,7 +13,7 @@ pub struct SeatingHints {
 }
 
 /// The place that the best seats are nearest to.
-#[derive(Clone, PartialEq, Eq, Oneof)]
+#[derive(Clone, PartialEq, Eq, Oneof, Serialize)]
 pub enum NamedFront {
     /// The text of one of the plan's areas.
     #[prost(string, tag = "1")]
@@ -21,7 +22,7 @@ pub enum NamedFront {
     Point(FrontPoint),
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Message)]
+#[derive(Clone, Copy, PartialEq, Eq, Message, Serialize)]
 pub struct FrontPoint {
     #[prost(sint32, tag = "1")]
     pub x_hundredths: i32,

@@ -63,7 +63,7 @@ impl<'de> Deserialize<'de> for SharedLayout {
 }
 
 /// Fields of a venue that format 8 does not have.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct VenueExtension {
     /// As the plan or the import request named them.
     #[prost(message, optional, tag = "1")]
@@ -80,7 +80,7 @@ pub struct VenueExtension {
 }
 
 /// A standing area with its names and its shape.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct StandingShape {
     #[prost(string, tag = "1")]
     pub zone: String,
@@ -96,7 +96,7 @@ pub struct StandingShape {
 }
 
 /// A companion seat and its wheelchair place.
-#[derive(Clone, Copy, PartialEq, Eq, Message)]
+#[derive(Clone, Copy, PartialEq, Eq, Message, Serialize)]
 pub struct Companion {
     #[prost(uint32, tag = "1")]
     pub seat: u32,
@@ -111,7 +111,7 @@ impl Companion {
 }
 
 /// How a ticket names a row and its seats. `%s` stands for the number.
-#[derive(Clone, PartialEq, Eq, Message)]
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct RowLabels {
     #[prost(uint32, tag = "1")]
     pub first_seat: u32,

@@ -26,6 +26,7 @@ fn entry(id: u8) -> Scan {
         conflict: None,
         has_passed: true,
         is_undone: false,
+        extension: None,
     }
 }
 

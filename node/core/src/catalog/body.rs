@@ -33,7 +33,7 @@ pub(super) fn encode_body(version: u8, value: &impl Serialize) -> Result<Vec<u8>
 }
 
 /// The reverse of [`encode_body`].
-pub(super) fn decode_body<'de, T: Deserialize<'de>>(version: u8, bytes: &'de [u8]) -> Result<T, BodyError> {
+pub(crate) fn decode_body<'de, T: Deserialize<'de>>(version: u8, bytes: &'de [u8]) -> Result<T, BodyError> {
     match bytes.split_first() {
         Some((first, rest)) if *first == version => {
             let (value, left) = postcard::take_from_bytes(rest)?;
@@ -52,7 +52,7 @@ struct Trailer<T: Message + Default> {
 }
 
 /// As [`encode_body`], followed by the extension if there is one.
-pub(super) fn encode_extended<T: Message + Default + Clone>(
+pub(crate) fn encode_extended<T: Message + Default + Clone>(
     version: u8,
     value: &impl Serialize,
     extension: Option<&T>,
@@ -63,7 +63,7 @@ pub(super) fn encode_extended<T: Message + Default + Clone>(
 }
 
 /// The reverse of [`encode_extended`].
-pub(super) fn decode_extended<'de, Body: Deserialize<'de>, T: Message + Default>(
+pub(crate) fn decode_extended<'de, Body: Deserialize<'de>, T: Message + Default>(
     version: u8,
     bytes: &'de [u8],
 ) -> Result<(Body, Option<Box<T>>), BodyError> {

@@ -11,6 +11,7 @@ mod spec_v2;
 mod venue;
 
 pub use body::BodyError;
+pub(crate) use body::{decode_body, decode_extended, encode_extended};
 pub use cache::{Catalog, ListedPerformance, StoredVenue, VenueSummary};
 pub use changes::PerformanceChanges;
 pub use earlybird_plans::{PLAN_BYTES_MAX, SEATS_MAX, SeatLabel, SeatView, StandingShape, Venue, VenueArea};

@@ -8,7 +8,7 @@ use earlybird_persistence::{AppendError, Bucket, Epoch, RoomBatch, RoomLogId, Se
 use super::error::{RoomResult, WaitingRoomError};
 use super::parts::{RoomParts, bucket_of_room};
 use super::queue::RoomQueue;
-use super::record::{RecordBatch, decode_records, encode_records};
+use super::record::RecordBatch;
 use super::settings::StoredRoom;
 use crate::runtime::backoff::Backoff;
 use crate::sale::reply::Unavailable;
@@ -46,8 +46,9 @@ impl RoomLog {
                 if sequence != head {
                     return Err(damaged("it is missing"));
                 }
-                let records = decode_records(&body).map_err(|what| damaged(&what))?;
-                queue.replay(&RecordBatch { buyers, records }).map_err(damaged)?;
+                let batch =
+                    RecordBatch::decode(buyers, &body).map_err(|error| damaged(&error.to_string()))?;
+                queue.replay(&batch).map_err(damaged)?;
             }
         }
     }
@@ -55,7 +56,7 @@ impl RoomLog {
     /// Makes a batch durable. While the outcome is unknown it repeats the same batch, and calls `on_fault` after each attempt. After an
     /// error the queue in memory is ahead of the log, and must be dropped.
     pub(super) async fn append(&mut self, batch: RecordBatch, on_fault: impl Fn()) -> RoomResult<()> {
-        let (sequence, body) = (Sequence(self.head.0 + 1), encode_records(&batch.records).into());
+        let (sequence, body) = (Sequence(self.head.0 + 1), batch.encode_body().into());
         let batch = RoomBatch { sequence, buyers: batch.buyers, body };
         let owner = (self.bucket, self.epoch, self.parts.lease.incarnation());
         let (mut backoff, mut has_failed) = (APPEND_BACKOFF, false);

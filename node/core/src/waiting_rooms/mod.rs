@@ -16,6 +16,7 @@ pub mod beacon;
 mod buyers;
 mod controller;
 pub mod dates;
+mod encoding;
 mod entrant;
 mod error;
 mod expiry;

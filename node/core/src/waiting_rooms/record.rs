@@ -3,10 +3,11 @@
 use earlybird_draw::Randomness;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::BuyerId;
+use prost::Message;
 use serde::{Deserialize, Serialize};
 
-/// The first byte of a batch's body: the format that introduced this encoding.
-const FORMAT: u8 = 9;
+use super::encoding;
+use crate::catalog::BodyError;
 
 /// One change of a queue. Postcard stores the position of a variant, so new variants go at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,16 +69,22 @@ pub(super) enum LogRecord {
 pub(super) struct RecordBatch {
     pub buyers: Vec<Option<BuyerId>>,
     pub records: Vec<LogRecord>,
+    pub extension: Option<Box<LogExtension>>,
 }
 
-pub(super) fn encode_records(records: &[LogRecord]) -> Vec<u8> {
-    postcard::to_extend(records, vec![FORMAT]).expect("records encode into a vector")
-}
+/// Fields of a batch that format 9 does not have. A field of one kind of record is a map by the record's position.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub(super) struct LogExtension {}
 
-pub(super) fn decode_records(body: &[u8]) -> Result<Vec<LogRecord>, String> {
-    match body.split_first() {
-        Some((&FORMAT, records)) => postcard::from_bytes(records).map_err(|error| error.to_string()),
-        _ => Err("its format is unknown".to_owned()),
+impl RecordBatch {
+    /// The store keeps the buyers beside this body.
+    pub(super) fn encode_body(&self) -> Vec<u8> {
+        encoding::encode(&self.records, self.extension.as_deref())
+    }
+
+    pub(super) fn decode(buyers: Vec<Option<BuyerId>>, body: &[u8]) -> Result<Self, BodyError> {
+        let (records, extension) = encoding::decode(body)?;
+        Ok(Self { buyers, records, extension })
     }
 }
 
@@ -111,10 +118,24 @@ mod tests {
             (LogRecord::Admitted { performance: performance(), arrivals: vec![7] }, vec![10, 1, b'a', 1, 7]),
         ];
         for (record, bytes) in records {
-            let (records, body) = (vec![record], [&[9, 1][..], &bytes].concat());
-            assert_eq!(encode_records(&records), body);
-            assert_eq!(decode_records(&body), Ok(records));
+            let batch = RecordBatch { records: vec![record], ..RecordBatch::default() };
+            let body = [&[9, 1][..], &bytes].concat();
+            assert_eq!(batch.encode_body(), body);
+            assert_eq!(RecordBatch::decode(Vec::new(), &body).unwrap(), batch);
         }
-        assert!(decode_records(&[10, 0]).is_err() && decode_records(&[9, 1]).is_err());
+    }
+
+    #[test]
+    fn batch_with_an_extension_is_in_format_10() {
+        let batch = RecordBatch { extension: Some(Box::default()), ..RecordBatch::default() };
+        assert_eq!(batch.encode_body(), [10, 0, 10, 0]);
+        assert_eq!(RecordBatch::decode(Vec::new(), &batch.encode_body()).unwrap(), batch);
+    }
+
+    #[test]
+    fn unknown_format_or_tag_and_damaged_batches_are_refused() {
+        for body in [&[11, 0][..], &[10, 0, 10, 2, 15 << 3, 1], &[9, 1], &[9, 0, 10, 0], &[]] {
+            assert!(RecordBatch::decode(Vec::new(), body).is_err(), "{body:?}");
+        }
     }
 }

@@ -6,13 +6,14 @@ use earlybird_engine::{Grade, Millis, Timestamp};
 use earlybird_persistence::{PerformanceId, RoomLogId, WaitingRoomId, WaitingRoomRow};
 use earlybird_proto::{names, time, v1};
 use earlybird_text::names::{Matching, comparison_key, find_name};
+use prost::Message;
 use serde::{Deserialize, Serialize};
 
+use super::encoding;
 use super::error::{RoomResult, WaitingRoomError};
+use crate::catalog::BodyError;
 use crate::runtime::time::SECONDS_MAX;
 
-/// The first byte of stored settings: the format that introduced this encoding.
-const FORMAT: u8 = 9;
 const DISPLAY_NAME_CHARS_MAX: usize = 200;
 /// The limits of a presale phase.
 const GRADES_MAX: usize = 32;
@@ -29,7 +30,13 @@ pub(super) struct RoomSettings {
     pub is_paused: bool,
     pub admission_ttl: Millis,
     pub tick_ms: u64,
+    #[serde(skip)]
+    pub extension: Option<Box<RoomExtension>>,
 }
+
+/// Settings that format 9 does not have.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub(super) struct RoomExtension {}
 
 /// A room as the store has it, without its log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -120,6 +127,7 @@ impl RoomSettings {
             is_paused: wire.paused,
             admission_ttl: Millis(ttl_ms),
             tick_ms,
+            extension: None,
         })
     }
 
@@ -166,11 +174,12 @@ impl RoomSettings {
     }
 
     pub(super) fn encode(&self) -> Vec<u8> {
-        postcard::to_extend(self, vec![FORMAT]).expect("settings encode into a vector")
+        encoding::encode(self, self.extension.as_deref())
     }
 
-    fn decode(stored: &[u8]) -> Option<Self> {
-        postcard::from_bytes(stored.strip_prefix(&[FORMAT])?).ok()
+    fn decode(stored: &[u8]) -> Result<Self, BodyError> {
+        let (settings, extension): (Self, _) = encoding::decode(stored)?;
+        Ok(Self { extension, ..settings })
     }
 
     pub(super) fn tick(&self) -> Duration {
@@ -198,8 +207,9 @@ impl RoomSettings {
 impl StoredRoom {
     pub(super) fn from_row(row: WaitingRoomRow) -> RoomResult<Self> {
         let WaitingRoomRow { id, log, settings, version, performances, .. } = row;
-        let settings = RoomSettings::decode(&settings)
-            .ok_or_else(|| WaitingRoomError::Corrupt(format!("the settings of {id} cannot be decoded")))?;
+        let settings = RoomSettings::decode(&settings).map_err(|error| {
+            WaitingRoomError::Corrupt(format!("the settings of {id} cannot be decoded: {error}"))
+        })?;
         Ok(Self { id, log, version, settings, performances })
     }
 
@@ -233,7 +243,11 @@ mod tests {
         let settings = RoomSettings::from_wire(wire).unwrap();
         assert_eq!((settings.admission_ttl, settings.tick_ms), (Millis(600_000), 1_000));
         assert_eq!(settings.encode(), [9, 1, b'T', 1, 1, b'v', 0, 1, 5, 7, 0, 192, 207, 36, 232, 7]);
-        assert_eq!(RoomSettings::decode(&settings.encode()), Some(settings));
+        assert_eq!(RoomSettings::decode(&settings.encode()).unwrap(), settings);
+
+        let extended = RoomSettings { extension: Some(Box::default()), ..settings.clone() };
+        assert_eq!(extended.encode(), [&[10], &settings.encode()[1..], &[10, 0]].concat());
+        assert_eq!(RoomSettings::decode(&extended.encode()).unwrap(), extended);
     }
 
     #[test]

@@ -14,7 +14,7 @@ use super::dates::{DateError, DateFigures};
 use super::entrant::{Applicant, QueuePlace};
 use super::error::WaitingRoomError;
 use super::queue::RoomQueue;
-use super::record::{LogRecord, RecordBatch, decode_records, encode_records};
+use super::record::{LogRecord, RecordBatch};
 use super::settings::{RoomSettings, StoredRoom};
 use super::state::{DueAdmissions, RoomState};
 use super::status::{build_status, is_held_up};
@@ -94,9 +94,9 @@ impl TestRoom {
     }
 
     fn commit(&mut self) -> Vec<LogRecord> {
-        let RecordBatch { buyers, records } = self.state.take_unsaved();
-        self.log.push(RecordBatch { buyers, records: decode_records(&encode_records(&records)).unwrap() });
-        records
+        let batch = self.state.take_unsaved();
+        self.log.push(RecordBatch::decode(batch.buyers.clone(), &batch.encode_body()).unwrap());
+        batch.records
     }
 
     fn restart(&mut self) {

@@ -136,6 +136,7 @@ impl Judge<'_> {
             conflict,
             has_passed: verdict == Verdict::Valid && conflict.is_none(),
             is_undone: false,
+            extension: None,
         }
     }
 

@@ -436,3 +436,37 @@ fn random_doors_agree_with_the_model() {
         assert!(stage.state.door_counts().conflicts > 0, "seed {seed}");
     }
 }
+
+#[test]
+fn extensions_of_scans_and_scanners_survive_entries_and_snapshots() {
+    let mut stage = stage();
+    let (layout, created) = (stage.state.layout.clone(), stage.state.terms_in_force.settings.clone());
+    let scanner =
+        NewScanner { display_name: "North".into(), zones: Vec::new(), is_online_only: false, ttl: Millis(9) };
+    let scans = vec![input(1, Reading::NotATicket, In), input(2, Reading::NotATicket, In)];
+    for action in [
+        Action::CreateScanner(Box::new(scanner)),
+        Action::CheckIn(Box::new(ScanBatch { scanner: None, scans })),
+    ] {
+        let Ok(Decision::Commit(mut entry)) = stage.decide(action) else { panic!("it is allowed") };
+        let plain = encode_entry(&entry);
+        match entry.events.last_mut() {
+            Some(Event::Scanned { scan }) => scan.extension = Some(ScanExtension::default()),
+            Some(Event::ScannerCreated { scanner }) => scanner.extension = Some(ScannerExtension::default()),
+            other => panic!("{other:?}"),
+        }
+        let bytes = encode_entry(&entry);
+        assert!(bytes.starts_with(&plain));
+        assert_eq!(decode_entry(&bytes).as_ref(), Ok(&entry));
+        assert_eq!(decode_entry(&[&[9], &bytes[1..]].concat()), Err(ExtensionError::Malformed.into()));
+        // The extension of the first scan has field 15.
+        let unknown = [&plain[..], &[10, 8, 90, 6, 10, 4, 18, 2, 15 << 3, 1]].concat();
+        assert_eq!(decode_entry(&unknown), Err(ExtensionError::Unknown(1).into()));
+        evolve(&mut stage.state, &entry, &mut Vec::new());
+    }
+
+    let snapshot = decode_snapshot(&stage.state.copy_for_snapshot().encode(&|| ())).expect("a snapshot");
+    let restored = State::restore(layout, created, snapshot).expect("it is consistent");
+    assert!(restored.scanners()[0].extension.is_some());
+    assert_eq!(restored.door.scans().map(|scan| scan.extension.is_some()).collect::<Vec<_>>(), [false, true]);
+}

@@ -196,6 +196,7 @@ fn write_extension(
             Action::SellHold(sale) => sale.reference.as_deref().map(str::to_owned),
             _ => None,
         },
+        door_extensions: None,
     };
     (extension != EntryExtension::default()).then(|| Box::new(extension))
 }

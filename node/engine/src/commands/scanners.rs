@@ -38,6 +38,7 @@ pub(super) fn create(state: &State, now: Timestamp, new: &NewScanner) -> Result<
         expires_at: now.plus(new.ttl),
         is_revoked: false,
         scans: 0,
+        extension: None,
     };
     Ok(smallvec![Event::ScannerCreated { scanner: Box::new(scanner) }])
 }
