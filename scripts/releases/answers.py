@@ -1,6 +1,7 @@
 """The answers of a release to calls that read everything in its store."""
 
 from client import Json
+from rooms import ENTRANTS
 from shop import Shop
 
 
@@ -42,4 +43,20 @@ def read_answers(shop: Shop) -> list[Json]:
         ask("Webhooks/ListDeliveries", parent="receivers/crm", state="DELIVERED")
         ask("Payments/ListDifferences", show_closed=True)
         ask("Admin/ListAdminCalls", page_size=60)
+    if shop.form >= 9:
+        ask("Members/ListMembers")
+        ask("AccessCodes/ListAccessCodes", parent="accessCodeSets/fans")
+        ask("Allotments/ListAllotments", parent="performances/hall")
+        ask("Orders/ListOrders", parent="performances/hall", reference="till-6")
+        ask("Waitlist/ListWaitlistEntries", parent="performances/closed", buyer_id="bob")
+        ask("Tickets/ListTicketKeys")
+        for name in ("performances/gala", "performances/hall", "performances/door"):
+            ask("Tickets/ListTickets", parent=name)
+        ask("CheckIns/ListCheckIns", parent="performances/door")
+        ask("CheckIns/GetDoorStatus", performance="performances/door")
+        ask("CheckIns/GetScannerTable", performance="performances/door", with_rows=True)
+        for room in ask("WaitingRooms/ListWaitingRooms")["waiting_rooms"]:
+            ask("WaitingRooms/GetWaitingRoomStatus", name=room["name"])
+        # For buyers who have entered already, this call only reads their numbers.
+        ask("WaitingRooms/EnterWaitingRoom", name="waitingRooms/drawn", buyer_ids=ENTRANTS)
     return answers

@@ -22,13 +22,21 @@ PATHS = {
         *(f"/sim/payments/key/{path}" for path in ("deposit", "revert", "webhook")),
     ],
 }
+PATHS_FROM_FORMAT_9 = {
+    "browsers": [
+        "/v1/waitingRooms/queue",
+        *(f"/scanner/{path}" for path in ("", "index.html", "scanner.js", "scanner.css", "service-worker.js")),
+    ],
+    "toss-sim": ["/sim/payments/key/refund-status/FAILED"],
+}
 
 
-def list_interfaces(commit: str, programs: Path, node: Node, provider: Provider) -> list[str]:
+def list_interfaces(commit: str, form: int, programs: Path, node: Node, provider: Provider) -> list[str]:
     lines = [line for program in PROGRAMS for line in list_commands(programs, [program])]
     lines += list_config_keys(commit, programs)
     lines += list_metrics(node)
-    lines += list_routes(node.ports | {"toss-sim": provider.address})
+    for paths in (PATHS, PATHS_FROM_FORMAT_9) if form >= 9 else (PATHS,):
+        lines += list_routes(node.ports | {"toss-sim": provider.address}, paths)
     lines += list_api(node)
     lines += list_reasons(commit)
     return sorted(set(lines))
@@ -66,8 +74,10 @@ def read_keys(toml: str) -> Iterator[str]:
         if found := re.fullmatch(r"\[([a-z_.]+)\]", line):
             section = found[1]
         elif found := re.fullmatch(r"# \[([a-z_.]+)\]", line):
+            # A table in a comment is a map, and its keys are examples.
+            section = ""
             yield found[1]
-        elif found := re.match(r"(?:# )?([a-z_]+) = ", line):
+        elif section and (found := re.match(r"(?:# )?([a-z_]+) = ", line)):
             yield f"{section}.{found[1]}"
 
 
@@ -80,9 +90,9 @@ def list_metrics(node: Node) -> Iterator[str]:
         yield from (f"label {series} {label}" for label in re.findall(r'(\w+)="[^"]*"', labels))
 
 
-def list_routes(addresses: dict[str, str]) -> Iterator[str]:
+def list_routes(addresses: dict[str, str], paths_by_port: dict[str, list[str]]) -> Iterator[str]:
     """A route answers GET with 200, or names its methods when it refuses DELETE, which no route has."""
-    for port, paths in PATHS.items():
+    for port, paths in paths_by_port.items():
         for path in paths if addresses.get(port) else []:
             methods = set(request(addresses[port], "DELETE", path).getheader("allow", "").split(",")) - {""}
             if request(addresses[port], "GET", path).status == http.client.OK:

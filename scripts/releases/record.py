@@ -24,6 +24,7 @@ import scenario
 from answers import read_answers
 from client import wait_until
 from programs import Provider, fake_clock, run_node, run_postgres, run_provider
+from rooms import run_relay
 from shop import REPOSITORY, Shop
 
 RELEASED = REPOSITORY / "node/tests/released"
@@ -36,7 +37,7 @@ class Release:
     # The format version to write.
     form: int
 
-    def variables(self) -> dict[str, str]:
+    def variables(self, relay: str) -> dict[str, str]:
         settings = {"SHARD__SNAPSHOT_EVERY_ENTRIES": "1", "SHARD__PASSIVATE_AFTER": "1s", "JOBS__POLL_EVERY": "100ms"}
         if self.form > 2:
             settings |= {
@@ -46,6 +47,8 @@ class Release:
                 "BROWSERS__LISTEN": "127.0.0.1:0",
                 "BROWSERS__ORIGINS": '["https://shop.example"]',
             }
+        if self.form >= 9:
+            settings["WAITING_ROOMS__BEACON_URL"] = relay
         return {f"EARLYBIRD_{key}": value for key, value in settings.items()}
 
 
@@ -74,19 +77,19 @@ def sell_days_ago(release: Release, folder: Path, store: str, provider: Provider
 def sell(release: Release, folder: Path, store: str, output: Path | None) -> None:
     """Fills a store. With `output`, also writes the answers, the provider's ledger and the interfaces there."""
     has_past = output is not None and release.form >= 6 and store.startswith("sqlite:")
-    with run_provider(release.programs, folder) as provider:
+    with run_provider(release.programs, folder) as provider, run_relay() as relay:
         if has_past:
             sell_days_ago(release, folder, store, provider)
-        with run_node(release.programs, folder, store, provider, release.variables()) as node:
+        with run_node(release.programs, folder, store, provider, release.variables(relay)) as node:
             shop = Shop(node.client, provider, release.form)
             if not has_past:
                 shop.import_venue("club")
-            scenario.sell_everything(shop)
+            scenario.sell_everything(shop, node.ports)
             if output is None:
                 return
             write_compressed(output / "answers.json.gz", json.dumps(read_answers(shop), indent=1).encode())
             if store.startswith("sqlite:"):
-                lines = interfaces.list_interfaces(release.commit, release.programs, node, provider)
+                lines = interfaces.list_interfaces(release.commit, release.form, release.programs, node, provider)
                 (output.parent / "interfaces.txt").write_text("\n".join(lines) + "\n")
     write_compressed(output / "ledger.gz", (folder / "ledger").read_bytes())
 

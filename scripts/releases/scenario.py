@@ -8,6 +8,9 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 
+import box_office
+import door
+import rooms
 from client import Json, wait_until
 from shop import ACCOUNT, FAR_FUTURE, Shop, prices
 
@@ -30,7 +33,7 @@ LIMITS_OVER_TIME = {
 }
 
 
-def sell_everything(shop: Shop) -> None:
+def sell_everything(shop: Shop, ports: Json) -> None:
     coupons = issue_coupons(shop)
     sell_gala(shop, coupons)
     capture_late(shop)
@@ -45,6 +48,12 @@ def sell_everything(shop: Shop) -> None:
         change_terms(shop)
         draw_returned_seats(shop)
         settle_outside(shop)
+    if shop.form >= 9:
+        box_office.sell_in_hall(shop)
+        box_office.withhold_offer(shop)
+        door.check_in(shop, ports["browsers"])
+        rooms.admit_buyers(shop)
+        rooms.draw_numbers(shop)
     leave_sale_running(shop, coupons["rex"])
 
 
@@ -220,10 +229,14 @@ def deliver_webhooks(shop: Shop) -> None:
     with http.server.HTTPServer(("127.0.0.1", 0), AcceptingHandler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         url = f"http://127.0.0.1:{server.server_port}/changes"
-        call("Webhooks/PutReceiver", receiver={"name": name, "url": url, "types": ["BLOCKED"], "tries_max": 7})
+        receiver = {"name": name, "url": url, "types": ["BLOCKED"], "tries_max": 7}
+        call("Webhooks/PutReceiver", receiver=receiver)
         call("Admin/BlockSeats", performance="performances/gala", seats=[53])
         if shop.form >= 4:
             wait_until("a change is delivered", lambda: call("Webhooks/ListDeliveries", **delivered)["deliveries"])
+        if shop.form >= 9:
+            rotated = receiver | {"secret": "whsec_" + "A" * 32}
+            call("Webhooks/PutReceiver", receiver=rotated, previous_secret_ttl="3600s")
         call("Webhooks/DisableReceiver", name=name, reason="Replaced")
         server.shutdown()
 
@@ -314,6 +327,8 @@ def leave_sale_running(shop: Shop, coupon: str) -> None:
     shop.release(hold)
     hold = shop.hold(running, "xia", 4, 5)
     shop.client.call("Seating/ExtendHold", name=hold["name"], buyer_id="xia")
+    if shop.form >= 9:
+        shop.client.call("Seating/HoldSeats", performance=running, buyer_id="yan", seats=[7], box_office=True)
 
 
 def sell_days_ago(shop: Shop) -> None:

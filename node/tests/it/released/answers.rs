@@ -17,11 +17,15 @@ use crate::support::{Server, run};
 const GALA: &str = "performances/gala";
 
 /// Fields that differ from one call or day to the next, by method.
-const CHANGING: [(&str, &[&str]); 2] = [
+const CHANGING: [(&str, &[&str]); 5] = [
     // A new owner begins a new series of versions.
     ("Seating/GetSeatMap", &["generation", "version"]),
     // `clean` has the result of the checks, whose list grows with the product.
     ("Admin/AuditPerformance", &["audit_time", "checks"]),
+    ("CheckIns/GetDoorStatus", &["server_time"]),
+    ("CheckIns/GetScannerTable", &["version", "table_time"]),
+    // The forecast counts the buyers whose admissions have not ended yet.
+    ("WaitingRooms/GetWaitingRoomStatus", &["update_time", "choosing", "unlikely_from"]),
 ];
 
 /// Fields that depend on the clock, by the resource that a request names. The sale `running` was recorded with live holds, an offer,
@@ -123,7 +127,9 @@ async fn assert_same_answers(store: &ReleasedStore, server: &Server, calls: &[Re
     for recorded in calls {
         let Recorded { method, request, answer } = recorded;
         let today = call(server, method, request.clone()).await;
-        for (path, difference) in find_differences(&add_amounts_of_changes(answer, calls), &today, "") {
+        let lacks_amounts = store.recording.starts_with("7bf3f11");
+        let expected = if lacks_amounts { &add_amounts_of_changes(answer, calls) } else { answer };
+        for (path, difference) in find_differences(expected, &today, "") {
             if !recorded.may_differ_in(&path) {
                 differences.push(format!("{method} {request}: {path} {difference}"));
             }
@@ -172,7 +178,7 @@ async fn assert_changes_have_order_fields(server: &Server, calls: &[Recorded]) {
                 order["refunds"].as_array().expect("refunds")
             };
             let matches = |source: &Value| {
-                source["seats"] == json!(change.seats)
+                seats_before_exchanges(source) == json!(change.seats)
                     && number(&source["amount_minor"]) == change.amount_minor
             };
             assert!(sources.iter().any(matches), "{change:?} {order}");
@@ -183,6 +189,20 @@ async fn assert_changes_have_order_fields(server: &Server, calls: &[Recorded]) {
         }
     }
     assert!(count > 15, "{count}");
+}
+
+/// The seats that an order was bought with, or the seats of a refund.
+fn seats_before_exchanges(source: &Value) -> Value {
+    let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
+    let mut seats = list(&source["seats"]);
+    for exchange in list(&source["exchanges"]).iter().rev() {
+        for seat in &mut seats {
+            if let Some(position) = list(&exchange["new_seats"]).iter().position(|new| new == seat) {
+                *seat = exchange["old_seats"][position].clone();
+            }
+        }
+    }
+    seats.into()
 }
 
 async fn order_of(server: &Server, performance: &str, buyer: &str) -> Value {

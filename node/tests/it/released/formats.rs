@@ -24,7 +24,7 @@ use tempfile::TempDir;
 use super::{find_differences, recorded, unpack};
 
 /// Each format version, its store, and how many kinds of events the store has.
-const FORMATS: [(u8, &str, usize); 7] = [
+const FORMATS: [(u8, &str, usize); 8] = [
     (2, "557500f/sqlite/store.db.gz", 19),
     (3, "formats/3.db.gz", 19),
     (4, "formats/4.db.gz", 26),
@@ -32,6 +32,7 @@ const FORMATS: [(u8, &str, usize); 7] = [
     (6, "formats/6.db.gz", 26),
     (7, "formats/7.db.gz", 26),
     (8, "7bf3f11/sqlite/store.db.gz", 28),
+    (9, "03a1bfe4/sqlite/store.db.gz", 38),
 ];
 
 /// Decoded records by a name such as `entry gala 12`.
@@ -78,7 +79,10 @@ async fn read_terms(
     if !stored.areas.is_empty() {
         assert_eq!(venue.encode_areas().expect("bytes"), stored.areas);
     }
-    meaning.insert(format!("venue {}", row.venue), json!({"venue": venue, "areas": venue.areas}));
+    meaning.insert(
+        format!("venue {}", row.venue),
+        json!({"venue": venue, "areas": venue.areas, "extension": venue.extension}),
+    );
 
     let info = PerformanceInfo::from_row(row, &venue).expect("the performance decodes");
     let mut spec = info.spec.clone();
@@ -87,7 +91,9 @@ async fn read_terms(
         assert_eq!(spec.settings.refunds.closes_at.take(), spec.start_time);
     }
     assert_eq!(spec.encode().expect("bytes"), row.body, "format {form}, performance {id}");
-    meaning.insert(format!("performance {id}"), json!(info.spec));
+    let mut described = json!(info.spec);
+    described["extension"] = json!({"terms": info.spec.settings.extension, "hints": info.spec.hints});
+    meaning.insert(format!("performance {id}"), described);
 
     let rows = store.performance_changes(id, id).await.expect("rows of changes");
     let decoded =
@@ -130,7 +136,12 @@ fn describe_entry(entry: &Entry) -> Value {
         Event::Held { buyer, .. }
         | Event::Offered { buyer, .. }
         | Event::WaitlistJoined { buyer, .. }
+        | Event::Admitted { buyer, .. }
         | Event::WaitlistLeft { buyer, .. } => Some(buyer),
+        _ => None,
+    });
+    let terms_extensions = entry.events.iter().filter_map(|event| match event {
+        Event::TermsChanged { terms } => Some(&terms.settings.extension),
         _ => None,
     });
     json!({
@@ -140,6 +151,8 @@ fn describe_entry(entry: &Entry) -> Value {
         "store_away_since": entry.store_away_since,
         "buyers": buyers.collect::<Vec<_>>(),
         "events": entry.events[..],
+        "extension": entry.extension,
+        "terms_extensions": terms_extensions.collect::<Vec<_>>(),
     })
 }
 

@@ -11,6 +11,9 @@ use super::stores::ReleasedStore;
 use super::{RELEASES, recorded};
 use crate::support::{Server, program, workspace_program};
 
+/// Its store has each kind of resource that a route needs.
+const NEWEST_RELEASE: &str = RELEASES[RELEASES.len() - 1];
+
 /// Keys that are accepted with a warning and have no effect, because nodes no longer gossip.
 const KEYS_WITHOUT_EFFECT: [&str; 2] = ["cluster.gossip_listen", "cluster.seeds"];
 
@@ -113,7 +116,7 @@ async fn has_route(url: &str, method: &str) -> bool {
 
 #[tokio::test]
 async fn routes_and_methods_are_still_served() {
-    let store = ReleasedStore::on_sqlite(RELEASES[0]).await;
+    let store = ReleasedStore::on_sqlite(NEWEST_RELEASE).await;
     let options = store
         .options()
         .with("EARLYBIRD_CONSOLE__LISTEN", "127.0.0.1:0")

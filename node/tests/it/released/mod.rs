@@ -3,6 +3,7 @@
 
 mod answers;
 mod calls;
+mod codes;
 mod formats;
 mod interfaces;
 mod publications;
@@ -14,7 +15,7 @@ use std::process::Command;
 use serde_json::Value;
 
 /// The commits of all releases, the oldest first.
-const RELEASES: [&str; 2] = ["557500f", "7bf3f11"];
+const RELEASES: [&str; 3] = ["557500f", "7bf3f11", "03a1bfe4"];
 
 fn recorded(file: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(file)
