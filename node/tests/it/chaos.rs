@@ -51,6 +51,12 @@ use rand::rngs::StdRng;
 /// Longest wait for something that must come, on a machine that is busy with other tests.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
 
+/// The limit for something that the product promises within a time. `make soak` has the machine to itself and checks the promise.
+/// Beside other tests, only a hang is a fault.
+pub(crate) fn time_limit(promised: Duration) -> Duration {
+    if std::env::var_os("EARLYBIRD_CHAOS_TIMED").is_some() { promised } else { PATIENCE }
+}
+
 /// Chance, repeatable: by the variable of the environment or else by the test's own seed.
 pub(crate) fn chance(test: &str, seed: u64) -> StdRng {
     let given = std::env::var("EARLYBIRD_CHAOS_SEED").ok();

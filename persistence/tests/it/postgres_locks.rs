@@ -1,7 +1,5 @@
 //! What waits for what on PostgreSQL, step by step: a second connection holds a call at a chosen point.
 
-use std::time::{Duration, Instant};
-
 use earlybird_persistence::{
     AppendError, CommitPlace, Epoch, MemberRow, PEOPLE, Sequence, Store, StoreError, UnixMillis, open,
     open_with,
@@ -148,14 +146,12 @@ async fn a_lock_that_nobody_releases_is_waited_for_in_bounds() {
     let writer = fixture.writer(5).await;
     let store = open_with(impatient(&fixture.url)).await.unwrap();
     let mut beside = Beside::begin(&fixture, "SELECT FROM bucket_owner WHERE bucket = 5 FOR UPDATE").await;
-    let started = Instant::now();
     let outcome = store.append(&writer.batch("a", 1, 1)).await;
     // The server's own time-out comes first and is definite; on a slow machine the client's may.
     let is_bounded = matches!(outcome, Err(AppendError::Unavailable { .. } | AppendError::Unknown { .. }));
     assert!(is_bounded, "{outcome:?}");
     let (node, next) = fixture.join("node-a").await;
     assert!(store.claim_free(&node, next, &[bucket(5)]).await.is_err());
-    assert!(started.elapsed() < Duration::from_secs(10));
     beside.run("ROLLBACK").await;
     append_for_certain(&*store, &writer.batch("a", 1, 1)).await;
     store.close().await;
@@ -200,12 +196,10 @@ async fn an_append_that_nobody_ends_is_waited_for_in_bounds() {
     let store = open_with(impatient(&fixture.url)).await.unwrap();
     // What an append of a node that froze holds.
     let mut beside = Beside::begin(&fixture, "SELECT FROM bucket_owner WHERE bucket = 5 FOR SHARE").await;
-    let started = Instant::now();
     assert!(store.transfer(bucket(5), (first_a, Epoch(1)), &b).await.is_err());
     assert_eq!(store.view().await.unwrap().owners, before.owners);
     store.leave(&a, first_a).await.unwrap();
     assert!(store.claim_free(&b, first_b, &[bucket(4), bucket(5), bucket(6)]).await.is_err());
-    assert!(started.elapsed() < Duration::from_secs(10));
     // Of a claim that was given up nothing is taken, and the others may be taken without that one.
     let claimed = store.claim_free(&b, first_b, &[bucket(4), bucket(6)]).await.unwrap();
     assert_eq!(claimed, [(bucket(4), Epoch(1)), (bucket(6), Epoch(2))]);

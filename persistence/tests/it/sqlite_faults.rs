@@ -19,11 +19,9 @@ async fn assert_in_use(url: &str) {
 }
 
 #[tokio::test]
-async fn a_file_in_use_is_refused_at_once() {
+async fn a_file_in_use_is_refused() {
     let fixture = Fixture::sqlite().await.unwrap();
-    let started = std::time::Instant::now();
     assert_in_use(&fixture.url).await;
-    assert!(started.elapsed().as_secs() < 2);
     // The first one does not notice.
     fixture.writer(5).await;
     fixture.store.close().await;

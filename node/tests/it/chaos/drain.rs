@@ -8,6 +8,7 @@ use super::crowd::{self, Crowd};
 use super::house::{self, Client};
 use super::sale::{self, Marks};
 use super::server::Site;
+use super::time_limit;
 
 /// By when a drain is over: far below the configured cut-off, since the store is there.
 const DRAIN_BOUND: Duration = Duration::from_secs(8);
@@ -25,7 +26,7 @@ async fn a_drain_answers_all_that_is_pending() {
     let (status, took) = server.terminate().await;
     let done = crowd.disperse().await;
     println!("{status} after {took:?}: {} changes, {:?}, {} cut", done.changes, done.refused, done.cut.len());
-    assert!(status.success() && took < DRAIN_BOUND);
+    assert!(status.success() && took < time_limit(DRAIN_BOUND));
     let cut: Vec<_> = done.cut.iter().filter(|(began, _)| *began < told_to_stop).collect();
     assert!(cut.is_empty(), "calls from before the signal are answered: {cut:?}");
     let expected = [Reason::Draining, Reason::SeatTaken];
@@ -64,6 +65,9 @@ async fn drains_in_the_middle_of_an_on_sale_lose_nothing() {
     let (outcome, (server, drains)) = sale::run(options, meddle).await;
     println!("drains: {drains:?}");
     assert_eq!(drains.len() as u64, DRAINS);
-    assert!(drains.iter().all(|(status, took)| status.success() && *took < DRAIN_BOUND), "{drains:?}");
+    assert!(
+        drains.iter().all(|(status, took)| status.success() && *took < time_limit(DRAIN_BOUND)),
+        "{drains:?}"
+    );
     sale::conclude(&outcome, server, &site).await;
 }

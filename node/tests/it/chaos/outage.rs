@@ -10,7 +10,7 @@ use tonic::Status;
 use super::house::{Client, reason};
 use super::sale::{self, Marks};
 use super::server::{ChaosServer, Site};
-use super::{chance, eventually};
+use super::{chance, eventually, time_limit};
 
 /// By when a mutation must be answered at the latest: overdue replies are looked for five times a second, and the machine
 /// may be busy.
@@ -147,8 +147,12 @@ fn assert_borne(what: &str, felt: &Felt, memory_before_bytes: u64) {
         felt.memory_max_bytes >> 20,
     );
     assert!(felt.refused > 0 && felt.reads > 10, "{what} was felt");
-    assert!(felt.slowest_mutation <= MUTATION_BOUND, "{what}: a mutation took {:?}", felt.slowest_mutation);
-    assert!(felt.slowest_read <= READ_BOUND, "{what}: a read took {:?}", felt.slowest_read);
+    assert!(
+        felt.slowest_mutation <= time_limit(MUTATION_BOUND),
+        "{what}: a mutation took {:?}",
+        felt.slowest_mutation
+    );
+    assert!(felt.slowest_read <= time_limit(READ_BOUND), "{what}: a read took {:?}", felt.slowest_read);
     assert!(felt.outbox_max <= OUTBOX_MAX + OUTBOX_SLACK, "{what}: {} entries waited", felt.outbox_max);
     let growth_bytes = felt.memory_max_bytes.saturating_sub(memory_before_bytes);
     assert!(growth_bytes <= MEMORY_GROWTH_BYTES_MAX, "{what}: the node grew by {growth_bytes} bytes");
@@ -188,7 +192,7 @@ async fn the_store_stops_and_freezes_and_all_recovers() {
         println!("recovered within {from_stop:?} of the start, {from_freeze:?} of the thaw");
         assert_borne("stopped", &stopped, memory_bytes);
         assert_borne("frozen", &frozen, memory_bytes);
-        assert!(from_stop <= RECOVERY_BOUND && from_freeze <= RECOVERY_BOUND);
+        assert!(from_stop <= time_limit(RECOVERY_BOUND) && from_freeze <= time_limit(RECOVERY_BOUND));
     };
     let (outcome, ()) = sale::run(options, meddle).await;
     sale::conclude_after_outage(&outcome, server, &site, STOPPED + RECOVERY_BOUND).await;

@@ -8,10 +8,10 @@ use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_proto::Reason;
 
 use super::crowd::{self, Crowd};
-use super::eventually;
 use super::house::{self, Client, reason};
 use super::proxy::{Cut, Proxy};
 use super::server::Site;
+use super::{eventually, time_limit};
 
 /// By when a node that cannot have the file says so.
 const REFUSAL_BOUND: Duration = Duration::from_secs(5);
@@ -29,7 +29,7 @@ async fn a_second_node_on_the_same_file_ends_at_once() {
     let (status, said) = Site::on(site.store()).start_in_vain().await;
     println!("{status} after {:?}: {}", began.elapsed(), said.lines().last().unwrap_or_default());
     assert_eq!(status.code(), Some(1));
-    assert!(began.elapsed() < REFUSAL_BOUND);
+    assert!(began.elapsed() < time_limit(REFUSAL_BOUND));
     assert!(said.contains("is in use by another earlybird"), "{said}");
     assert!(!said.contains("panicked"), "{said}");
     client.hold("carmen", "ann", &[1], Duration::from_secs(5)).await.expect("the first is not disturbed");

@@ -16,8 +16,8 @@ use rush::onsale::House;
 
 use super::faults::{Fault, Victim};
 use super::{Cluster, RECOVERY_BOUND};
-use crate::chaos::eventually;
 use crate::chaos::sale::{self, Marks};
+use crate::chaos::{eventually, time_limit};
 
 /// Tries of each buyer.
 const TRIES: f64 = 3.0;
@@ -65,7 +65,7 @@ impl OnSale<'_> {
     /// Waits until another node has the performance of an owner that failed, which must be in time (L1).
     pub(super) async fn until_taken_over(&self) {
         self.until_elsewhere().await;
-        assert!(self.began.elapsed() < RECOVERY_BOUND, "L1: {:?}", self.began.elapsed());
+        assert!(self.began.elapsed() < time_limit(RECOVERY_BOUND), "L1: {:?}", self.began.elapsed());
     }
 
     /// Waits until another node has the performance.

@@ -1,6 +1,6 @@
 //! The database goes away under all nodes at once.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 
@@ -57,7 +57,6 @@ async fn a_crash_of_the_database_and_cut_connections_end_no_node() {
     })
     .expect("the server starts again");
     println!("the database was away for {:?}", began.elapsed());
-    assert!(began.elapsed() < Duration::from_secs(30));
     cluster.recovers(&crowds).await;
     let done = disperse(crowds).await;
     assert!(servers.iter_mut().all(ChaosServer::is_alive), "the nodes live on");

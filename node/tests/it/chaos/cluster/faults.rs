@@ -14,7 +14,7 @@ use super::network::{Network, Others};
 use super::{Cluster, PERFORMANCES, RECOVERY_BOUND, SEATS};
 use crate::chaos::proxy::Cut;
 use crate::chaos::server::ChaosServer;
-use crate::chaos::{house, sale};
+use crate::chaos::{house, sale, time_limit};
 
 const NODES: u8 = 3;
 /// How long a hold may take once all is well, and an operator waits.
@@ -220,18 +220,21 @@ impl Victim {
             for node in 0..self.servers.len() {
                 while let Err(refused) = self.try_hold(performance, node).await {
                     let what = format!("{performance} at node {node}: {}", house::reason(&refused));
-                    assert!(began.elapsed() < RECOVERY_BOUND, "L1: {what}");
+                    assert!(began.elapsed() < time_limit(RECOVERY_BOUND), "L1: {what}");
                 }
             }
         }
         for node in 0..self.servers.len() {
             while self.buckets_unowned(node).await != Some(0) {
-                assert!(began.elapsed() < RECOVERY_BOUND, "L1: buckets without an owner at node {node}");
+                assert!(
+                    began.elapsed() < time_limit(RECOVERY_BOUND),
+                    "L1: buckets without an owner at node {node}"
+                );
                 tokio::task::yield_now().await;
             }
         }
         println!("all is well after {:?}", began.elapsed());
-        assert!(began.elapsed() < RECOVERY_BOUND, "L1: {:?}", began.elapsed());
+        assert!(began.elapsed() < time_limit(RECOVERY_BOUND), "L1: {:?}", began.elapsed());
     }
 
     async fn try_hold(&mut self, performance: &str, node: usize) -> Result<(), tonic::Status> {

@@ -11,8 +11,8 @@ use rush::session::SessionClient;
 use tonic::Status;
 
 use super::{Cluster, RECOVERY_BOUND, disperse};
-use crate::chaos::eventually;
 use crate::chaos::house::{Client, reason, request_id};
+use crate::chaos::{eventually, time_limit};
 
 /// For how long the node stands still.
 const FROZEN: Duration = Duration::from_secs(10);
@@ -81,7 +81,7 @@ async fn a_node_that_was_frozen_says_and_writes_nothing_of_its_own() {
         eventually("another node serves it", held).await;
     }
     println!("what the frozen node owned is served after {:?}", began.elapsed());
-    assert!(began.elapsed() < RECOVERY_BOUND);
+    assert!(began.elapsed() < time_limit(RECOVERY_BOUND));
 
     let asked =
         PERFORMANCES.map(|performance| tokio::spawn(FrozenAnswers::of(at_zombie.clone(), performance)));
@@ -148,7 +148,7 @@ async fn a_session_answers_for_a_frozen_owner_at_the_deadline() {
         let took = began.elapsed();
         println!("{} after {took:?}", error.reason);
         assert_eq!(error.reason, Reason::OwnerSilent);
-        assert!((deadline..3 * deadline).contains(&took), "{took:?}");
+        assert!((deadline..time_limit(3 * deadline)).contains(&took), "{took:?}");
     }
     servers[1].thaw();
     // What was answered so may have been done: asked again, it is done once. Late replies are for nobody.

@@ -27,6 +27,7 @@ mod onsales;
 mod partitions;
 mod readers;
 mod scanners;
+mod soak;
 mod strangers;
 mod upgrades;
 mod waiting_room;
@@ -49,6 +50,7 @@ use super::crowd::{self, Crowd, Done};
 use super::eventually;
 use super::house::{self, Client};
 use super::server::{ChaosServer, Site};
+use crate::chaos::time_limit;
 
 /// Seats of a performance: a club of twenty rows.
 const SEATS: u32 = 1_000;
@@ -209,7 +211,7 @@ impl Cluster {
         };
         eventually("every bucket has an owner", owned).await;
         println!("every performance goes on after {:?}", began.elapsed());
-        assert!(began.elapsed() < RECOVERY_BOUND, "L1: {:?}", began.elapsed());
+        assert!(began.elapsed() < time_limit(RECOVERY_BOUND), "L1: {:?}", began.elapsed());
     }
 
     /// Every hold that was acknowledged is there, and every journal is clean.

@@ -11,6 +11,7 @@ use earlybird_proto::v1::{GetSaleFiguresRequest, HoldSeatsRequest};
 
 use super::{Cluster, PERFORMANCES, RECOVERY_BOUND, disperse, until_acknowledged};
 use crate::chaos::house::{self, request_id};
+use crate::chaos::time_limit;
 use crate::edge::buyers::{assert_grade_is_not_taken_from_buyers, open_presales};
 use crate::edge::tokens::SECRET;
 use crate::support::assert_read_in_session;
@@ -69,7 +70,7 @@ async fn what_a_killed_node_owned_is_served_by_the_others() {
     let began = Instant::now();
     until_acknowledged(&crowds, 10).await;
     println!("every performance goes on after {:?}", began.elapsed());
-    assert!(began.elapsed() < RECOVERY_BOUND);
+    assert!(began.elapsed() < time_limit(RECOVERY_BOUND));
     cluster.shared_out(&servers).await;
     let done = disperse(crowds).await;
     servers.insert(1, cluster.sites[1].start().await);

@@ -1,9 +1,8 @@
-//! Every fault in the burst of an on-sale, with the check from outside.
+//! Faults that the simulation lacks, in the burst of an on-sale, with the check from outside. `soak.rs` has the others.
 
 use std::time::Duration;
 
 use earlybird_persistence::testing::skips_postgres;
-use earlybird_proto::Reason;
 use earlybird_proto::v1::{PlanRebalanceRequest, UndrainNodeRequest};
 
 use super::Cluster;
@@ -11,89 +10,23 @@ use super::burst::{HOLD_TTL, OnSale, check, check_shared};
 use super::clocks;
 use super::faults::{Fault, Victim};
 use super::moves::finished;
-use super::network::{Others, skips_networks};
 use crate::chaos::eventually;
-use crate::chaos::house::reason;
-use crate::chaos::proxy::Cut;
-
-/// The ways in which a network is cut, and the performances that are sold meanwhile.
-const WAYS: [(&str, Cut); 3] = [("both", Cut::Both), ("answers", Cut::Answers), ("requests", Cut::Requests)];
 
 /// How long a node that is killed is missed, about.
-const MISSED: Duration = Duration::from_secs(4);
-/// For how long a node stands still: much longer than its lease.
-const FROZEN: Duration = Duration::from_secs(10);
-/// How long a network is cut: longer than a lease.
-const CUT: Duration = Duration::from_secs(5);
+pub(super) const MISSED: Duration = Duration::from_secs(4);
 /// How often connections to the database are cut, and definite answers in between.
 const CUTS: u64 = 5;
 const ANSWERS_BETWEEN_CUTS: u64 = 500;
 /// About how long the nodes take to restart one after another, and the database to come back.
-const RESTARTS: Duration = Duration::from_secs(10);
+pub(super) const RESTARTS: Duration = Duration::from_secs(10);
 /// About how long a rebalance takes.
 const REBALANCE: Duration = Duration::from_secs(8);
 /// Performances from which one is chosen that a rebalance moves.
 const CANDIDATES: usize = 6;
 
-async fn kill_owner(sale: &mut OnSale<'_>) {
+pub(super) async fn kill_owner(sale: &mut OnSale<'_>) {
     sale.begin(Fault::Kill).await;
     sale.until_taken_over().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn an_on_sale_outlives_its_nodes() {
-    if skips_postgres().expect("PostgreSQL may be left out") {
-        return;
-    }
-    let mut victim = Victim::on_one_network().await;
-    victim.start().await;
-    check_shared(&mut victim, "killed", MISSED, kill_owner).await;
-    check_shared(&mut victim, "frozen", FROZEN, async |sale| sale.replace(Fault::Freeze, FROZEN).await).await;
-    check_shared(&mut victim, "restarted", RESTARTS, async |sale| {
-        sale.begin(Fault::RollingRestart).await;
-        // A node tells the routing by its own view, which may be late.
-        let epoch = async || sale.cluster().routing(0, sale.sold).await.epoch;
-        eventually("it was handed over", async || (epoch().await > sale.before.epoch).then_some(())).await;
-    })
-    .await;
-    victim.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn an_on_sale_outlives_networks_between_nodes_that_are_cut() {
-    if skips_postgres().expect("PostgreSQL may be left out") || skips_networks() {
-        return;
-    }
-    let mut victim = Victim::on_networks().await;
-    victim.start().await;
-    for (name, cut) in WAYS {
-        let fault = Fault::CutOff(Others::Nodes, cut);
-        check_shared(&mut victim, name, CUT, async |sale| {
-            sale.begin(fault).await;
-            let asked = sale.cluster().client(sale.other());
-            let lost = asked.seat_map(sale.sold).await.expect_err("its owner cannot be reached");
-            assert_eq!(reason(&lost), Reason::OwnerLost);
-            sale.last(CUT).await;
-            sale.victim.end(fault, sale.owner).await;
-            assert!(sale.victim.is_whole(), "nobody was taken for dead");
-        })
-        .await;
-    }
-    victim.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn an_on_sale_outlives_networks_to_the_database_that_are_cut() {
-    if skips_postgres().expect("PostgreSQL may be left out") || skips_networks() {
-        return;
-    }
-    let mut victim = Victim::on_networks().await;
-    victim.start().await;
-    for (name, cut) in WAYS {
-        let fault = Fault::CutOff(Others::Database, cut);
-        check_shared(&mut victim, name, CUT, async |sale| sale.replace(fault, CUT).await).await;
-    }
-    victim.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

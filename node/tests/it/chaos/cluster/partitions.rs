@@ -10,10 +10,10 @@ use tonic::{Request, Response, Status};
 use super::network::{Network, Others, skips_networks};
 use super::{BUYERS, Cluster, PERFORMANCES, RECOVERY_BOUND, SEATS, disperse, until_acknowledged};
 use crate::chaos::crowd::Crowd;
-use crate::chaos::eventually;
 use crate::chaos::house::{Client, reason, request_id};
 use crate::chaos::proxy::Cut;
 use crate::chaos::server::ChaosServer;
+use crate::chaos::{eventually, time_limit};
 
 /// By when a call is answered whose owner cannot be reached: a silent connection is given up after two seconds, and a
 /// performance without an owner after two more.
@@ -63,7 +63,7 @@ impl Wish {
             began.elapsed()
         );
         assert_eq!(reason(&refused), Reason::OwnerLost);
-        assert!(began.elapsed() < ANSWER_BOUND);
+        assert!(began.elapsed() < time_limit(ANSWER_BOUND));
     }
 }
 
@@ -104,7 +104,7 @@ async fn nodes_that_cannot_reach_each_other_go_on_with_what_they_own() {
         // Nobody knows whether it was done: asked again, it is done once (I8).
         let began = Instant::now();
         let hold = eventually("the owner is reached again", async || wish.ask(&cluster).await.ok()).await;
-        assert!(began.elapsed() < RECOVERY_BOUND, "L1: {:?}", began.elapsed());
+        assert!(began.elapsed() < time_limit(RECOVERY_BOUND), "L1: {:?}", began.elapsed());
         assert_eq!(wish.ask(&cluster).await.expect("the same answer"), hold);
         wishes.push((wish, hold));
     }
@@ -148,7 +148,7 @@ async fn check_cut_off(
     assert_honest(&client, own).await;
     until_acknowledged(crowds, 5).await;
     println!("{cut:?}: every performance goes on after {:?}", began.elapsed());
-    assert!(began.elapsed() < RECOVERY_BOUND);
+    assert!(began.elapsed() < time_limit(RECOVERY_BOUND));
     assert!(node.is_alive(), "it does not know");
     assert_honest(&client, own).await;
     network.heal(1, Others::Database);
