@@ -42,6 +42,10 @@ dist: sdk-typescript sdk-python seat-map-package ## Build the tarball, the Debia
 	$(CARGO) build --locked --profile $(PROFILE) -p earlybird -p earlybirdctl -p rush -p toss-sim
 	packaging/pack.sh "$(TARGET)/$(if $(filter dev test,$(PROFILE)),debug,$(PROFILE))" "$(TARGET)/packages"
 
+.PHONY: image
+image: dist ## Build the container image from the tarball with buildah; BASE=debian:trixie-slim chooses another base
+	BASE="$(BASE)" packaging/image.sh "$(TARGET)/packages/earlybird-$$($(CARGO) pkgid -p earlybird | sed 's/.*@//')-linux-$$(uname -m).tar.gz"
+
 .PHONY: demo
 demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/demo/. ROOM=1 shows the waiting room instead
 	$(CARGO) build --locked --profile quick --bin earlybird --bin rush
@@ -83,32 +87,47 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	postgres=$$(scripts/ensure-postgres.sh) && \
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 
+# The stages and their order are in scripts/suite/stages.py.
 .PHONY: test
-test: setup check-format check-sources check-makefile check-crates check-pages check-venues check-manifests check-planted-bugs check-web test-rust test-simulation test-web test-sdk-typescript test-sdk-python test-java test-openapi test-packages ## Everything that must pass before a change lands
+test: ## Everything that must pass before a change lands; it ends with the time of each stage
+	@scripts/ensure-python.sh
+	@$(PYTHON) scripts/run-suite.py
 
-# What tests start: built before them and kept apart, since `cargo test` builds a server without optimisation. A test is built along, for
-# then the features of all crates are those of the tests, and no other crate is built twice.
+.PHONY: test-changed
+test-changed: ## The stages of `make test` that the uncommitted changes can affect, or else the last commit; SINCE=main names another base
+	@$(PYTHON) scripts/run-suite.py --changed $(if $(SINCE),--since "$(SINCE)")
+
+# Programs and tests are built in one way, so that no library is compiled twice. CLIPPY_ARGS is how `cargo clippy` passes `-D warnings`.
+LINTING = RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/rustc-for-tests.sh" CLIPPY_ARGS=-D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__
+CARGO_TEST = env $(LINTING) $(CARGO) test --locked --workspace --profile dev
+
+# The programs that tests start are kept apart, since a plain `cargo test` builds a server without optimisation. A test is built along,
+# so that the features of all crates are those of the tests.
 .PHONY: programs
 programs:
-	$(CARGO) build --locked --workspace --bins --test engine --bench '*'
-	mkdir -p "$(TARGET)/programs"; cp "$(TARGET)"/debug/{earlybird,earlybirdctl,rush,simulate,temp-postgres,toss-sim} "$(TARGET)/programs"
-
-# Clippy looks at the code while it is compiled; by itself it would first check all dependencies once more, for ten minutes. The two
-# variables are how `cargo clippy -- -D warnings` calls it. A PostgreSQL off the PATH is put on it; none at all is for the tests to report.
-.PHONY: test-rust
-test-rust: export RUSTC_WORKSPACE_WRAPPER = clippy-driver
-test-rust: export CLIPPY_ARGS = -D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__
-test-rust: ## All tests of the workspace, and the linter's
 	@command -v clippy-driver >/dev/null || { echo "Clippy is not installed: rustup component add clippy"; exit 1; }
-	$(MAKE) --no-print-directory programs
-	$(CARGO) test --locked --workspace --no-run
+	$(LINTING) $(CARGO) build --locked --workspace --bins --test engine --bench '*'
+	mkdir -p "$(TARGET)/programs"; cp -f "$(TARGET)"/debug/{earlybird,earlybirdctl,rush,simulate,temp-postgres,toss-sim} "$(TARGET)/programs"
+
+.PHONY: build-rust-tests
+build-rust-tests: programs
+	$(CARGO_TEST) --no-run
+
+# A PostgreSQL off the PATH is put on it; none at all is for the tests to report.
+.PHONY: test-rust
+test-rust: build-rust-tests ## All tests of the workspace, and the linter's; ONLY=released:: runs the tests with that text in their name
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
-	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" CARGO="$(CARGO)" scripts/in-memory.sh scripts/run-tests.sh "$(TARGET)"
+	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" scripts/in-memory.sh \
+	$(if $(ONLY),$(CARGO_TEST) --tests --no-fail-fast -- $(ONLY),scripts/run-tests.sh "$(TARGET)" $(CARGO_TEST))
+
+.PHONY: test-scripts
+test-scripts: ## The selection and the order of the stages of `make test`
+	PYTHONPATH=scripts $(PYTHON) -m unittest discover --start-directory scripts/tests
 
 .PHONY: test-simulation
-test-simulation: ## Whether simulated runs repeat, the kept seeds, and a minute of seeds, with the program that test-rust has built
+test-simulation: ## Whether simulated runs repeat, the kept seeds, and seeds 1 to 300, with the program that test-rust has built
 	"$(TARGET)/programs/simulate" compare $$(seq 10) $$(grep -o '^[0-9]*' node/sim/kept-seeds.txt)
-	"$(TARGET)/programs/simulate" search --seeds 1000 --seconds 60
+	"$(TARGET)/programs/simulate" search --seeds 300
 
 .PHONY: simulate
 simulate: ## Run three nodes under simulated faults: SEEDS=1000 tries seeds from FIRST=1 on, and SEED=17 replays one
@@ -124,6 +143,10 @@ test-web: ## Seat map, shop, console and demo in a browser, against the programs
 test-packages: ## Pack the programs that test-rust has built, and use both packages outside the checkout
 	@scripts/ensure-dpkg.sh
 	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" scripts/in-memory.sh $(PYTHON) -m unittest discover -v -s packaging/tests
+
+.PHONY: test-image
+test-image: programs ## Build the image on a base from debootstrap, run it as its user, and buy a seat (needs root)
+	PROGRAMS="$(TARGET)/programs" $(PYTHON) k8s/tests/test_image.py --verbose
 
 .PHONY: sdk-typescript
 sdk-typescript: ## Pack the TypeScript SDK into target/packages/
@@ -160,18 +183,20 @@ SOAK_SEEDS ?= 1 2 3 4 5 6 7 8
 SOAK_ROUNDS ?= 10
 
 .PHONY: soak
-soak: setup programs ## Sell on three nodes with random faults, one seed after another (about half an hour)
+soak: setup programs ## Each chaos test alone and with its promised times, then on-sales with random faults, one seed after another
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
+	export EARLYBIRD_CHAOS_TIMED=1 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}"; \
+	$(CARGO_TEST) --test it chaos:: -- --test-threads 1; \
 	for seed in $(SOAK_SEEDS); do \
-		EARLYBIRD_CHAOS_SEED=$$seed EARLYBIRD_CHAOS_ROUNDS=$(SOAK_ROUNDS) PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
-		$(CARGO) test --locked -p earlybird --test it chaos::cluster::chance -- --nocapture; \
+		EARLYBIRD_CHAOS_SEED=$$seed EARLYBIRD_CHAOS_ROUNDS=$(SOAK_ROUNDS) \
+		$(CARGO_TEST) --test it chaos::cluster::chance -- --nocapture; \
 	done
 
 .PHONY: soak-disk
 soak-disk: setup programs ## Run 200 seeded sales on each store while its disk fills up or fails at random moments
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	EARLYBIRD_CHAOS_ROUNDS=200 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
-	scripts/in-memory.sh $(CARGO) test --locked --workspace --test it full_disk::random_disk_faults
+	scripts/in-memory.sh $(CARGO_TEST) --test it full_disk::random_disk_faults
 
 # BUGS are names of patches in node/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease payment-not-resumed" SEEDS=200
 .PHONY: planted-bugs
@@ -201,7 +226,7 @@ test-upgrade: setup programs ## Upgrade nodes of an older release in the middle 
 	cd $(OLD_WORKTREE) && $(CARGO) build --locked --target-dir target --bin earlybird
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	EARLYBIRD_OLD_PROGRAM=$(OLD_WORKTREE)/target/debug/earlybird PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
-	$(CARGO) test --locked -p earlybird --test it chaos::cluster::upgrades -- --nocapture
+	$(CARGO_TEST) --test it chaos::cluster::upgrades -- --nocapture
 
 .PHONY: check-crates
 check-crates: ## Whether deny.toml accepts every crate: bans, licences, sources, known vulnerabilities
@@ -288,9 +313,9 @@ seat-map-package: ## Pack the npm package @earlybird/seat-map into target/packag
 
 .PHONY: check-web
 check-web: ## Whether node/web/dist/ is what its sources give
-	@committed=$$(mktemp -d); trap 'rm -r "$$committed"' EXIT; cp -R node/web/dist "$$committed"; \
-	$(MAKE) --no-print-directory web >/dev/null; \
-	diff -r "$$committed/dist" node/web/dist >/dev/null || { echo "node/web/dist/ was not what its sources give. It is now: commit it."; exit 1; }
+	@built=$$(mktemp -d); trap 'rm -r "$$built"' EXIT; tools=$$(scripts/ensure-linters.sh); \
+	(cd node/web && PATH="$$tools:$$PATH" WEB_DIST="$$built" npm run --silent build >/dev/null); \
+	diff -qr "$$built" node/web/dist || { echo "node/web/dist/ is not what its sources give. Run make web, and commit the result."; exit 1; }
 
 .PHONY: venues
 venues: ## Write the example venues again
@@ -309,3 +334,7 @@ check-venues: ## Whether the example venues are sound and as their script writes
 .PHONY: check-manifests
 check-manifests: ## Whether manifests, alerts and dashboard under k8s/ are valid and fit each other and the program
 	$(PYTHON) scripts/check-manifests.py
+
+.PHONY: check-kubernetes
+check-kubernetes: programs ## Apply every overlay and example to a real API server, and start a node with each overlay's settings
+	PROGRAMS="$(TARGET)/programs" scripts/check-kubernetes.sh

@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# Runs the tests of the workspace, which are built already: run-tests.sh FOLDER_FOR_LOGS
+# Runs the tests of the workspace, which are built already: run-tests.sh FOLDER_FOR_LOGS CARGO_TEST_COMMAND...
 #
 # Most tests wait for a lease or a deadline, so more of them run at a time than there are cores. Those of clusters have three nodes each, and
-# bounds on time that a crowded machine would miss: they run beside the others, as many as there are cores. They are done first, and
+# leases that a crowded machine would miss: they run beside the others, as many as there are cores. They are done first, and
 # the suites on PostgreSQL take their place.
 set -uo pipefail
 
 cores=$(getconf _NPROCESSORS_ONLN)
 logs=("$1/tests-of-clusters.log" "$1/tests.log")
-run() { "${CARGO:-cargo}" test --locked --workspace --no-fail-fast "$@" 2>&1; }
+cargo_test=("${@:2}")
+run() { "${cargo_test[@]}" --no-fail-fast "$@" 2>&1; }
 
 run_clusters_then_postgres() {
-    run --test it -- chaos::cluster:: --test-threads "$cores"
+    run --test it -- chaos::cluster:: --skip ::soak:: --test-threads "$cores"
     local status=$?
-    run -- postgres:: --skip chaos::cluster:: --test-threads "$cores" && return "$status"
+    run --tests -- postgres:: --skip chaos::cluster:: --test-threads "$cores" && return "$status"
 }
 
 run_clusters_then_postgres >"${logs[0]}" &

@@ -8,6 +8,9 @@ import { addNotices } from "./notices.ts";
 // Names are fixed, since they are committed.
 const output = { entryFileNames: "[name].js", assetFileNames: "[name][extname]" };
 
+// `make check-web` builds into another folder, because cargo may be reading dist/ at the same time.
+const DIST = process.env.WEB_DIST ?? fileURLToPath(new URL("dist", import.meta.url));
+
 /** The style of the element is a text in a script, whose spaces no minifier touches. */
 const squeezeStyle: Plugin = {
   name: "squeeze-style",
@@ -40,12 +43,12 @@ const COMPILE_AT_ONCE = "//# allFunctionsCalledOnLoad";
 const element: UserConfig = {
   plugins: [squeezeStyle, decodeDescriptors, addNotices("summary")],
   resolve: { alias: [{ find: /^\.\/(from|to)-json\.js$/, replacement: fileURLToPath(new URL("src/no-json.ts", import.meta.url)) }] },
-  build: { outDir: "dist/element", rolldownOptions: { input: { "earlybird-seat-map": "src/element/index.ts" }, output: { ...output, postBanner: COMPILE_AT_ONCE } } },
+  build: { outDir: `${DIST}/element`, emptyOutDir: true, rolldownOptions: { input: { "earlybird-seat-map": "src/element/index.ts" }, output: { ...output, postBanner: COMPILE_AT_ONCE } } },
 };
 
 const waitingRoom: UserConfig = {
   plugins: [squeezeStyle, addNotices("summary")],
-  build: { outDir: "dist/waiting-room", rolldownOptions: { input: { "earlybird-waiting-room": "src/waiting-room/index.ts" }, output } },
+  build: { outDir: `${DIST}/waiting-room`, emptyOutDir: true, rolldownOptions: { input: { "earlybird-waiting-room": "src/waiting-room/index.ts" }, output } },
 };
 
 const page = (name: string): UserConfig => ({
@@ -53,7 +56,7 @@ const page = (name: string): UserConfig => ({
   root: `src/${name}`,
   base: "./",
   publicDir: "../public",
-  build: { outDir: `../../dist/${name}`, emptyOutDir: true, modulePreload: false, rolldownOptions: { input: { [name]: `src/${name}/index.html` }, output } },
+  build: { outDir: `${DIST}/${name}`, emptyOutDir: true, modulePreload: false, rolldownOptions: { input: { [name]: `src/${name}/index.html` }, output } },
 });
 
 const scanner: UserConfig = {

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Compiles one crate of the workspace for `make test`. Cargo calls it as RUSTC_WORKSPACE_WRAPPER.
+set -euo pipefail
+
+# A cargo profile has one opt-level for a library and its tests. Optimising test code takes longer than it saves, except for
+# the engine's model and the placement's property tests. The last opt-level on the command line wins.
+case " $* " in
+  *" node/engine/tests/"* | *" cluster/src/lib.rs "*) ;;
+  *" --test "* | *" --cfg test "* | *" node/examples/"*) set -- "$@" -C opt-level=0 ;;
+esac
+
+# Clippy lints the crate while it compiles it. `cargo clippy` would first check all dependencies a second time.
+exec clippy-driver "$@"

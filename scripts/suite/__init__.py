@@ -1,0 +1,1 @@
+"""The stages of `make test`. scripts/run-suite.py runs them."""

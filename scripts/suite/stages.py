@@ -1,0 +1,84 @@
+"""The stages of `make test`, their order, and the files that each depends on."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+
+
+@dataclass(frozen=True)
+class Stage:
+    # A target of the Makefile.
+    name: str
+    # The kinds of files, of KINDS, that can change its result.
+    inputs: tuple[str, ...] = ()
+    # The stages that must have passed before it.
+    needs: tuple[str, ...] = ("setup",)
+    # Whether it runs at the lowest priority. Only a stage without time-outs can.
+    is_background: bool = False
+
+
+# The kinds of files. The first match counts, and `*` also matches `/`. A file without a kind affects every stage.
+KINDS = {
+    # Tests run the examples of these pages.
+    "walkthroughs": ["README.md", "docs/start.md", "docs/api/*", "docs/operations/*"],
+    "pages": ["*.md", "docs/*"],
+    "rust-tests": ["*_tests.rs", "*/tests/*.rs", "node/fuzz/*.rs"],
+    "simulation": ["node/sim/src/*", "node/sim/planted-bugs/*", "node/sim/kept-seeds.txt"],
+    "programs": ["*.rs", "persistence/migrations/*", "node/web/dist/*"],
+    "currencies": ["node/web/src/money.mjs"],
+    "web": ["node/web/*"],
+    "typescript": ["sdk/typescript/*"],
+    "python": ["sdk/python/*"],
+    "java": ["sdk/java/*"],
+    "openapi": ["node/tests/openapi/*"],
+    "packages": ["packaging/*"],
+    "manifests": ["k8s/*"],
+}
+ANY = tuple(KINDS)
+RUST = ("programs", "rust-tests", "simulation")
+WEB = ("web", "currencies", "typescript")
+BUILT = ("setup", "programs")
+
+# The lanes run beside each other, and the stages of a lane in order. The second lane has all stages that install
+# packages, write generated code or start nodes, so that no two of those run at once.
+LANES = [
+    [
+        Stage("programs", needs=()),
+        Stage("test-simulation", ("programs", "simulation"), ("programs",)),
+        Stage("build-rust-tests", needs=("programs",), is_background=True),
+    ],
+    [
+        Stage("setup", needs=()),
+        Stage("check-format", RUST),
+        Stage("check-sources", (*WEB, "python", "java", "openapi", "packages", "manifests")),
+        Stage("check-makefile"),
+        Stage("check-crates"),
+        Stage("check-pages", ANY),
+        Stage("check-venues"),
+        Stage("check-manifests", ("programs", "manifests", "walkthroughs")),
+        Stage("check-planted-bugs", ("programs", "simulation")),
+        Stage("check-web", ("programs", *WEB)),
+        Stage("test-scripts"),
+        Stage("test-sdk-typescript", ("programs", "typescript", "walkthroughs"), BUILT),
+        Stage("test-sdk-python", ("programs", "python", "walkthroughs"), BUILT),
+        Stage("test-java", ("programs", "java", "walkthroughs"), BUILT),
+        Stage("test-openapi", ("programs", "openapi"), BUILT),
+        Stage("test-packages", ("programs", "packages", "walkthroughs"), BUILT),
+        Stage("test-web", ("programs", *WEB, "walkthroughs"), (*BUILT, "check-web")),
+        Stage("test-rust", (*RUST, "currencies", "manifests", "walkthroughs"), (*BUILT, "build-rust-tests")),
+    ],
+]
+
+
+def find_kind(path: str) -> str | None:
+    return next((kind for kind, patterns in KINDS.items() if any(fnmatchcase(path, one) for one in patterns)), None)
+
+
+def select_lanes(changed: Iterable[str]) -> list[list[Stage]]:
+    """The lanes with only the stages that these files can affect, and the stages that those need."""
+    kinds = set(map(find_kind, changed))
+    if None in kinds:
+        return LANES
+    affected = [stage for lane in LANES for stage in lane if kinds.intersection(stage.inputs)]
+    names = {name for stage in affected for name in (stage.name, *stage.needs)}
+    return [[stage for stage in lane if stage.name in names] for lane in LANES]
