@@ -99,6 +99,7 @@ test-changed: ## The stages of `make test` that the uncommitted changes can affe
 
 # Programs and tests are built in one way, so that no library is compiled twice. CLIPPY_ARGS is how `cargo clippy` passes `-D warnings`.
 LINTING = RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/rustc-for-tests.sh" CLIPPY_ARGS=-D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__
+# Select tests by name. With `--test it`, cargo builds a dependency of a macro differently, and so compiles the server again.
 CARGO_TEST = env $(LINTING) $(CARGO) test --locked --workspace --profile dev
 
 # The programs that tests start are kept apart, since a plain `cargo test` builds a server without optimisation. A test is built along,
@@ -186,17 +187,17 @@ SOAK_ROUNDS ?= 10
 soak: setup programs ## Each chaos test alone and with its promised times, then on-sales with random faults, one seed after another
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	export EARLYBIRD_CHAOS_TIMED=1 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}"; \
-	$(CARGO_TEST) --test it chaos:: -- --test-threads 1; \
+	$(CARGO_TEST) --tests chaos:: -- --test-threads 1; \
 	for seed in $(SOAK_SEEDS); do \
 		EARLYBIRD_CHAOS_SEED=$$seed EARLYBIRD_CHAOS_ROUNDS=$(SOAK_ROUNDS) \
-		$(CARGO_TEST) --test it chaos::cluster::chance -- --nocapture; \
+		$(CARGO_TEST) --tests chaos::cluster::chance -- --nocapture; \
 	done
 
 .PHONY: soak-disk
 soak-disk: setup programs ## Run 200 seeded sales on each store while its disk fills up or fails at random moments
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	EARLYBIRD_CHAOS_ROUNDS=200 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
-	scripts/in-memory.sh $(CARGO_TEST) --test it full_disk::random_disk_faults
+	scripts/in-memory.sh $(CARGO_TEST) --tests full_disk::random_disk_faults
 
 # BUGS are names of patches in node/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease payment-not-resumed" SEEDS=200
 .PHONY: planted-bugs
@@ -226,7 +227,7 @@ test-upgrade: setup programs ## Upgrade nodes of an older release in the middle 
 	cd $(OLD_WORKTREE) && $(CARGO) build --locked --target-dir target --bin earlybird
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	EARLYBIRD_OLD_PROGRAM=$(OLD_WORKTREE)/target/debug/earlybird PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
-	$(CARGO_TEST) --test it chaos::cluster::upgrades -- --nocapture
+	$(CARGO_TEST) --tests chaos::cluster::upgrades -- --nocapture
 
 .PHONY: check-crates
 check-crates: ## Whether deny.toml accepts every crate: bans, licences, sources, known vulnerabilities

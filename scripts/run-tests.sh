@@ -12,7 +12,7 @@ cargo_test=("${@:2}")
 run() { "${cargo_test[@]}" --no-fail-fast "$@" 2>&1; }
 
 run_clusters_then_postgres() {
-    run --test it -- chaos::cluster:: --skip ::soak:: --test-threads "$cores"
+    run --tests -- chaos::cluster:: --skip ::soak:: --test-threads "$cores"
     local status=$?
     run --tests -- postgres:: --skip chaos::cluster:: --test-threads "$cores" && return "$status"
 }
