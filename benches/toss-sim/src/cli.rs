@@ -21,8 +21,8 @@ use tracing_subscriber::prelude::*;
 /// `POST /sim/payments/{key}/refund-status/FAILED` fails the bank transfer of a refund; `PENDING` repeats it and `COMPLETED` ends it.
 ///
 /// A payment key can also select an outcome: `sim.REJECT_CARD_PAYMENT.x` is declined, `sim.silent-done.x` is captured without a
-/// reply, `sim.cancel-PROVIDER_ERROR-2.x` fails two refunds, and `sim.virtual-account.x` waits for a deposit. Payments are in
-/// won, unless the key begins with `sim.USD.` or `sim.JPY.`.
+/// reply, `sim.cancel-PROVIDER_ERROR-2.x` fails two refunds, `sim.cancel-late-500-COMMON_ERROR.x` makes a refund 500 ms after
+/// its error, and `sim.virtual-account.x` waits for a deposit. Payments are in won, unless the key begins with `sim.USD.` or `sim.JPY.`.
 #[derive(Debug, Parser)]
 #[command(name = "toss-sim", version)]
 pub(crate) struct Arguments {
@@ -86,6 +86,9 @@ struct FaultArguments {
     /// Calls that take effect but return an error
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     error_done: f64,
+    /// Refunds of --error-done take effect up to this long after their error
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "0s")]
+    late_refund: Duration,
     /// Queries that return an error
     #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
     find_error: f64,
@@ -97,6 +100,12 @@ struct RuleArguments {
     /// Accepts only the first of two refunds of a payment within one second
     #[arg(long)]
     forbid_consecutive_cancels: bool,
+    /// A payment that is refunded in several steps ends as `CANCELED`, instead of staying `PARTIAL_CANCELED`
+    #[arg(long)]
+    partial_refunds_end_cancelled: bool,
+    /// Repeats an answer with a 5xx status to its idempotency key
+    #[arg(long)]
+    repeat_server_errors: bool,
     /// Only payments that were opened with POST /sim/sessions can be confirmed
     #[arg(long)]
     need_sessions: bool,
@@ -198,6 +207,9 @@ impl Arguments {
             shares,
             find_error: faults.find_error,
             forbids_consecutive_cancels: self.rules.forbid_consecutive_cancels,
+            partial_refunds_end_cancelled: self.rules.partial_refunds_end_cancelled,
+            repeats_server_errors: self.rules.repeat_server_errors,
+            late_refund_ms_max: milliseconds(faults.late_refund),
             needs_sessions: self.rules.need_sessions,
             needs_refund_account: !self.rules.need_no_refund_account,
             expired_accounts_keep_status: self.rules.expired_accounts_keep_status,

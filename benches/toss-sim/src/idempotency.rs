@@ -1,8 +1,8 @@
 //! Idempotency keys: the first call under a key is processed, later ones get its answer.
 //!
 //! As at the provider, a key counts together with the API key, the method and the URL, and *not* with the body: a key that
-//! is used again for another order swallows that order. Answers of status 5xx are not kept, so the call may be tried
-//! again under the same key.
+//! is used again for another order swallows that order. It is not known whether the provider keeps answers of status 5xx, so
+//! the simulator can do both.
 
 use std::collections::VecDeque;
 use std::collections::hash_map::Entry;
@@ -120,8 +120,13 @@ impl IdempotencyKeys {
 
 impl Claim {
     /// Keeps the answer for later calls under the key, if it is one to be kept.
-    pub fn settle(mut self, answer: &Answer, now: OffsetDateTime) -> Option<KeptAnswer> {
-        if answer.status.is_server_error() {
+    pub fn settle(
+        mut self,
+        answer: &Answer,
+        keeps_server_errors: bool,
+        now: OffsetDateTime,
+    ) -> Option<KeptAnswer> {
+        if answer.status.is_server_error() && !keeps_server_errors {
             return None;
         }
         let scope = self.scope.take()?;
@@ -175,7 +180,7 @@ mod tests {
         let claim = keys.claim(scope("k", "POST /confirm"), day(0)).expect("the first");
         let meanwhile = keys.claim(scope("k", "POST /confirm"), day(0)).err();
         assert_eq!(meanwhile, Some(ErrorCode::IDEMPOTENT_REQUEST_PROCESSING.into()));
-        let kept = claim.settle(&answer, day(0)).expect("kept");
+        let kept = claim.settle(&answer, false, day(0)).expect("kept");
         for keys in [keys, IdempotencyKeys::with(VecDeque::from([kept]))] {
             assert_eq!(keys.claim(scope("k", "POST /confirm"), day(15)).err(), Some(answer.clone()));
             assert!(keys.claim(scope("k", "POST /cancel"), day(1)).is_ok(), "another call");
@@ -188,7 +193,7 @@ mod tests {
         let keys = IdempotencyKeys::with(VecDeque::new());
         let failure = Answer::refusal(ErrorCode::FAILED_INTERNAL_SYSTEM_PROCESSING);
         let claim = keys.claim(scope("k", "POST /confirm"), day(0)).expect("the first");
-        assert!(claim.settle(&failure, day(0)).is_none());
+        assert!(claim.settle(&failure, false, day(0)).is_none());
         drop(keys.claim(scope("k", "POST /confirm"), day(0)).expect("the second"));
         assert!(keys.claim(scope("k", "POST /confirm"), day(0)).is_ok());
     }

@@ -181,6 +181,11 @@ impl Provider {
                 tokio::time::sleep(delay).await;
                 self.carry_out(&order, claim, None);
             }
+            Some(Fault::ErrorLate(code, delay)) => {
+                tell(Outcome::Answer(self.settle_claim(claim, code.into())));
+                tokio::time::sleep(delay).await;
+                self.execute_order(&order, None);
+            }
             fault => tell(self.carry_out(&order, claim, fault)),
         }
     }
@@ -278,7 +283,8 @@ impl Provider {
     }
 
     fn settle_claim(&self, claim: Claim, answer: Answer) -> Answer {
-        if let Some(kept) = claim.settle(&answer, self.now()) {
+        let keeps_server_errors = self.behaviour.read().repeats_server_errors;
+        if let Some(kept) = claim.settle(&answer, keeps_server_errors, self.now()) {
             self.ledger.lock().keep_answer(&kept);
         }
         answer
@@ -319,7 +325,9 @@ impl Provider {
         let fate = self.draw_fate(Operation::Find, key);
         tokio::time::sleep(fate.latency).await;
         match fate.fault {
-            Some(Fault::Error(code) | Fault::ErrorDone(code)) => return Outcome::Answer(code.into()),
+            Some(Fault::Error(code) | Fault::ErrorDone(code) | Fault::ErrorLate(code, _)) => {
+                return Outcome::Answer(code.into());
+            }
             Some(Fault::Silent | Fault::SilentDone | Fault::SilentLate(_)) => return Outcome::Silence,
             Some(Fault::Reset | Fault::ResetDone) => return Outcome::Reset,
             None => {}

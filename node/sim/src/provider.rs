@@ -59,7 +59,11 @@ impl Provider {
         let find_error = draw_share();
         let answer_delay = Duration::from_millis(if rng.random_bool(0.4) { 100 } else { 0 });
         let provider = Self { world: world.clone(), toss, is_silent: Arc::default(), answer_delay };
+        let mut rules = world.rng("provider rules");
         provider.behave(Behaviour {
+            partial_refunds_end_cancelled: rules.random_bool(0.3),
+            repeats_server_errors: rules.random_bool(0.5),
+            late_refund_ms_max: if rules.random_bool(0.5) { 200 } else { 0 },
             latency_median_ms,
             latency_sigma,
             shares,

@@ -23,6 +23,12 @@ pub struct Behaviour {
     pub find_error: f64,
     /// Whether of two refunds of a payment within a second only the first is done.
     pub forbids_consecutive_cancels: bool,
+    /// Whether a payment that is refunded in several steps ends as `CANCELED`, instead of staying `PARTIAL_CANCELED`.
+    pub partial_refunds_end_cancelled: bool,
+    /// Whether an answer with a 5xx status is repeated to its idempotency key, as every other answer is.
+    pub repeats_server_errors: bool,
+    /// If not 0, the share `error_done` of refunds is answered first, and carried out up to so much later.
+    pub late_refund_ms_max: u64,
     /// Whether a payment must have been opened (`POST /sim/sessions`) before it can be confirmed; else confirming opens it.
     pub needs_sessions: bool,
     /// Whether a deposit goes back only to an account that the refund names.
@@ -90,6 +96,9 @@ impl Default for Behaviour {
             shares: Shares::default(),
             find_error: 0.0,
             forbids_consecutive_cancels: false,
+            partial_refunds_end_cancelled: false,
+            repeats_server_errors: false,
+            late_refund_ms_max: 0,
             needs_sessions: false,
             needs_refund_account: true,
             expired_accounts_keep_status: false,
@@ -162,6 +171,7 @@ impl Behaviour {
             ("confirm_within_ms", self.confirm_within_ms),
             ("deposit_within_ms", self.deposit_within_ms),
             ("cancel_takes_ms", self.cancel_takes_ms),
+            ("late_refund_ms_max", self.late_refund_ms_max),
             ("webhooks.delay_ms_max", self.webhooks.delay_ms_max),
             ("webhooks.retry_after_ms", self.webhooks.retry_after_ms),
         ] {
@@ -181,6 +191,7 @@ impl Behaviour {
             deposit_within: Duration::from_millis(self.deposit_within_ms),
             cancel_takes: Duration::from_millis(self.cancel_takes_ms),
             expired_accounts_keep_status: self.expired_accounts_keep_status,
+            partial_refunds_end_cancelled: self.partial_refunds_end_cancelled,
         }
     }
 }

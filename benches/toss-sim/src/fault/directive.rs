@@ -6,6 +6,7 @@
 //!  sim.done-REJECT_CARD_PAYMENT.8c1f     captured, and answered as though it were declined
 //!  sim.cancel-reset-done.8c1f            the first refund is done, and its connection reset
 //!  sim.silent-late-500.8c1f              no answer; captured half a second later
+//!  sim.cancel-late-500-COMMON_ERROR.8c1f the first refund gets an error, and is done half a second later
 //!  sim.virtual-account.8c1f              paid into a virtual account
 //!  sim.USD.8c1f                          paid in dollars, not in won; also `JPY`
 //!  sim.delay-1500.8c1f                   every call takes 1.5 s
@@ -107,6 +108,9 @@ fn fault(step: &str) -> Option<Fault> {
             if let Some(delay) = step.strip_prefix("silent-late-") {
                 return milliseconds(delay).map(Fault::SilentLate);
             }
+            if let Some((delay, code)) = step.strip_prefix("late-").and_then(|rest| rest.split_once('-')) {
+                return Some(Fault::ErrorLate(ErrorCode::parse(code)?, milliseconds(delay)?));
+            }
             match step.strip_prefix("done-") {
                 Some(code) => ErrorCode::parse(code).map(Fault::ErrorDone),
                 None => ErrorCode::parse(step).map(Fault::Error),
@@ -150,6 +154,8 @@ mod tests {
         check("sim.find-PROVIDER_ERROR.1", find, &[error, None]);
         let late = Some(Fault::SilentLate(Duration::from_millis(500)));
         check("sim.silent-late-500.1", confirm, &[late, None]);
+        let late = Some(Fault::ErrorLate(ErrorCode::COMMON_ERROR, Duration::from_millis(500)));
+        check("sim.cancel-late-500-COMMON_ERROR-2.1", cancel, &[late, late, None]);
         let captured = Some(Fault::ErrorDone(ErrorCode::REJECT_CARD_PAYMENT));
         check("sim.done-REJECT_CARD_PAYMENT.1", confirm, &[captured, None]);
     }

@@ -61,6 +61,12 @@ impl Luck {
         };
         let (decline, error) = (self.one_of(&DECLINES), self.one_of(&ERRORS));
         let mut drawn: f64 = self.0.random();
+        let error_done = match (operation, behaviour.late_refund_ms_max) {
+            (Operation::Cancel, late_ms_max @ 1..) => {
+                Fault::ErrorLate(error, Duration::from_millis(self.0.random_range(0..=late_ms_max)))
+            }
+            _ => Fault::ErrorDone(error),
+        };
         for (share, fault) in [
             (shares.decline, Fault::Error(decline)),
             (shares.silent, Fault::Silent),
@@ -68,7 +74,7 @@ impl Luck {
             (shares.reset, Fault::Reset),
             (shares.reset_done, Fault::ResetDone),
             (shares.error, Fault::Error(error)),
-            (shares.error_done, Fault::ErrorDone(error)),
+            (shares.error_done, error_done),
         ] {
             if drawn < share {
                 return Some(fault);

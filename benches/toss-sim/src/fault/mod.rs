@@ -36,6 +36,8 @@ pub enum Fault {
     Error(ErrorCode),
     /// It is done, and answered with an error.
     ErrorDone(ErrorCode),
+    /// It is answered with an error, and done so much later.
+    ErrorLate(ErrorCode, Duration),
     /// It gets no answer, and nothing was done.
     Silent,
     /// It is done, and gets no answer.
@@ -68,6 +70,7 @@ impl Fault {
             Self::Error(code) if code.is_decline() => "decline",
             Self::Error(_) => "error",
             Self::ErrorDone(_) => "error-done",
+            Self::ErrorLate(..) => "error-late",
             Self::Silent => "silent",
             Self::SilentDone => "silent-done",
             Self::SilentLate(_) => "silent-late",

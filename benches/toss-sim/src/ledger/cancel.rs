@@ -159,8 +159,9 @@ impl Ledger {
         lives: &Lives,
     ) -> &Payment {
         payment.balance_amount = payment.balance_amount - amount;
-        payment.status =
-            if payment.balance_amount == Amount::ZERO { Status::Canceled } else { Status::PartialCanceled };
+        let is_cancelled = payment.balance_amount == Amount::ZERO
+            && (payment.status == Status::Done || lives.partial_refunds_end_cancelled);
+        payment.status = if is_cancelled { Status::Canceled } else { Status::PartialCanceled };
         let transaction = self.make_transaction(&mut payment, -amount, now);
         let is_there = lives.cancel_takes.is_zero();
         let cancel = Cancel {
@@ -203,8 +204,8 @@ mod tests {
             check(&mut ledger, Some(amount), Err(ErrorCode::NOT_CANCELABLE_AMOUNT));
         }
         check(&mut ledger, Some(50), Ok((Status::PartialCanceled, 20)));
-        check(&mut ledger, None, Ok((Status::Canceled, 0)));
-        check(&mut ledger, None, Err(ErrorCode::ALREADY_CANCELED_PAYMENT));
+        check(&mut ledger, None, Ok((Status::PartialCanceled, 0)));
+        check(&mut ledger, None, Err(ErrorCode::NOT_CANCELABLE_AMOUNT));
         let payment = ledger.by_key(&key("key-1"), moment(1), &LIVES).expect("a payment");
         let cancels = payment.cancels.as_ref().expect("cancels");
         assert_eq!(

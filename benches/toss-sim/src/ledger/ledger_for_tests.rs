@@ -14,6 +14,7 @@ pub(super) const LIVES: Lives = Lives {
     deposit_within: Duration::from_secs(3_600),
     cancel_takes: Duration::ZERO,
     expired_accounts_keep_status: false,
+    partial_refunds_end_cancelled: false,
 };
 
 /// So many seconds after an arbitrary moment.

@@ -187,4 +187,6 @@ pub struct Lives {
     pub cancel_takes: std::time::Duration,
     /// Whether a payment stays `WAITING_FOR_DEPOSIT` after its virtual account has expired.
     pub expired_accounts_keep_status: bool,
+    /// Whether a payment that is refunded in several steps ends as `CANCELED`.
+    pub partial_refunds_end_cancelled: bool,
 }

@@ -26,7 +26,7 @@ async fn dollars_are_captured_and_refunded_to_the_cent() {
     // In floating point, 25.3 - 0.1 - 0.2 is not 25.
     assert_eq!(cancel(&shop, key, 0.1).await.1["balanceAmount"], json!(25.2));
     assert_eq!(cancel(&shop, key, 0.2).await.1["balanceAmount"], json!(25));
-    assert_eq!(cancel(&shop, key, 25.0).await.1["status"], "CANCELED");
+    assert_eq!(cancel(&shop, key, 25.0).await.1["balanceAmount"], json!(0));
     let totals = shop.totals().await;
     assert_eq!((totals.captured_amount, totals.refunded_amount), (2_530, 2_530));
 }

@@ -75,3 +75,11 @@ async fn keys_that_are_too_long_are_refused() {
         }
     }
 }
+
+#[tokio::test]
+async fn failures_are_kept_where_that_is_the_rule() {
+    let (_simulator, shop) = start(Behaviour { repeats_server_errors: true, ..Behaviour::default() }).await;
+    let confirm =
+        |key| answer(shop.confirm_request("sim.COMMON_ERROR.1", "order-1", 100).header(HEADER, key));
+    assert_eq!([confirm("a").await.0, confirm("a").await.0, confirm("b").await.0], [500, 500, 200]);
+}

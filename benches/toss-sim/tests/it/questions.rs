@@ -43,7 +43,7 @@ async fn every_movement_of_money_is_listed() {
             ("order-1", json!("DONE"), Some(100)),
             ("order-2", json!("DONE"), Some(100)),
             ("order-1", json!("PARTIAL_CANCELED"), Some(-30)),
-            ("order-1", json!("CANCELED"), Some(-70)),
+            ("order-1", json!("PARTIAL_CANCELED"), Some(-70)),
         ]
     );
 }
