@@ -14,6 +14,7 @@ use std::time::Duration;
 use earlybird_engine::Receipt;
 use tokio::time::Instant;
 
+use super::attempt_number::AttemptNumber;
 use super::bill::Bill;
 use super::provider_answer::{ChargeAnswer, ProviderAnswer};
 use super::reference::confirm_key;
@@ -23,10 +24,6 @@ use super::{Confirmation, GatewayError, Payments};
 /// When the provider has answered "not found" for so long, the buyer brought a payment key that does not exist, and the order
 /// is declined. Longer than any call takes, so that no charge of ours is still on its way to the provider.
 const NOT_FOUND_MAX: Duration = Duration::from_secs(60);
-
-/// Time-outs after which a charge is sent under a new idempotency key. The provider may report a key as busy for ever. A new
-/// one does no harm, since the provider captures a payment key only once.
-const UNANSWERED_PER_KEY: u32 = 2;
 
 /// Final refusals that name no cause. The payment's record is read first, because it may show another order or amount.
 const VAGUE_REFUSALS: [&str; 2] = ["INVALID_REQUEST", "FORBIDDEN_REQUEST"];
@@ -45,19 +42,17 @@ impl Payments {
             return Some(ChargeAnswer::Captured(Receipt::default()));
         }
         let mut backoff = self.provider_backoff();
-        let (mut answered, mut unanswered) = (0, 0);
+        let mut attempt = AttemptNumber::default();
         let mut not_found_since = Instant::now();
         if asks_first && let Ok(ProviderAnswer::Definite(answer)) = self.ask_about_charge(&bill.charge).await
         {
             return Some(answer);
         }
         loop {
-            // 1. Choose the idempotency key. The provider repeats its answer to a key, so an answer that was not definite
-            //    calls for a new one. After a time-out the old key is right: the charge may have arrived.
-            let attempt = 1 + answered + unanswered / UNANSWERED_PER_KEY;
-            bill.charge.idempotency_key = confirm_key(&bill.charge.payment, bill.order, attempt);
+            // 1. Choose the idempotency key.
+            bill.charge.idempotency_key = confirm_key(&bill.charge.payment, bill.order, attempt.get());
             // 2. Send the charge. Most payments end here.
-            let is_first = !asks_first && answered + unanswered == 0;
+            let is_first = !asks_first && attempt.is_first();
             let sent =
                 self.call_within_share(&bill.charge.payment, self.gateway.confirm_charge(&bill.charge)).await;
             let (is_answered, declined) = match sent {
@@ -74,11 +69,7 @@ impl Payments {
                 Err(GatewayError::Misconfigured(_)) => (false, None),
             };
             metrics::counter!("earlybird_payments_unknown_total").increment(1);
-            if is_answered {
-                answered += 1
-            } else {
-                unanswered += 1
-            }
+            attempt.count_attempt(is_answered);
             // 3. The money may have been captured all the same: the payment's record tells. "Not found" declines the order
             //    only when the provider has answered both questions so for a minute, without a time-out in between.
             let decline_reason = match (self.ask_about_charge(&bill.charge).await, declined) {

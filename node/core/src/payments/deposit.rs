@@ -21,6 +21,7 @@ use earlybird_engine::{Action, OrderId, OrderStateName, Rejection, State, Timest
 use earlybird_persistence as store;
 use earlybird_persistence::{DepositAccountRow, PerformanceId};
 
+use super::attempt_number::AttemptNumber;
 use super::bill::{Bill, read_bill};
 use super::journal::JournalOutcome;
 use super::provider_answer::{ChargeAnswer, ProviderAnswer};
@@ -190,10 +191,10 @@ impl Payments {
         reason: &str,
         guard: &TaskGuard,
     ) -> Option<ChargeAnswer> {
-        let mut attempt = 1;
+        let mut attempt = AttemptNumber::default();
         let mut backoff = self.provider_backoff();
         loop {
-            let key = deposit_close_key(&bill.charge.payment.order_reference, bill.order, attempt);
+            let key = deposit_close_key(&bill.charge.payment.order_reference, bill.order, attempt.get());
             // The record is read before every attempt, since closing an account that was paid into would refund the deposit.
             match self.ask_about_charge(&bill.charge).await {
                 Ok(ProviderAnswer::Definite(ChargeAnswer::Declined(_))) => {
@@ -208,8 +209,8 @@ impl Payments {
                     | ProviderAnswer::NotFound,
                 ) => match self.send_cancellation(&bill.cancel_whole(reason, key)).await {
                     Ok(()) => return Some(ChargeAnswer::Declined(reason.to_owned())),
-                    Err(GatewayError::Unknown { is_answered: false, .. }) => {}
-                    Err(_) => attempt += 1,
+                    Err(GatewayError::Unknown { is_answered, .. }) => attempt.count_attempt(is_answered),
+                    Err(_) => attempt.count_attempt(true),
                 },
                 Err(_) => {}
             }

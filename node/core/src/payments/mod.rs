@@ -22,13 +22,14 @@
 //! | the steps of a settlement | `charge.rs`, `changed_account.rs`, `deposit.rs`, `refunds/` |
 //! | money that does not fit its order | `late_capture.rs`, `wrong_amount.rs`, `repeated_key.rs`, `forgotten_orders.rs` |
 //! | stored differences | `differences.rs` |
-//! | calls to the provider, the shard and the store | `provider_calls.rs`, `journal.rs`, `find_order.rs` |
+//! | calls to the provider, the shard and the store | `provider_calls.rs`, `attempt_number.rs`, `journal.rs`, `find_order.rs` |
 //! | the kinds of difference | `compare.rs` |
 //! | the gateway trait, Toss and merchant accounts | `provider/` |
 //!
 //! Invariants: the provider is called only after the order is durable, and an actor never waits for it. A node runs one
 //! settlement of an order at a time; further callers wait for the same one.
 
+mod attempt_number;
 mod bill;
 mod changed_account;
 mod charge;

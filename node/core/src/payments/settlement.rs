@@ -224,20 +224,20 @@ pub(super) fn read_pending_refund(
 ) -> Option<Repayment> {
     let view = state.refund(refund).filter(|view| *view.state == RefundState::Pending)?;
     let order = state.order(view.order)?;
+    let by_provider_minor =
+        order.refunded_minor.saturating_sub(paid_outside::sum_in_state(state, view.order));
+    let balance_before_minor = order.amount_minor.saturating_sub(by_provider_minor);
+    let balance_after_minor = balance_before_minor.saturating_sub(view.amount_minor);
     let cancellation = Cancellation {
         payment: payment_name_of(performance, &order),
         amount_minor: Some(view.amount_minor),
         tax_free_minor: 0,
-        if_balance_minor: None,
+        if_balance_minor: (balance_after_minor > 0).then_some(balance_before_minor),
         currency: state.settings().currency.to_string(),
         reason: refund_mark(refund, view.began_at),
         idempotency_key: String::new(),
         refund_account: None,
     };
-    let by_provider_minor =
-        order.refunded_minor.saturating_sub(paid_outside::sum_in_state(state, view.order));
-    let balance_after_minor =
-        order.amount_minor.saturating_sub(by_provider_minor).saturating_sub(view.amount_minor);
     Some(Repayment {
         refund,
         began_at: view.began_at,

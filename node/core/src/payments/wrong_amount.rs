@@ -17,6 +17,7 @@
 use earlybird_engine::{OrderId, OrderStateName, State};
 use earlybird_persistence::PerformanceId;
 
+use super::attempt_number::AttemptNumber;
 use super::bill::{Bill, is_unclaimed_for_good, read_bill};
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer, ProviderAnswer};
 use super::reference::return_key;
@@ -81,14 +82,14 @@ impl Payments {
         guard: &TaskGuard,
     ) -> Option<()> {
         let payment = &bill.charge.payment;
-        let (began_at, mut attempt) = (self.clock.now(), 1);
+        let (began_at, mut attempt) = (self.clock.now(), AttemptNumber::default());
         let mut refusal = RepeatedRefusal::default();
         let mut backoff = self.provider_backoff();
         loop {
             // The record is read before every attempt: only money that is still captured is sent back.
             match self.ask_about_charge(&bill.charge).await {
                 Ok(ProviderAnswer::Definite(answer)) if goes_back(&answer) => {
-                    let key = return_key(&payment.order_reference, bill.order, began_at, attempt);
+                    let key = return_key(&payment.order_reference, bill.order, began_at, attempt.get());
                     match self.send_cancellation(&bill.cancel_whole(MARK, key)).await {
                         Ok(()) => return Some(()),
                         Err(GatewayError::Declined(reason)) => {
@@ -100,7 +101,7 @@ impl Payments {
                             return Some(());
                         }
                         Err(GatewayError::Unknown { is_answered, code, .. }) => {
-                            attempt += u32::from(is_answered);
+                            attempt.count_attempt(is_answered);
                             refusal.count_refusal(code, self.clock.now());
                             // The order must come to an end. The comparison with the provider's books reports the money.
                             if refusal.is_for_good(self.clock.now()) {

@@ -36,6 +36,7 @@ mod promo_codes;
 mod provider_rules;
 mod reconciling;
 mod references;
+mod refund_retries;
 mod refunds;
 mod refunds_by_people;
 mod repeated_keys;

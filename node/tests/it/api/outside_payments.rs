@@ -335,3 +335,19 @@ async fn what_makes_no_sense_is_refused() {
     }
     assert_eq!(settle(&house, &order, Refused).await.expect("it is awaited").decline_reason, "no cash");
 }
+
+#[tokio::test]
+async fn cancelled_performance_refunds_an_order_while_another_one_waits() {
+    for outcome in [Moved, Refused] {
+        let house = open(Plan::default()).await;
+        let ann = settle(&house, &begin(&house, "ann", &[0, 1, 2]).await, Moved).await.unwrap();
+        let bob = settle(&house, &begin(&house, "bob", &[3]).await, Moved).await.unwrap();
+        house.orders.clone().refund_order(refund(&ann, &[0])).await.unwrap();
+        super::cancellation::cancel(&house).await;
+        // Nobody settles Bob's refund.
+        until(&house, &bob, State::Refunding).await;
+        settle_refund(&house, &ann, 1, outcome).await.unwrap();
+        let rest = until(&house, &ann, State::Refunding).await.refunds.pop().unwrap();
+        assert_eq!(rest.seats, if outcome == Moved { &[1, 2][..] } else { &[0, 1, 2] });
+    }
+}

@@ -11,10 +11,9 @@ use super::paying::Shop;
 /// Refunds two seats one after the other. The first refund succeeds at once, and the second meets these faults.
 async fn check_last_refund(behaviour: Behaviour, faults: &str) {
     let shop = Shop::build(behaviour, Plan::default()).await;
-    let hold = shop.house.hold("ann", &[0, 1]).await.unwrap();
-    let order = shop.pay(&hold, &format!("sim.cancel-reset-done.{faults}.1")).await.unwrap();
-    shop.house.orders.clone().refund_order(refund(&order, &[0])).await.unwrap();
-    shop.until(1, State::Paid).await;
+    let hold = shop.house.hold("ann", &[0, 1]).await.expect(faults);
+    let order = shop.pay(&hold, &format!("sim.cancel-reset-done.{faults}.1")).await.expect(faults);
+    shop.house.orders.clone().refund_order(refund(&order, &[0])).await.expect(faults);
     shop.house.orders.clone().refund_order(refund(&order, &[1])).await.expect(faults);
     let order = shop.until(1, State::Refunded).await;
     assert_eq!((order.refunds.len(), shop.books()), (2, (2 * STALLS_MINOR, 2 * STALLS_MINOR)), "{faults}");
@@ -29,7 +28,8 @@ async fn refusal_of_a_retry_is_checked_against_the_record() {
         "delay-100.cancel-late-170-COMMON_ERROR",
     ] {
         for partial_refunds_end_cancelled in [false, true] {
-            check_last_refund(Behaviour { partial_refunds_end_cancelled, ..Behaviour::default() }, faults).await;
+            check_last_refund(Behaviour { partial_refunds_end_cancelled, ..Behaviour::default() }, faults)
+                .await;
         }
     }
 }

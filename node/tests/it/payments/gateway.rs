@@ -215,7 +215,7 @@ async fn refunds_go_back_once_each_and_say_why_not() {
     let rest = Cancellation { amount_minor: None, ..refund(&charge, 0, 3) };
     assert_eq!(shop.gateway.cancel_payment(&rest).await, Ok(()));
     assert_eq!(shop.state(&charge).await, Some(PaymentState::Cancelled));
-    assert_unknown(shop.gateway.cancel_payment(&refund(&charge, 1, 4)).await, true);
+    assert_eq!(shop.gateway.cancel_payment(&refund(&charge, 1, 4)).await, too_much);
     assert_eq!(shop.simulator.provider().read(|ledger| ledger.totals().refunded_amount), 150_000);
 }
 

@@ -9,7 +9,8 @@
 //! The job is created first. So a crash in between leaves a job that will cancel the performance, and never a cancelled
 //! performance without refunds. A step may run twice: it looks at the orders' present states, so it refunds nothing twice.
 //! Orders that are being paid are skipped, since the entry that confirms their payment also begins their refund. The job waits for them at
-//! its end, and so hears of refunds that are refused.
+//! its end, and so hears of refunds that are refused. An order with a pending refund is skipped too. If it is paid again afterwards,
+//! the job makes another pass at once: no order waits for another order.
 //!
 //! Invariant: a job begins no second refund of an order after one was refused, or ended by a person: the house may have paid by
 //! another way since. Whoever starts the job again has looked at those orders.
@@ -23,8 +24,10 @@ use earlybird_engine::{RefundReason, RefundState, Rejection, Seats, State, Times
 use earlybird_persistence::{
     CancellationRow, CatalogStore, JobId, JobProgress, JobRow, PerformanceId, StoreError,
 };
+use futures::StreamExt as _;
 use futures::future::join_all;
-use tokio::time::Instant;
+use futures::stream::FuturesUnordered;
+use tokio::time::{Instant, timeout_at};
 
 use super::refund::ENDED_BY_HAND;
 use crate::jobs::{Arguments, JobKind, Step, StepError, expect_arguments, required_argument};
@@ -41,7 +44,7 @@ const PERFORMANCE: &str = "performance";
 /// Arguments that an operator who starts the job by hand does not give. The first is added.
 const BY: &str = "by";
 const REASON: &str = "reason";
-/// Longest wait for the refunds of one step. Slower ones go on without the job.
+/// Longest wait for the first answer of a full step. It keeps refunds from piling up before a provider that answers none.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
 /// Orders looked at while the performance is locked. Its actor waits meanwhile, and there may be a million of them.
 const ORDERS_TOGETHER: usize = 256;
@@ -142,13 +145,6 @@ impl CancellationCursor {
     }
 }
 
-enum OwedRefund {
-    /// A paid order, whose refund is to be begun.
-    Order(OrderId),
-    /// A refund that was pending when the job came to its order.
-    Refund(RefundId),
-}
-
 #[async_trait]
 impl JobKind for PerformanceCancellationJob {
     fn name(&self) -> &'static str {
@@ -178,7 +174,7 @@ impl JobKind for PerformanceCancellationJob {
         self.payments.wake_deposits(&shard.performance().id);
         // 3. Refund the next orders, as many as may be begun in a second, and count the refunds that are not done.
         let created_at = from_store(job.job.created_at);
-        let cursor = self.refund_next_orders(&shard, cursor, created_at).await?;
+        let cursor = self.refund_next_orders(&shard, cursor, created_at, second).await?;
         let (last, total) = (cursor.order, shard.read_state(State::last_order).0);
         let progress = JobProgress { cursor: cursor.encode(), done: last, total: Some(total) };
         // 4. While there are more orders, go on with them when the second is over.
@@ -186,16 +182,27 @@ impl JobKind for PerformanceCancellationJob {
             tokio::time::sleep_until(second).await;
             return Ok(Step::More(progress));
         }
-        // 5. After the last order, wait for payments that may still lead to a refund, and for the refunds that are still pending, but not for
-        //    those that lack an account. The cursor's count lacks deposits that came after the job had passed their orders.
-        let (paying, refunding, awaited) = shard.read_state(|state| {
-            let refunding: Vec<OrderId> = state.pending_refunds().map(|refund| refund.order).collect();
-            (state.paying_orders().count(), refunding, describe_awaited_refunds(state))
+        // 5. After the last order, count the payments that may still lead to a refund, and the pending refunds. A refund that lacks
+        //    an account does not keep the job running, unless its order has further seats.
+        let (paying, pending, waiting, awaited) = shard.read_state(|state| {
+            let (waiting, pending): (Vec<_>, Vec<_>) = state.pending_refunds().partition(|refund| {
+                self.payments.awaits_account(&shard.performance().id, refund.order)
+                    && state
+                        .order(refund.order)
+                        .is_some_and(|order| order.seats_left.len() == refund.seats.len())
+            });
+            (state.paying_orders().count(), pending.len(), waiting.len(), describe_awaited_refunds(state))
         });
-        let awaits_account =
-            |order: &&OrderId| self.payments.awaits_account(&shard.performance().id, **order);
-        let waiting = refunding.iter().filter(awaits_account).count();
-        let pending = refunding.len() - waiting;
+        // 6. Begin again if an order is owed a refund: its pending refund has failed, or was for some of its seats only.
+        let (paid, owed) = count_paid_orders(&shard, created_at).await;
+        if owed > 0 {
+            tokio::time::sleep_until(second).await;
+            return Ok(Step::More(JobProgress {
+                cursor: CancellationCursor::default().encode(),
+                done: 0,
+                ..progress
+            }));
+        }
         if paying > 0 || pending > 0 {
             if job.progress.done < last {
                 // Store the progress first: a step that is to be retried stores none.
@@ -204,17 +211,6 @@ impl JobKind for PerformanceCancellationJob {
             return Err(StepError::Retry(format!(
                 "{paying} payments and {pending} refunds are not definite yet{awaited}"
             )));
-        }
-        // 6. Begin again if orders are still paid that no refund was refused for. A pending refund may have been for some of
-        //    an order's seats only, and the rest is to be refunded now.
-        let (paid, refused) = count_paid_orders(&shard, created_at).await;
-        if cursor.unsettled > 0 && paid > refused {
-            tokio::time::sleep_until(second).await;
-            return Ok(Step::More(JobProgress {
-                cursor: CancellationCursor::default().encode(),
-                done: 0,
-                ..progress
-            }));
         }
         // 7. End the job: as failed, with what an operator has to do, if some money did not go back. The cursor's count lacks
         //    refunds that were refused after the job had gone on to the next orders.
@@ -249,65 +245,50 @@ impl PerformanceCancellationJob {
         shard: &Shard,
         cursor: CancellationCursor,
         created_at: Timestamp,
-    ) -> (Vec<OwedRefund>, u64) {
-        let owed_max = self.payments.config.cancellation_refunds_per_second_max.max(1);
+    ) -> (Vec<OrderId>, u64) {
         let mut owed = Vec::new();
         let last = look_at_orders(shard, cursor.order, |state, order| {
-            match order.state {
-                OrderStateName::Paid if was_refused(state, order.order, created_at) => {}
-                OrderStateName::Paid => owed.push(OwedRefund::Order(order.order)),
-                OrderStateName::Refunding => {
-                    owed.extend(state.pending_refund_of(order.order).map(OwedRefund::Refund));
-                }
-                OrderStateName::Paying | OrderStateName::Declined | OrderStateName::Refunded => {}
+            if is_owed(state, order, created_at) {
+                owed.push(order.order);
             }
-            owed.len() < owed_max
+            owed.len() < self.refunds_per_step_max()
         });
         let last = last.await;
         (owed, last)
     }
 
-    /// Refunds the next orders behind the cursor side by side, and waits for each for 30 seconds at most. Returns the cursor behind
-    /// them, with the refunds that are not done.
+    fn refunds_per_step_max(&self) -> usize {
+        self.payments.config.cancellation_refunds_per_second_max.max(1)
+    }
+
+    /// Begins the refunds of the next orders behind the cursor, and waits for them until `step_ends_at`. Slower ones go on without
+    /// the job. Returns the cursor behind them, with the refunds that are not done.
     async fn refund_next_orders(
         &self,
         shard: &Arc<Shard>,
         cursor: CancellationCursor,
         created_at: Timestamp,
+        step_ends_at: Instant,
     ) -> Result<CancellationCursor, StepError> {
         let (owed, last) = self.find_owed(shard, cursor, created_at).await;
-        let refunds =
-            owed.iter().map(|owed| tokio::time::timeout(ANSWERS_WITHIN, self.refund_order(shard, owed)));
+        let mut refunds = FuturesUnordered::new();
+        for begun in join_all(owed.iter().map(|order| begin_refund(shard, *order))).await {
+            refunds.extend(begun?.map(|refund| self.payments.settle_refund(shard, refund)));
+        }
+        let is_full = owed.len() == self.refunds_per_step_max();
+        let mut wait_until = if is_full { Instant::now() + ANSWERS_WITHIN } else { step_ends_at };
         let mut cursor = CancellationCursor { order: last, ..cursor };
-        for outcome in join_all(refunds).await {
-            // A refund that waits for an account or for the provider goes on without the job.
-            match outcome.unwrap_or(Ok(RefundOutcome::Unknown))? {
+        while let Ok(Some(outcome)) = timeout_at(wait_until, refunds.next()).await {
+            wait_until = step_ends_at;
+            match outcome {
                 RefundOutcome::Refunded => {}
                 RefundOutcome::Failed { .. } => cursor.refused += 1,
                 RefundOutcome::AccountNeeded => cursor.waiting += 1,
                 RefundOutcome::Unknown => cursor.unsettled += 1,
             }
         }
+        cursor.unsettled += refunds.len() as u64;
         Ok(cursor)
-    }
-
-    /// Refunds all that is left of an order. A refund that was pending may have been for some of the seats only, so the loop
-    /// begins further ones until nothing is left.
-    async fn refund_order(&self, shard: &Arc<Shard>, owed: &OwedRefund) -> Result<RefundOutcome, StepError> {
-        let mut pending = match owed {
-            OwedRefund::Refund(refund) => Some(*refund),
-            OwedRefund::Order(order) => begin_refund(shard, *order).await?,
-        };
-        while let Some(refund) = pending {
-            let outcome = self.payments.settle_refund(shard, refund).await;
-            // Only after a refund that was paid is the order looked at again.
-            if outcome != RefundOutcome::Refunded {
-                return Ok(outcome);
-            }
-            let Some(order) = shard.read_state(|state| Some(state.refund(refund)?.order)) else { break };
-            pending = begin_refund(shard, order).await?;
-        }
-        Ok(RefundOutcome::Refunded)
     }
 }
 
@@ -339,18 +320,25 @@ async fn look_at_orders(
     }
 }
 
-/// How many orders are still paid, and for how many of them a refund was refused since the job was created.
+/// How many orders are still paid, and how many of them the job has to refund.
 async fn count_paid_orders(shard: &Shard, created_at: Timestamp) -> (u64, u64) {
-    let (mut paid, mut refused) = (0, 0);
+    let (mut paid, mut owed) = (0, 0);
     let counting = look_at_orders(shard, 0, |state, order| {
         if order.state == OrderStateName::Paid {
             paid += 1;
-            refused += u64::from(was_refused(state, order.order, created_at));
+            owed += u64::from(is_owed(state, order, created_at));
         }
         true
     });
     counting.await;
-    (paid, refused)
+    (paid, owed)
+}
+
+/// Whether the job has to begin a refund of an order. The engine must accept it, or the job would try for ever.
+fn is_owed(state: &State, order: &OrderView<'_>, created_at: Timestamp) -> bool {
+    order.state == OrderStateName::Paid
+        && !was_refused(state, order.order, created_at)
+        && state.quote_refund(created_at, &RefundBy::Cancellation, order.order, &[]).is_ok()
 }
 
 /// Whether the house's refund of an order was refused since the job was created, or a person has ended any refund of it.

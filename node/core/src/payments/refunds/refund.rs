@@ -1,21 +1,23 @@
 //! Has the provider pay a refund back, and repeats that until its answer is definite.
 //!
 //! ```text
-//!  the house refunds ─► cancel ──done, refused, account needed──► definite answer
-//!                        ▲ │ time-out, or an error that says nothing definite: pause
+//!  the house refunds ─► cancel ──done──► definite answer
+//!                        ▲ │ refused; or time-out, or an error that says nothing definite: pause
 //!                        │ ▼
 //!  somebody asks ─────► read the payment's record ──refund done, deposit taken back, paid back by hand──► definite answer
 //!  after a restart        │ ▲ refund on its way, or time-out: pause
-//!                         └─┘ refused with the same code for a day, or ended by a person ──► refused
+//!                         └─┘ not made, and refused for good, or ended by a person ──► refused
 //! ```
 //!
 //! Invariant: no money goes back twice. The record is read before every attempt, since people refund in the provider's console, and the
 //! provider may have forgotten the idempotency key of an earlier attempt. Only the first attempt of a refund that the house begins is sent at
 //! once, since there may be thousands together, and only if it is for all that the provider should have: that refuses more than it has.
+//! The record is also read after a refusal, since the provider refuses a retry when an earlier attempt has taken effect.
 
 use earlybird_engine::{OrderId, RefundId, RefundReason, Sequence, Timestamp};
 use earlybird_persistence::{HoldToken, PerformanceId};
 
+use crate::payments::attempt_number::AttemptNumber;
 use crate::payments::compare::{Difference, DifferenceKind};
 use crate::payments::reference::{REVERSION_MARK, cancel_key, old_refund_mark};
 use crate::payments::repeated_refusal::RepeatedRefusal;
@@ -78,6 +80,17 @@ enum Standing {
     Open,
 }
 
+/// The attempts of one run of a refund.
+#[derive(Default)]
+struct Attempts {
+    number: AttemptNumber,
+    /// Whether one of them may have had an effect.
+    has_tried: bool,
+    refusal: RepeatedRefusal,
+    /// The provider's final code for the last one, until the payment's record confirms that the refund was not made.
+    declined: Option<String>,
+}
+
 /// A refund to be made at the provider; each attempt sets its idempotency key.
 pub(crate) struct Repayment {
     pub(crate) refund: RefundId,
@@ -114,47 +127,45 @@ impl Payments {
             return Some(self.check_paid_outside(repayment, guard).await);
         }
         let mut backoff = self.provider_backoff();
-        // The provider repeats its answer to a key, so an answer that was not definite calls for a new one.
-        let (mut attempts, mut answered) = (0, 0);
+        let mut attempts = Attempts::default();
         // Without the account that it needs a refund is never sent. Its record is read all the same, since there may be
         // nothing to refund.
         let lacks_account = repayment.needs_account && repayment.cancellation.refund_account.is_none();
         let mut may_cancel =
             !asks_first && !lacks_account && !repayment.is_asked_for && repayment.balance_after_minor == 0;
-        let mut refusal = RepeatedRefusal::default();
-        let mut knows_tax_free = false;
         loop {
             // 1. Send the refund, if it is certain that none is on its way.
             if may_cancel {
-                if let Some(answer) =
-                    self.send_refund(repayment, &mut attempts, &mut answered, &mut refusal).await
-                    && (knows_tax_free || !self.has_lacked_tax_free(repayment, &answer).await)
-                {
-                    return Some(answer);
+                if self.send_refund(repayment, &mut attempts).await {
+                    return Some(RefundAnswer::Done);
                 }
-                self.pause_task(guard, &mut backoff).await?;
+                if attempts.declined.is_none() {
+                    self.pause_task(guard, &mut backoff).await?;
+                }
             }
             // 2. Read the payment's record: was the refund made, and may it be sent again?
             let found = self.find_record(&repayment.cancellation.payment).await;
             let is_missing = matches!(found, Ok(None));
             if let Ok(Some(record)) = &found {
-                let cancellation = &mut repayment.cancellation;
-                cancellation.tax_free_minor =
-                    record.tax_free_share_minor(cancellation.amount_minor.unwrap_or(0));
-                knows_tax_free = true;
-                // Another owner may be sending this refund too, and the idempotency key does not hold after an internal error.
-                // Without the condition, the provider could pay a partial refund twice, or refuse one that was made.
-                let is_partial = cancellation.amount_minor.is_some_and(|minor| minor < record.balance_minor);
-                cancellation.if_balance_minor = is_partial.then_some(record.balance_minor);
-                if attempts == 0 {
+                let lacked_tax_free = repayment.cancellation.tax_free_minor == 0;
+                repayment.follow_record(record);
+                if lacked_tax_free && repayment.cancellation.tax_free_minor > 0 {
+                    // The provider may have refused only because of the missing tax-free part.
+                    attempts.declined = None;
+                }
+                if !attempts.has_tried {
                     self.keep_failed_bank_refund(repayment, record).await;
                 }
             }
-            match found.map(|record| {
-                record.map_or(Standing::Open, |record| repayment.read_standing(&record, attempts > 0))
-            }) {
+            let standing = found.map(|record| {
+                record.map_or(Standing::Open, |record| repayment.read_standing(&record, attempts.has_tried))
+            });
+            match standing {
                 Ok(Standing::Done) => return Some(RefundAnswer::Done),
                 Ok(Standing::Reverted) => return Some(RefundAnswer::Reverted),
+                Ok(Standing::Open | Standing::PaidByHand) if let Some(code) = attempts.declined.take() => {
+                    return Some(repayment.read_refusal(code));
+                }
                 Ok(Standing::Open | Standing::PaidByHand) if repayment.reason.is_only_booked() => {
                     return Some(RefundAnswer::Refused(NOT_PAID_BACK.to_owned()));
                 }
@@ -168,11 +179,11 @@ impl Payments {
                 Ok(Standing::Open) if lacks_account => return Some(RefundAnswer::AccountNeeded),
                 // It may have been made with the key of another merchant account, so only people end it.
                 Ok(Standing::Open) if is_missing => {
-                    self.report_missing_payment(repayment, &refusal).await;
+                    self.report_missing_payment(repayment, &attempts.refusal).await;
                     may_cancel = true;
                 }
-                Ok(Standing::Open) if self.is_refused_for_good(repayment, &refusal).await => {
-                    return Some(RefundAnswer::Refused(refusal.code));
+                Ok(Standing::Open) if self.is_refused_for_good(repayment, &attempts.refusal).await => {
+                    return Some(RefundAnswer::Refused(attempts.refusal.code));
                 }
                 Ok(Standing::Open) => may_cancel = true,
                 // Without a definite answer nothing is sent.
@@ -182,15 +193,6 @@ impl Payments {
                 }
             }
         }
-    }
-
-    /// Whether the provider may have refused a refund only because it was sent before its tax-free part was read.
-    async fn has_lacked_tax_free(&self, repayment: &Repayment, answer: &RefundAnswer) -> bool {
-        matches!(answer, RefundAnswer::Refused(_))
-            && matches!(
-                self.find_record(&repayment.cancellation.payment).await,
-                Ok(Some(record)) if record.tax_free_minor > 0
-            )
     }
 
     /// Takes an operator's word that a refund was paid past the provider, unless the provider has made one that nobody has booked, nor closed as a
@@ -250,43 +252,32 @@ impl Payments {
         if is_unbooked { RefundAnswer::Refused(PAID_BACK_BY_HAND.to_owned()) } else { RefundAnswer::Done }
     }
 
-    /// Sends a refund once. Returns the provider's answer if it is definite; else `answered` counts it, and the next one gets
-    /// another key. `attempts` counts the calls that may have had an effect.
-    async fn send_refund(
-        &self,
-        repayment: &mut Repayment,
-        attempts: &mut u32,
-        answered: &mut u32,
-        refusal: &mut RepeatedRefusal,
-    ) -> Option<RefundAnswer> {
+    /// Sends a refund once, and returns whether the provider has made it.
+    async fn send_refund(&self, repayment: &mut Repayment, attempts: &mut Attempts) -> bool {
         let cancellation = &mut repayment.cancellation;
         let named_by = cancellation.refund_account.as_ref().map(|_| repayment.changed_by);
         let reference = &cancellation.payment.order_reference;
         cancellation.idempotency_key =
-            cancel_key(reference, (repayment.refund, repayment.began_at), named_by, *answered + 1);
+            cancel_key(reference, (repayment.refund, repayment.began_at), named_by, attempts.number.get());
         if cancellation.tax_free_minor > 0 {
             // Under the same key, the provider would repeat its refusal of an attempt without the tax-free part.
             cancellation.idempotency_key.push_str(":tax-free");
         }
-        let sent = self.send_cancellation(cancellation).await;
-        let is_outdated = matches!(&sent, Err(GatewayError::Unknown { code, .. }) if code == BALANCE_CHANGED);
-        *attempts += u32::from(!is_outdated);
-        match sent {
-            Ok(()) => return Some(RefundAnswer::Done),
-            Err(GatewayError::Declined(reason))
-                if ACCOUNT_REFUSALS.contains(&&*reason) && !repayment.is_asked_for =>
-            {
-                return Some(RefundAnswer::AccountNeeded);
+        match self.send_cancellation(cancellation).await {
+            Ok(()) => return true,
+            Err(GatewayError::Declined(code)) => {
+                attempts.declined = Some(code);
+                return false;
             }
-            Err(GatewayError::Declined(reason)) => return Some(RefundAnswer::Refused(reason)),
             Err(GatewayError::Unknown { is_answered, code, .. }) => {
-                *answered += u32::from(is_answered);
-                refusal.count_refusal(code, self.clock.now());
+                attempts.has_tried |= code != BALANCE_CHANGED;
+                attempts.number.count_attempt(is_answered);
+                attempts.refusal.count_refusal(code, self.clock.now());
             }
-            Err(GatewayError::Misconfigured(_)) => {}
+            Err(GatewayError::Misconfigured(_)) => attempts.has_tried = true,
         }
         metrics::counter!("earlybird_refunds_unknown_total").increment(1);
-        None
+        false
     }
 }
 
@@ -311,6 +302,24 @@ impl Repayment {
     /// the provider is said to have paid.
     pub(crate) fn rests_on_deposit(&self) -> bool {
         self.is_asked_for && (self.balance_after_minor > 0 || self.reason.is_only_booked())
+    }
+
+    /// Sets the parts of the next attempt that depend on the provider's record.
+    fn follow_record(&mut self, record: &PaymentRecord) {
+        let cancellation = &mut self.cancellation;
+        cancellation.tax_free_minor = record.tax_free_share_minor(cancellation.amount_minor.unwrap_or(0));
+        // An earlier attempt under another key, or another owner's, may still take effect. Without the condition, the provider
+        // could pay a partial refund twice. The whole balance can go back only once.
+        let is_partial = cancellation.amount_minor.is_some_and(|minor| minor < record.balance_minor);
+        cancellation.if_balance_minor = is_partial.then_some(record.balance_minor);
+    }
+
+    fn read_refusal(&self, code: String) -> RefundAnswer {
+        if ACCOUNT_REFUSALS.contains(&&*code) && !self.is_asked_for {
+            RefundAnswer::AccountNeeded
+        } else {
+            RefundAnswer::Refused(code)
+        }
     }
 
     /// Whether the bank has taken the deposit back: the virtual account waits for money again, or has expired or was closed since.

@@ -41,7 +41,7 @@ pub(super) enum CallOutcome<T> {
     /// The response has an error code, which tells whether the outcome is definite.
     Refused {
         refusal: Refusal,
-        /// Whether the provider repeats this response to the same idempotency key.
+        /// Whether the provider is known to repeat this response to the same idempotency key.
         is_kept: bool,
     },
     /// No response, or none that can be parsed.

@@ -1,7 +1,8 @@
 //! The meaning of the provider's error codes for each call. The code decides, never the HTTP status.
 //!
 //! A code is final if it says that the call had no effect and that the same call would be refused again. After any other code the
-//! outcome is unknown. The provider documents these codes, which are not final on purpose:
+//! outcome is unknown. An earlier attempt may still have had an effect, so a caller reads the payment's record before it believes
+//! the final code of a retry. The provider documents these codes, which are not final on purpose:
 //!
 //! | codes | reason |
 //! |---|---|

@@ -73,7 +73,8 @@ impl TossGateway {
         if meaning == Meaning::Final {
             return Err(GatewayError::Declined(code));
         }
-        let is_answered = is_kept && meaning != Meaning::StillProcessing;
+        // The provider may repeat even an internal error to its key, and a refund must not wait for that key.
+        let is_answered = (is_kept || call == TossCall::Cancel) && meaning != Meaning::StillProcessing;
         Err(GatewayError::Unknown { why: format!("{code}: {message}"), is_answered, code })
     }
 

@@ -20,7 +20,7 @@ pub(super) fn read_payment(payment: PaymentObject) -> Result<PaymentRecord, Stri
     let balance_minor = minor(&payment.balance_amount, "balanceAmount")?;
     let tax_free_minor =
         payment.tax_free_amount.as_ref().map_or(Ok(0), |amount| minor(amount, "taxFreeAmount"))?;
-    let state = read_state(&payment)?;
+    let state = read_state(&payment, balance_minor)?;
     let bank_refund = read_bank_refund(&payment);
     let mut cancels = Vec::new();
     for cancel in payment.cancels.iter().flatten() {
@@ -47,13 +47,15 @@ pub(super) fn read_payment(payment: PaymentObject) -> Result<PaymentRecord, Stri
     })
 }
 
-fn read_state(payment: &PaymentObject) -> Result<PaymentState, String> {
+fn read_state(payment: &PaymentObject, balance_minor: i64) -> Result<PaymentState, String> {
     let is_expired = payment.virtual_account.as_ref().is_some_and(|account| account.expired == Some(true));
     Ok(match payment.status.as_str() {
         "READY" | "IN_PROGRESS" => PaymentState::Open,
         // An expired account takes no money, but the payment may keep its status and refuse a cancel.
         "WAITING_FOR_DEPOSIT" if is_expired => PaymentState::Dead("EXPIRED".to_owned()),
         "WAITING_FOR_DEPOSIT" => PaymentState::AwaitingDeposit(read_deposit(payment)),
+        // A payment that was refunded in several steps keeps this status.
+        "PARTIAL_CANCELED" if balance_minor == 0 => PaymentState::Cancelled,
         "DONE" | "PARTIAL_CANCELED" => PaymentState::Captured,
         "CANCELED" => PaymentState::Cancelled,
         "ABORTED" | "EXPIRED" => {
@@ -166,6 +168,14 @@ mod tests {
         let failure = r#","failure":{"code":"REJECT_CARD_COMPANY","message":"no"}"#;
         check("ABORTED", failure, &PaymentState::Dead("REJECT_CARD_COMPANY".into()));
         assert!(payment("MISSING", "").is_err());
+    }
+
+    #[test]
+    fn payment_refunded_in_steps_is_cancelled() {
+        let json = r#"{"paymentKey":"key","orderId":"order-1","status":"PARTIAL_CANCELED","currency":"KRW",
+            "totalAmount":1000,"balanceAmount":0}"#;
+        let record = read_payment(serde_json::from_str(json).expect("a payment object")).expect("a record");
+        assert_eq!(record.state, PaymentState::Cancelled);
     }
 
     #[test]
