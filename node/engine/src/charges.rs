@@ -22,6 +22,8 @@ pub struct ReservedCoupon {
     pub seats_max: u32,
     /// Whether the discounted seats have no booking fee. Needs format 9.
     pub waives_booking_fee: bool,
+    /// The lowest price of the seats of its categories, in minor units. The order keeps it from format 10 on.
+    pub spend_min_minor: i64,
 }
 
 /// `amount × part ÷ whole`, rounded down, for `0 <= part <= whole`; nothing of nothing.

@@ -272,6 +272,8 @@ pub enum Event {
         room: Box<str>,
         deadline: Timestamp,
     },
+    /// The entry's request succeeded without an effect. From format 10 on.
+    RequestRecorded,
 }
 
 /// How it came that a waiter was drawn.
@@ -414,6 +416,7 @@ impl Event {
             Self::ScannerCreated { .. } => "scanner_created",
             Self::ScannerRevoked { .. } => "scanner_revoked",
             Self::Admitted { .. } => "admitted",
+            Self::RequestRecorded => "request_recorded",
         }
     }
 }

@@ -50,6 +50,10 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
         state.has_withheld_offers |= extension.withholds_offers;
         if let Event::PaymentBegun { order, .. } = asked_for {
             state.orders.get_mut(*order).reference = extension.reference.as_deref().map(Into::into);
+            if let Some(minimum) = extension.coupon_minimum.as_deref() {
+                state.orders.get_mut(*order).extras.get_or_insert_default().coupon_minimum =
+                    Some(minimum.clone());
+            }
         }
         if let Some(origin) = &extension.origin {
             answer = box_office::record_origin(state, entry, origin);
@@ -159,7 +163,7 @@ impl Application<'_> {
                 Answer::Done
             }
             // The entry's time says which are outdated.
-            Event::RequestsForgotten => Answer::Done,
+            Event::RequestsForgotten | Event::RequestRecorded => Answer::Done,
             Event::OrdersForgotten { orders } => self.forget_orders(orders),
             Event::PerformanceDeleted => {
                 self.state.is_deleted = true;

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use prost::Message;
 use serde::Serialize;
 
-use crate::{Allotment, DoorExtensions, HoldOrigin, OrderExtras, OrderOrigin, TicketRules};
+use crate::{Allotment, CouponMinimum, DoorExtensions, HoldOrigin, OrderExtras, OrderOrigin, TicketRules};
 
 /// Fields of a journal entry and of its events.
 #[derive(Clone, PartialEq, Eq, Message, Serialize)]
@@ -42,6 +42,9 @@ pub struct EntryExtension {
     /// From format 10 on. Only the codec sets it: in a decoded entry, each scan and scanner has its own extension.
     #[prost(message, optional, boxed, tag = "11")]
     pub door_extensions: Option<Box<DoorExtensions>>,
+    /// The minimum spend of the coupon of the entry's first event, `PaymentBegun`. From format 10 on.
+    #[prost(message, optional, boxed, tag = "40")]
+    pub coupon_minimum: Option<Box<CouponMinimum>>,
 }
 
 /// Fields of a snapshot.
@@ -121,4 +124,7 @@ pub struct TermsExtension {
     /// The ids of waiting rooms, without `waitingRooms/`, by the position of their phase in [`crate::Settings::phases`].
     #[prost(btree_map = "uint32, string", tag = "31")]
     pub waiting_rooms: BTreeMap<u32, String>,
+    /// Whether a buyer may keep only seats that could be bought without those that go back. From format 10 on.
+    #[prost(bool, tag = "40")]
+    pub remaining_seats_must_qualify: bool,
 }

@@ -6,7 +6,7 @@ use prost::{Enumeration, Message};
 use serde::Serialize;
 use smallvec::SmallVec;
 
-use crate::{RequestStamp, SeatIndex, Timestamp};
+use crate::{CouponMinimum, RequestStamp, SeatIndex, Timestamp};
 
 /// How an order was sold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Enumeration)]
@@ -61,6 +61,9 @@ pub struct OrderExtras {
     /// idempotency records, so a late retry has no second effect (I8).
     #[prost(bytes = "vec", repeated, tag = "3")]
     pub requests: Vec<Vec<u8>>,
+    /// None unless the order's coupon has a minimum spend. From format 10 on.
+    #[prost(message, optional, tag = "40")]
+    pub coupon_minimum: Option<CouponMinimum>,
 }
 
 impl OrderExtras {

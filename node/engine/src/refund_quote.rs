@@ -102,7 +102,9 @@ impl State {
                 if self.cancelled_at.is_some() {
                     return Ok((0, RefundReason::PerformanceCancelled));
                 }
-                Ok((self.policy_fee(now, id, seats, paid_minor)?, RefundReason::Buyer))
+                let fee_minor = self.policy_fee(now, id, seats, paid_minor)?;
+                self.require_qualified_rest(now, (id, order), seats)?;
+                Ok((fee_minor, RefundReason::Buyer))
             }
         }
     }
@@ -128,7 +130,7 @@ impl State {
         if begins_at.is_some_and(|begins_at| begins_at <= now) {
             return present;
         }
-        match (fee_by(self.terms_in_force.refunds_promised_to(id)), present) {
+        match (fee_by(&self.terms_in_force.promised_to(id).refunds), present) {
             (Ok(promised), Ok(present)) => Ok(promised.min(present)),
             (Ok(promised), Err(_)) => Ok(promised),
             (Err(_), present) => present,

@@ -170,6 +170,9 @@ pub enum Rejection {
     /// Buyers of this performance may not refund.
     #[error("the performance does not give money back")]
     RefundNotAllowed,
+    /// The buyer would keep these seats, which could not be bought without those that go back.
+    #[error("seats that stay depend on seats that go back")]
+    RemainingSeatsUnqualified(SeatList),
     /// The order was paid by a deposit, and no account was named that the money can go back to.
     #[error("an account is needed that the deposit goes back to")]
     RefundAccountRequired,
@@ -281,6 +284,7 @@ impl Rejection {
             | Self::NotWaiting
             | Self::AlreadyHolder
             | Self::CompanionAlone(_)
+            | Self::RemainingSeatsUnqualified(_)
             | Self::AllotmentClosed(AllotmentRefusal::Released)
             | Self::RequestIdReused => true,
             // These follow from the request, from the rules of the performance, or from what others have, who are not named.

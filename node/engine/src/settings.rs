@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::allotment::check_allotments;
 use crate::{
-    Allotment, CategoryIndex, Grade, InvalidSetup, Layout, Millis, RefundPolicy, Rejection, ReturnPolicy,
-    SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
+    Allotment, CategoryIndex, Form, Grade, InvalidSetup, Layout, Millis, RefundPolicy, Rejection,
+    ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
 };
 
 /// The rules of one performance. They change by [`crate::Event::TermsChanged`] alone.
@@ -141,6 +141,19 @@ impl Settings {
     #[must_use]
     pub fn exchanges_max(&self) -> u32 {
         self.extension.as_ref().map_or(0, |extension| extension.exchanges_max)
+    }
+
+    /// Whether a buyer may keep only seats that could be bought without those that go back.
+    #[must_use]
+    pub fn remaining_seats_must_qualify(&self) -> bool {
+        self.extension.as_ref().is_some_and(|extension| extension.remaining_seats_must_qualify)
+    }
+
+    /// The oldest format that can store the extension; none without an extension.
+    #[must_use]
+    pub fn form_of_extension(&self) -> Option<Form> {
+        let extension = self.extension.as_ref()?;
+        Some(if extension.remaining_seats_must_qualify { Form::V10 } else { Form::V9 })
     }
 
     /// How long before the start buyers get the codes of their tickets; none for at once.

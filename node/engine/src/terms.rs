@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{HoldId, OrderId, RefundPolicy, Settings, TicketType, Timestamp};
+use crate::{HoldId, OrderId, Settings, TicketType, Timestamp};
 
 /// The terms of a performance after they were changed. Until then those of its creation hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,10 +52,10 @@ impl TermsInForce {
         earlier.map_or(&self.settings, |past| &past.settings)
     }
 
-    /// The refund policy under which the payment of an order began.
-    pub(crate) fn refunds_promised_to(&self, order: OrderId) -> &RefundPolicy {
+    /// The settings whose refunds the buyer of an order was promised: those under which its payment began.
+    pub(crate) fn promised_to(&self, order: OrderId) -> &Settings {
         let earlier = self.past.get(self.past.partition_point(|past| past.last_order < order));
-        earlier.map_or(&self.settings.refunds, |past| &past.settings.refunds)
+        earlier.map_or(&self.settings, |past| &past.settings)
     }
 
     /// Puts other settings into force. What somebody has of those before is kept: the holds up to this one, and the orders.
@@ -70,7 +70,8 @@ impl TermsInForce {
             && old.ticket_types.iter().all(has_same_rules)
             && old.seat_prices == self.settings.seat_prices
             && old.booking_fee_minor == self.settings.booking_fee_minor
-            && old.refunds == self.settings.refunds;
+            && old.refunds == self.settings.refunds
+            && old.remaining_seats_must_qualify() == self.settings.remaining_seats_must_qualify();
         if known != (last_hold, last_order) && !is_same {
             let mut settings = Arc::unwrap_or_clone(old);
             // Past terms are read only for prices and refunds, and lists of seats can be long.

@@ -147,7 +147,13 @@ impl Stage {
 /// A coupon that is for the first category.
 pub(crate) fn coupon(id: &str, discount_minor: i64) -> ReservedCoupon {
     let applied = CouponUse { coupon: id.into(), discount_minor };
-    ReservedCoupon { applied, categories: [CategoryIndex(0)].into(), seats_max: 0, waives_booking_fee: false }
+    ReservedCoupon {
+        applied,
+        categories: [CategoryIndex(0)].into(),
+        seats_max: 0,
+        waives_booking_fee: false,
+        spend_min_minor: 0,
+    }
 }
 
 pub(crate) fn seats(seats: &[u32]) -> Seats {

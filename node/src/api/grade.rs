@@ -9,7 +9,7 @@ use earlybird_core::access_codes::describe_use;
 use earlybird_core::members::GradesBusy;
 use earlybird_core::sale::reply::Unavailable;
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::{Action, BuyerId, Grade, RequestId};
+use earlybird_engine::{Action, BuyerId, Grade, RequestId, is_remembered_by_order};
 
 use super::Api;
 use super::auth::Caller;
@@ -29,6 +29,8 @@ pub(super) struct GradeQuery {
     buyer: BuyerId,
     request: RequestId,
     code_key: Option<Box<str>>,
+    /// Whether it has an access code, and repeats a request that an order remembers.
+    is_late_retry: bool,
 }
 
 impl GradeQuery {
@@ -39,6 +41,8 @@ impl GradeQuery {
             buyer: checked.buyer()?.clone(),
             request: checked.request_id(),
             code_key: checked.access_code().map(Into::into),
+            is_late_retry: checked.access_code().is_some()
+                && shard.read_state(|state| is_remembered_by_order(state, checked.stamp(), &checked.action)),
         })
     }
 }
@@ -128,9 +132,9 @@ impl Api {
     /// # Errors
     /// As for [`Self::resolve_grade`]. The performance was not changed.
     pub(super) async fn look_up_grade(&self, query: GradeQuery) -> Result<Option<Grade>, Problem> {
-        let GradeQuery { shard, buyer, request, code_key } = query;
+        let GradeQuery { shard, buyer, request, code_key, is_late_retry } = query;
         // A retry gets its first answer, whatever became of its code (I8).
-        if shard.read_state(|state| state.has_answered(request)) {
+        if is_late_retry || shard.read_state(|state| state.has_answered(request)) {
             return Ok(None);
         }
         let Some(key) = code_key else { return self.look_up_member_grade(&buyer.0).await };

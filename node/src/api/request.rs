@@ -62,6 +62,10 @@ impl CheckedRequest {
         self.stamp.id
     }
 
+    pub(crate) fn stamp(&self) -> RequestStamp {
+        self.stamp
+    }
+
     #[must_use]
     pub(crate) fn kind(&self) -> CommandKind {
         self.kind

@@ -443,6 +443,11 @@ pub struct RefundPolicy {
     /// Where the `Venue` has one, that is the default, and another is refused; else it must be set with them.
     #[prost(string, tag = "7")]
     pub time_zone: ::prost::alloc::string::String,
+    /// A buyer may keep only seats that could be bought without those that go back: no companion seat without its wheelchair place, and no
+    /// discount below its coupon's `spend_min_minor`. Otherwise the refund fails with `REFUND_NOT_ALLOWED`, whose metadata `seats` names the
+    /// seats that must go back too. It also applies to a buyer's exchange. Needs format version 10.
+    #[prost(bool, tag = "8")]
+    pub remaining_seats_must_qualify: bool,
     /// What is kept of what was paid for the seats, and never more than that; nothing when not set.
     #[prost(oneof = "refund_policy::Fee", tags = "3, 4")]
     pub fee: ::core::option::Option<refund_policy::Fee>,

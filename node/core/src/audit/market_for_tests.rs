@@ -193,7 +193,13 @@ fn coupon(random: &mut StdRng, state: &State, price_minor: i64) -> ReservedCoupo
     let fresh = format!("coupon-{}", state.orders().count() + 1);
     let applied = CouponUse { coupon: fresh.into(), discount_minor: random.random_range(0..=price_minor) };
     let waives_booking_fee = applied.discount_minor % 3 == 0;
-    ReservedCoupon { applied, categories: [CategoryIndex(0)].into(), seats_max: 0, waives_booking_fee }
+    ReservedCoupon {
+        applied,
+        categories: [CategoryIndex(0)].into(),
+        seats_max: 0,
+        waives_booking_fee,
+        spend_min_minor: price_minor,
+    }
 }
 
 fn free_seats(random: &mut StdRng, state: &State) -> Seats {

@@ -52,6 +52,8 @@ mod money_tests;
 #[cfg(test)]
 mod random_tests;
 #[cfg(test)]
+mod remaining_seats_tests;
+#[cfg(test)]
 mod returns_tests;
 #[cfg(any(test, feature = "testing"))]
 pub mod script_for_tests;

@@ -102,6 +102,12 @@ impl Script {
         }
     }
 
+    /// A journal in which seat 1 is the companion of seat 2.
+    pub fn with_companion() -> Self {
+        let companions = vec![(SeatIndex(1), SeatIndex(2))];
+        Self { layout: Arc::new(Layout { companions, ..Layout::clone(&layout(10)) }), ..Self::new() }
+    }
+
     pub fn pass(&mut self, span_ms: u64) -> &mut Self {
         self.now += span_ms;
         self

@@ -74,8 +74,8 @@ impl PerformanceSpec {
     pub fn oldest_form(&self) -> Form {
         let Settings { limits, ticket_types, seat_prices, booking_fee_minor, refunds, returns, .. } =
             &self.settings;
-        if self.settings.extension.is_some() || self.hints.is_some() {
-            return Form::V9;
+        if let Some(form) = self.settings.form_of_extension().or(self.hints.as_ref().map(|_| Form::V9)) {
+            return form;
         }
         if !seat_prices.is_empty() {
             return Form::V5;

@@ -262,7 +262,10 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::TermsChanged { .. } => of_type(Type::Updated),
         Event::PerformanceDeleted => of_type(Type::Deleted),
         // An order that waits for this has been told as PAYING.
-        Event::SettlementAwaited { .. } | Event::RequestsForgotten | Event::OrdersForgotten { .. } => {
+        Event::SettlementAwaited { .. }
+        | Event::RequestsForgotten
+        | Event::RequestRecorded
+        | Event::OrdersForgotten { .. } => {
             return None;
         }
     };

@@ -158,6 +158,7 @@ impl HistorySearch {
             }
             Event::PerformanceCancelled => return Some(Owner::default()),
             Event::RequestsForgotten
+            | Event::RequestRecorded
             | Event::OrdersForgotten { .. }
             | Event::SalePaused { .. }
             | Event::SaleResumed

@@ -126,7 +126,13 @@ impl Coupons {
         let categories = terms.eligible_lines(price).map(|line| line.index).collect();
         let applied = CouponUse { coupon: coupon.to_string().into(), discount_minor };
         let (seats_max, waives_booking_fee) = (terms.discounted_seats_max, terms.waives_booking_fee);
-        Ok(ReservedCoupon { applied, categories, seats_max, waives_booking_fee })
+        Ok(ReservedCoupon {
+            applied,
+            categories,
+            seats_max,
+            waives_booking_fee,
+            spend_min_minor: terms.spend_min_minor,
+        })
     }
 
     /// Locks a hold against other requests that reserve or give back its coupon, or name the account of a refund. Keep the lock

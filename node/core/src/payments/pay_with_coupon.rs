@@ -62,6 +62,7 @@ impl Payments {
             categories: Box::default(),
             seats_max: 0,
             waives_booking_fee: false,
+            spend_min_minor: 0,
         })));
         let reply = shard.submit_and_wait(command, Some(expires_at)).await;
         // 3. Give the coupon back if the payment did not begin. Only then is the hold unlocked.

@@ -8,8 +8,8 @@ use crate::charges::apply_coupon;
 use crate::event::Events;
 use crate::state::holds::Hold;
 use crate::{
-    Action, Answer, BuyerId, Event, Form, HoldId, LimitKind, OrderStateName, Receipt, Rejection, SeatCharge,
-    State, Ticket, Timestamp,
+    Action, Answer, BuyerId, CouponMinimum, Event, Form, HoldId, LimitKind, OrderStateName, Receipt,
+    Rejection, SeatCharge, State, Ticket, Timestamp,
 };
 
 /// What the caller sends along with the hold.
@@ -74,6 +74,25 @@ pub(super) fn answer_again(state: &State, action: &Action) -> Option<Answer> {
         order.state != OrderStateName::Declined && order.buyer == buyer && order.payment_key == &**payment_key
     })?;
     Some(Answer::PaymentBegun { order: order.order, amount_minor: order.amount_minor })
+}
+
+/// The minimum spend of the coupon of the payment that these events begin.
+#[inline]
+pub(super) fn find_coupon_minimum(
+    state: &State,
+    action: &Action,
+    events: &[Event],
+) -> Option<Box<CouponMinimum>> {
+    let coupon = match action {
+        Action::BeginPayment { coupon, .. } | Action::BeginOutsidePayment { coupon, .. } => {
+            coupon.as_deref()?
+        }
+        Action::SellHold(sale) => sale.coupon.as_deref()?,
+        _ => return None,
+    };
+    let Event::PaymentBegun { hold, charges, .. } = events.first()? else { return None };
+    let seats = state.hold(*hold).filter(|_| state.next_form() >= Form::V10)?.seats;
+    CouponMinimum::of_payment(&state.layout, coupon, seats, charges).map(Box::new)
 }
 
 /// What the payment is for each seat, and in all. Prices and discounts are the server's; a client's amount is only compared.

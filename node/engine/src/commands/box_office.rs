@@ -1,9 +1,9 @@
 //! Parts that sales at the box office and exchanges share: the origin of a new order, and the answer to a late retry.
 
-use super::{Action, Command};
+use super::Action;
 use crate::stamp::SentStamp;
 use crate::state::orders::Order;
-use crate::{Answer, Form, OrderId, OrderOrigin, SalesChannel, State};
+use crate::{Answer, Form, OrderId, OrderOrigin, RequestStamp, SalesChannel, State};
 
 /// The origin of the order that an action begins. None for an online order from the public sale, and for other actions.
 pub(super) fn origin_of(state: &State, action: &Action) -> Option<Box<OrderOrigin>> {
@@ -21,13 +21,13 @@ pub(super) fn origin_of(state: &State, action: &Action) -> Option<Box<OrderOrigi
 }
 
 /// The first answer to a request that an order remembers, long after its idempotency record is gone (I8).
-pub(super) fn answer_again(state: &State, command: &Command) -> Option<Answer> {
-    let stamp = SentStamp::new(command.request?).in_form(Form::V9);
+pub(super) fn answer_again(state: &State, request: Option<RequestStamp>, action: &Action) -> Option<Answer> {
+    let stamp = SentStamp::new(request?).in_form(Form::V9);
     let remembers = |order: &Order| order.extras.as_ref().is_some_and(|extras| extras.has_request(stamp));
     let sold = |(id, order): (OrderId, &Order)| {
         remembers(order).then_some(Answer::PaymentBegun { order: id, amount_minor: order.amount_minor })
     };
-    match &command.action {
+    match action {
         Action::SellHold(sale) => state.orders.of_hold(sale.hold).find_map(sold),
         Action::IssueComplimentary(gift) => {
             state.orders.of_buyer(state.buyers.find(&gift.buyer)?.last_order).find_map(sold)

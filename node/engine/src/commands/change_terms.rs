@@ -10,7 +10,7 @@ use crate::{Event, Form, Rejection, State, Terms, Timestamp};
 
 pub(super) fn decide(state: &State, now: Timestamp, terms: &Terms) -> Result<Events, Rejection> {
     let form = if terms.settings.seat_prices.is_empty() { Form::V4 } else { Form::V5 };
-    state.require_form(if terms.settings.extension.is_some() { Form::V9 } else { form })?;
+    state.require_form(terms.settings.form_of_extension().unwrap_or(form))?;
     if state.cancelled_at.is_some() {
         return Err(Rejection::PerformanceCancelled);
     }

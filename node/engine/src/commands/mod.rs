@@ -98,8 +98,13 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         }
         Err(rejection) => return Err(rejection),
         // The command has had its effect already: under another request id, or under one that only its order remembers.
-        Ok(ref events) if events.is_empty() => {
-            return Ok(Decision::Replay(box_office::answer_again(state, command).unwrap_or(Answer::Done)));
+        Ok(ref mut events) if events.is_empty() => {
+            let answer = box_office::answer_again(state, command.request, &command.action);
+            if answer.is_some() || !needs_record(state, command) {
+                return Ok(Decision::Replay(answer.unwrap_or(Answer::Done)));
+            }
+            events.push(Event::RequestRecorded);
+            events
         }
         Ok(ref mut events) => events,
     };
@@ -124,6 +129,23 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         return Ok(Decision::Commit(entry(extension).into_written()));
     }
     Ok(Decision::Commit(entry(extension)))
+}
+
+/// Whether an order remembers a request, as it does long after the idempotency record is gone. [`decide`] then repeats the answer, so
+/// a caller must not refuse the request for a reason of its own, such as a revoked access code.
+#[must_use]
+pub fn is_remembered_by_order(state: &State, request: RequestStamp, action: &Action) -> bool {
+    let is_paid = |hold| state.hold(hold).is_none() && begin_payment::answer_again(state, action).is_some();
+    match action {
+        Action::BeginPayment { hold, .. } | Action::BeginOutsidePayment { hold, .. } => is_paid(*hold),
+        _ => box_office::answer_again(state, Some(request), action).is_some(),
+    }
+}
+
+/// Whether a command that succeeds without an effect gets an entry, so that its retry cannot have an effect later (I8). A buyer's
+/// command gets none, because no limit would count such entries. It can only cancel a cancelled deposit, which stays cancelled.
+fn needs_record(state: &State, command: &Command) -> bool {
+    command.request.is_some() && command.action.buyer().is_none() && state.next_form() >= Form::V10
 }
 
 /// The wish of a command for best available, if too few seats are free for it. Then [`decide`] nearly always ends before the search.
@@ -197,6 +219,7 @@ fn write_extension(
             _ => None,
         },
         door_extensions: None,
+        coupon_minimum: begin_payment::find_coupon_minimum(state, action, events),
     };
     (extension != EntryExtension::default()).then(|| Box::new(extension))
 }
@@ -251,7 +274,7 @@ fn decide_events(
             begin_outside_payment::decide(state, now, buyer, *hold, &payment, *settle_within)
         }
         Action::SellHold(_) | Action::IssueComplimentary(_) | Action::ExchangeSeats(_)
-            if box_office::answer_again(state, command).is_some() =>
+            if box_office::answer_again(state, command.request, &command.action).is_some() =>
         {
             Ok(Events::new())
         }

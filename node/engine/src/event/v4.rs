@@ -181,7 +181,7 @@ macro_rules! convert_events {
                     $(Event::$same { $($field),* } => Self::$same { $($field),* },)*
                     Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } | Event::AllotmentReleased { .. } | Event::SeatsExchanged { .. }
                     | Event::TicketReissued { .. } | Event::Scanned { .. } | Event::ScanAmended { .. } | Event::ScanUndone { .. }
-                    | Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } | Event::Admitted { .. } => {
+                    | Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } | Event::Admitted { .. } | Event::RequestRecorded => {
                         unreachable!("that is not decided in form 4")
                     }
                     Event::TermsChanged { terms } => {

@@ -464,8 +464,13 @@ fn coupon(random: &mut StdRng, model: &Model, hold: Option<&Hold>, tickets: &[Ti
     // Now and then a waiver comes before format 9, which refuses it.
     let waives_booking_fee = random.random_bool(if model.form >= Form::V9 { 0.4 } else { 0.02 });
     let applied = CouponUse { coupon: Box::default(), discount_minor: 0 };
-    let terms =
-        ReservedCoupon { applied, categories, seats_max: random.random_range(0..3), waives_booking_fee };
+    let terms = ReservedCoupon {
+        applied,
+        categories,
+        seats_max: random.random_range(0..3),
+        waives_booking_fee,
+        spend_min_minor: 1,
+    };
     let price_minor = hold.map_or(0, |hold| {
         model.price(&hold.terms, &model.discounted_seats(&hold.terms, &hold.seats, tickets, &terms), tickets)
     });

@@ -163,10 +163,14 @@ impl Model {
         if let Some(answer) = self.answer_of_order(command) {
             return Ok(Outcome::Replay(answer));
         }
-        if self.is_cancelled_already(&command.action) || self.is_admitted_already(now, &command.action) {
+        let is_done =
+            self.is_cancelled_already(&command.action) || self.is_admitted_already(now, &command.action);
+        let is_recorded =
+            self.form >= Form::V10 && command.request.is_some() && command.action.buyer().is_none();
+        if is_done && !is_recorded {
             return Ok(Outcome::Replay(Answer::Done));
         }
-        let answer = match self.act(now, &command.action) {
+        let answer = match if is_done { Ok(Answer::Done) } else { self.act(now, &command.action) } {
             Err(Rejection::HoldNotFound) if command.request.is_some() => {
                 let answer = self.paid_before(&command.action);
                 return answer.map(Outcome::Replay).ok_or(Rejection::HoldNotFound);

@@ -23,6 +23,12 @@ impl Problem {
                 Self::new(Reason::SeatBlocked, "seats are blocked").with_seats(seats)
             }
             Rejection::CompanionAlone(pairs) => companion_alone(&pairs),
+            Rejection::RemainingSeatsUnqualified(seats) => {
+                let message = "these seats must be refunded too: their discount or their wheelchair place would be lost";
+                Self::new(Reason::RefundNotAllowed, message)
+                    .with_seats(seats)
+                    .with_fact("cause", "REMAINING_SEATS")
+            }
             Rejection::AllotmentNotFound => {
                 Self::new(Reason::AllotmentNotFound, "the performance has no such allotment")
             }

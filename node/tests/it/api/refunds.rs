@@ -185,3 +185,32 @@ async fn declined_payments_of_a_hold_are_limited() {
     let (status, reason, _) = failure(house.pay(&hold).await);
     assert_eq!((status.code(), reason), (Code::ResourceExhausted, Reason::LimitReached));
 }
+
+#[tokio::test]
+async fn free_seat_of_a_two_for_one_coupon_goes_back_with_the_paid_one() {
+    let policy = v1::RefundPolicy { remaining_seats_must_qualify: true, ..Default::default() };
+    let house = house_with(policy).await;
+    let campaign = Some(v1::Campaign {
+        display_name: "Two for one".into(),
+        discount: Some(v1::campaign::Discount::PercentBasisPoints(10_000)),
+        discounted_seats_max: 1,
+        spend_min_minor: 2 * STALLS_MINOR,
+        currency_code: "KRW".into(),
+        valid_days: 30,
+        ..Default::default()
+    });
+    let mut coupons = v1::coupons_client::CouponsClient::new(house.server.channel());
+    let create =
+        v1::CreateCampaignRequest { campaign_id: "spring".into(), campaign, request_id: request_id() };
+    coupons.create_campaign(create).await.unwrap();
+    let coupon = super::coupon_orders::issue(&mut coupons, "ann").await;
+    let hold = house.hold("ann", &[0, 1]).await.unwrap();
+    let pay = v1::PayHoldRequest { coupon, amount_minor: STALLS_MINOR, ..pay_request(&hold, "key") };
+    let order = house.orders.clone().pay_hold(pay).await.unwrap().into_inner();
+
+    let house = house.kill_and_restart().await;
+    let (_, reason, details) = failure(house.orders.clone().refund_order(refund(&order, &[1])).await);
+    assert_eq!((reason, &*details.error_info().unwrap().metadata["seats"]), (Reason::RefundNotAllowed, "0"));
+    let refunded = house.orders.clone().refund_order(refund(&order, &[0, 1])).await.unwrap().into_inner();
+    assert_eq!(refunded.refunded_minor, STALLS_MINOR);
+}

@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 use crate::support::{PATIENCE, Server};
 
-pub(super) static API: LazyLock<DescriptorPool> =
+pub(crate) static API: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(FILE_DESCRIPTOR_SET).expect("the API's description"));
 
 /// Sends and receives messages as their bytes.
@@ -65,12 +65,12 @@ pub(super) async fn send(server: &Server, method: &str, message: Vec<u8>) -> Res
     timeout(PATIENCE, call).await.unwrap_or_else(|_| panic!("{method} does not answer"))
 }
 
-/// Calls a method such as `Seating/HoldSeats`, with a new request id where it takes one.
-pub(super) async fn try_call(server: &Server, method: &str, mut fields: Value) -> Result<Value, Status> {
+/// Calls a method such as `Seating/HoldSeats`, with a new request id where it takes one and has none.
+pub(crate) async fn try_call(server: &Server, method: &str, mut fields: Value) -> Result<Value, Status> {
     let (service, name) = method.split_once('/').expect("a service and a method");
     let service = API.get_service_by_name(&format!("earlybird.v1.{service}")).expect("a service of the API");
     let described = service.methods().find(|found| found.name() == name).expect("a method of the service");
-    if described.input().get_field_by_name("request_id").is_some() {
+    if described.input().get_field_by_name("request_id").is_some() && fields.get("request_id").is_none() {
         fields["request_id"] = json!(Uuid::new_v4().to_string());
     }
     let request = DynamicMessage::deserialize(described.input(), fields).expect("fields of the request");

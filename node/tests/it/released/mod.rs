@@ -2,9 +2,10 @@
 //! `docs/internals/released-data.md` describes the files.
 
 mod answers;
-mod calls;
+pub(crate) mod calls;
 mod codes;
 mod formats;
+mod imports;
 mod interfaces;
 mod publications;
 mod stores;

@@ -84,7 +84,7 @@ impl Ledger {
     }
 
     /// The wheelchair place that a companion seat needs at the time of the current entry.
-    fn wheelchair_place_of(&self, seat: SeatIndex) -> Option<SeatIndex> {
+    pub(super) fn wheelchair_place_of(&self, seat: SeatIndex) -> Option<SeatIndex> {
         let is_released = self.settings.companion_release_time().is_some_and(|release| release <= self.at);
         self.layout.companion_of(seat).filter(|_| !is_released)
     }

@@ -18,6 +18,7 @@ impl Ledger {
         self.require_open(findings);
         if let Some(order) = self.order(id).filter(|_| !is_box_office) {
             self.require_no_pause(findings);
+            self.require_no_lone_companion(id, old_seats, findings);
             findings.require(Rule::Exchanges, self.may_buyer_exchange(order, old_seats, new_seats), || {
                 format!("the buyer of order {id} may not exchange {old_seats:?} for {new_seats:?}")
             });

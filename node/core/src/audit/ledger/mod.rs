@@ -29,6 +29,7 @@ mod money;
 mod orders;
 mod payments;
 mod refunds;
+mod remaining_seats;
 mod requests;
 mod returns;
 mod seats;
@@ -39,8 +40,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use earlybird_engine::{
-    Counts, Entry, Event, Form, HoldId, Layout, Millis, OrderOrigin, SalePause, SeatIndex, Settings,
-    Timestamp,
+    Counts, CouponMinimum, Entry, Event, Form, HoldId, Layout, Millis, OrderId, OrderOrigin, SalePause,
+    SeatIndex, Settings, Timestamp,
 };
 
 use super::findings::Findings;
@@ -78,6 +79,7 @@ pub(super) struct Ledger {
     /// By number.
     refunds: Vec<Refund>,
     coupons: CouponBook,
+    coupon_minimums: BTreeMap<OrderId, CouponMinimum>,
     door: DoorBook,
     cancelled: bool,
     pause: Option<SalePause>,
@@ -122,6 +124,7 @@ impl Ledger {
             orders: Vec::new(),
             refunds: Vec::new(),
             coupons: CouponBook::default(),
+            coupon_minimums: BTreeMap::new(),
             door: DoorBook::default(),
             cancelled: false,
             pause: None,
@@ -167,6 +170,11 @@ impl Ledger {
         }
         if let Some(reference) = extension.reference {
             self.record_reference(reference, findings);
+        }
+        if let (Some(minimum), Some(Event::PaymentBegun { order, .. })) =
+            (extension.coupon_minimum, entry.events.first())
+        {
+            self.coupon_minimums.insert(*order, *minimum);
         }
         self.has_withheld_offers |= extension.withholds_offers && self.is_sale_over();
         self.require_rest(findings);
@@ -251,7 +259,7 @@ impl Ledger {
             }
             Event::PerformanceCancelled => self.cancel_performance(findings),
             // The book of requests goes by their times.
-            Event::RequestsForgotten => {}
+            Event::RequestsForgotten | Event::RequestRecorded => {}
             Event::OrdersForgotten { orders } => self.forget_orders(orders, findings),
             Event::SalePaused { reason, holds_wait } => {
                 self.require_open(findings);

@@ -35,6 +35,10 @@ impl Ledger {
             format!("refund {id} is of seats that order {} has not", refund.order)
         });
         self.require_terms(&refund, findings);
+        if refund.reason == RefundReason::Buyer {
+            self.require_no_lone_companion(refund.order, &refund.seats, findings);
+            self.require_minimum_spend(refund.order, &refund.seats, findings);
+        }
         self.refunds.push(refund);
     }
 

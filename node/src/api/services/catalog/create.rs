@@ -1,11 +1,11 @@
 //! Creates venues and performances, one for each `request_id`.
 
 use earlybird_core::catalog::{BodyError, PerformanceSpec, VenueBytes as _};
-use earlybird_core::runtime::time::{from_store, to_store};
+use earlybird_core::runtime::time::to_store;
 use earlybird_engine::{Form, LimitsOverTime, Rejection, Timestamp};
 use earlybird_persistence::{
-    Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, RequestId, StoreError,
-    VenueId,
+    Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, PerformanceRow, RequestId,
+    StoreError, VenueId, VenueRow,
 };
 use earlybird_plans::{ImportedPlan, NewStandingArea, PlanError, SeatingHints, import_venue};
 use earlybird_proto::v1;
@@ -33,10 +33,16 @@ impl CatalogService {
         let Some(request_id) = request_id else { return Err(internal_error()) };
 
         let named = SeatingHints { front, wheelchair_categories: request.wheelchair_categories.clone() };
-        let (ImportedPlan { venue, front, warnings }, [body, areas], fingerprint) =
+        let id = VenueId::from(request.venue_id.as_str());
+        let fingerprint = fingerprint_import(&request, &named);
+        if let Some(row) = self.node.store.venue(&id).await.map_err(Problem::from)?
+            && self.is_retry((row.request_id, row.fingerprint), (request_id, fingerprint)).await?
+        {
+            return self.answer_import_again(&row, self.read_plan(&request, named).await.ok()).await;
+        }
+        let (ImportedPlan { venue, front, warnings }, [body, areas]) =
             self.read_plan(&request, named).await?;
         let import_report = Some(v1::ImportReport { front, warnings });
-        let id = VenueId::from(request.venue_id);
         let new = NewVenue {
             id: id.clone(),
             request_id,
@@ -46,14 +52,15 @@ impl CatalogService {
             areas: areas.into(),
             created_at: to_store(self.node.clock.now()),
         };
-        let summarize = async |created_at| v1::Venue {
-            import_report,
-            ..wire_venue(&*self.node.catalog.keep_summary(&id, &venue, created_at).await)
-        };
         match self.node.catalog.create_venue(&new).await.map_err(Problem::from)? {
-            CreateOutcome::Created => Ok(summarize(new.created_at).await),
-            // The same plan under the same id: only the time differs.
-            CreateOutcome::Replayed(row) => Ok(summarize(row.created_at).await),
+            CreateOutcome::Created => {
+                let summary = self.node.catalog.keep_summary(&id, &venue, new.created_at).await;
+                Ok(v1::Venue { import_report, ..wire_venue(&summary) })
+            }
+            // Another attempt of this request was faster.
+            CreateOutcome::Replayed(row) => {
+                Ok(v1::Venue { import_report, ..self.answer_import_again(&row, None).await? })
+            }
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
             CreateOutcome::AlreadyExists => {
                 let message = format!("there is a venue named venues/{id} already");
@@ -62,15 +69,45 @@ impl CatalogService {
         }
     }
 
-    /// Imports a seating plan on a thread for blocking work, a few at a time. Returns the venue, its body and areas as they are
-    /// stored, and the fingerprint of the request.
+    /// Whether a request is the one that has created a stored row. Then that row is durable.
+    async fn is_retry(
+        &self,
+        stored: (RequestId, Fingerprint),
+        sent: (RequestId, Fingerprint),
+    ) -> Result<bool, Problem> {
+        if stored.0 != sent.0 {
+            return Ok(false);
+        }
+        if stored.1 != sent.1 {
+            return Err(Problem::request_id_reused());
+        }
+        self.node.store.confirm_commits().await?;
+        Ok(true)
+    }
+
+    /// The venue as it was stored. The import report is not stored, so the answer has it only if this release reads the plan
+    /// as the first attempt did.
+    async fn answer_import_again(
+        &self,
+        row: &VenueRow,
+        read_now: Option<(ImportedPlan, [Vec<u8>; 2])>,
+    ) -> Result<v1::Venue, Status> {
+        let summary = self.node.catalog.summarize_venue(&row.id).await.map_err(Problem::from)?;
+        let same = read_now.filter(|(_, [body, areas])| row.body == *body && row.areas == *areas);
+        let import_report =
+            same.map(|(ImportedPlan { front, warnings, .. }, _)| v1::ImportReport { front, warnings });
+        Ok(v1::Venue { import_report, ..wire_venue(&*summary.ok_or_else(internal_error)?) })
+    }
+
+    /// Imports a seating plan on a thread for blocking work, a few at a time. Returns the venue, and its body and areas as they
+    /// are stored.
     async fn read_plan(
         &self,
         request: &v1::ImportVenueRequest,
         named: SeatingHints,
-    ) -> Result<(ImportedPlan, [Vec<u8>; 2], Fingerprint), Status> {
+    ) -> Result<(ImportedPlan, [Vec<u8>; 2]), Status> {
         let permit = self.imports.clone().acquire_owned().await.map_err(|_| internal_error())?;
-        let (plan, id) = (request.seating_plan.clone(), request.venue_id.clone());
+        let plan = request.seating_plan.clone();
         let form = self.node.cluster.journal_form().form_to_write();
         let standing_areas: Vec<_> = request.standing_areas.iter().map(read_standing_area).collect();
         let work = move || {
@@ -83,16 +120,7 @@ impl CatalogService {
             let venue = &imported.venue;
             let bodies = venue.encode().and_then(|body| Ok([body, venue.encode_areas()?]));
             let bodies = bodies.map_err(|error| encoding_failed(&error))?;
-            let mut hash = Xxh3::new();
-            hash.update(&(id.len() as u64).to_le_bytes());
-            hash.update(id.as_bytes());
-            hash.update(&plan);
-            hash.update(&named.encode_to_vec());
-            for NewStandingArea { zone, category, capacity, corners } in standing_areas {
-                let area = v1::StandingArea { zone, category, first_seat: 0, capacity, corners };
-                hash.update(&area.encode_length_delimited_to_vec());
-            }
-            Ok((imported, bodies, Fingerprint(hash.digest())))
+            Ok((imported, bodies))
         };
         self.node.clock.machine().run_blocking(async move { work() }).await.map_err(|_| internal_error())?
     }
@@ -116,11 +144,19 @@ impl CatalogService {
             return Err(wrong.into_result(Reason::InvalidPerformance).err().unwrap_or_else(internal_error));
         };
         let venue = VenueId::from(venue);
+        // A copy: the request as it was sent is what its repetition is known by.
+        let mut performance = performance.clone();
+        let id = PerformanceId::from(request.performance_id.as_str());
+        let fingerprint = Fingerprint(xxh3_64(&request.encode_to_vec()));
+        let stored = self.node.store.performance(&id).await.map_err(Problem::from)?;
+        if let Some((row, request_id)) = stored.as_ref().zip(request_id)
+            && self.is_retry((row.request_id, row.fingerprint), (request_id, fingerprint)).await?
+        {
+            return answer_creation_again(row);
+        }
         let imported = self.find_venue(&venue).await?;
         let layout = imported.venue.layout.0.clone();
         let now = self.node.clock.now();
-        // A copy: the request as it was sent is what its repetition is known by.
-        let mut performance = performance.clone();
         count_days_at_venue(&*self.node.store, &mut performance, &venue).await?;
         let mut spec = check_spec(&performance, &layout, now, &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
@@ -140,12 +176,11 @@ impl CatalogService {
             return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
         }
         let Some(request_id) = request_id else { return Err(internal_error()) };
-        let (id, rooms) = (PerformanceId::from(request.performance_id.as_str()), named_rooms(&spec.settings));
-        // If the id is taken, the call is a retry or fails, and must not change a room.
-        if !rooms.is_empty() && self.node.catalog.performance(&id).await.map_err(Problem::from)?.is_none() {
+        let rooms = named_rooms(&spec.settings);
+        // If the id is taken, the call fails, and must not change a room.
+        if !rooms.is_empty() && stored.is_none() {
             join_rooms(&self.node, &id, &rooms).await?;
         }
-        let fingerprint = Fingerprint(xxh3_64(&request.encode_to_vec()));
         self.store_performance(request.performance_id, venue, spec, request_id, fingerprint, now).await
     }
 
@@ -184,10 +219,7 @@ impl CatalogService {
                 }
                 Ok(wire_performance(id.as_str(), venue.as_str(), &spec))
             }
-            CreateOutcome::Replayed(row) => {
-                let spec = PerformanceSpec { created_at: from_store(row.created_at), ..spec };
-                Ok(wire_performance(id.as_str(), venue.as_str(), &spec))
-            }
+            CreateOutcome::Replayed(row) => answer_creation_again(&row),
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
             CreateOutcome::AlreadyExists => {
                 let message = format!("there is a performance named performances/{id} already");
@@ -195,6 +227,26 @@ impl CatalogService {
             }
         }
     }
+}
+
+/// Stored venues have this fingerprint, so it must never change.
+fn fingerprint_import(request: &v1::ImportVenueRequest, named: &SeatingHints) -> Fingerprint {
+    let mut hash = Xxh3::new();
+    hash.update(&(request.venue_id.len() as u64).to_le_bytes());
+    hash.update(request.venue_id.as_bytes());
+    hash.update(&request.seating_plan);
+    hash.update(&named.encode_to_vec());
+    for area in &request.standing_areas {
+        hash.update(&v1::StandingArea { first_seat: 0, ..area.clone() }.encode_length_delimited_to_vec());
+    }
+    Fingerprint(hash.digest())
+}
+
+/// The performance as it was stored.
+fn answer_creation_again(row: &PerformanceRow) -> Result<v1::Performance, Status> {
+    let spec = PerformanceSpec::decode(&row.body)
+        .map_err(|error| Problem::new(Reason::StoreCorrupt, error.to_string()))?;
+    Ok(wire_performance(row.id.as_str(), row.venue.as_str(), &spec))
 }
 
 fn read_standing_area(area: &v1::StandingArea) -> NewStandingArea {

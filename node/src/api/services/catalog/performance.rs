@@ -61,6 +61,10 @@ pub(super) fn check_spec(
         exchanges_max: wire.exchanges_max,
         reveal_before_start_ms: check_reveal_before_start(wire, wrong).map(|span| span.0),
         waiting_rooms,
+        remaining_seats_must_qualify: wire
+            .refund_policy
+            .as_ref()
+            .is_some_and(|policy| policy.remaining_seats_must_qualify),
         ..TermsExtension::default()
     };
     let mut spec = PerformanceSpec {
@@ -144,7 +148,8 @@ fn show_terms(
     shown.booking_fee_minor = settings.booking_fee_minor;
     shown.phases = settings.phases_with_rooms().map(|(phase, room)| wire_phase(phase, room)).collect();
     shown.limits = Some(wire_limits(&settings.limits));
-    shown.refund_policy = Some(wire_refund_policy(&settings.refunds));
+    shown.refund_policy =
+        Some(wire_refund_policy(&settings.refunds, settings.remaining_seats_must_qualify()));
     shown.return_policy = wire_return_policy(settings.returns);
     shown.deposit_ttl = wire_deposit_ttl(settings.deposit_ttl_ms);
     shown.allotments = settings.allotments().iter().map(wire_allotment).collect();

@@ -165,7 +165,7 @@ fn a_policy_with_steps_is_shown_as_it_was_given() {
     let policy = checked(&korean(), start_time).expect("a good policy");
     let closes_at: jiff::Timestamp = "2027-05-14T17:00:00+09:00".parse().expect("a time");
     assert_eq!(policy.closes_at, Some(Timestamp(closes_at.as_millisecond().cast_unsigned())));
-    let shown = wire_refund_policy(&policy);
+    let shown = wire_refund_policy(&policy, false);
     assert_eq!((&shown.steps, &shown.time_zone), (&korean().steps, &korean().time_zone));
     assert_eq!(shown.close_before_start, korean().close_before_start);
     assert_eq!(checked(&shown, start_time), Ok(policy), "what is shown can be sent back");

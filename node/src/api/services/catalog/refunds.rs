@@ -65,7 +65,10 @@ pub(super) fn check_deposit_ttl(
     wrong.check_value("performance.deposit_ttl", ttl)
 }
 
-pub(super) fn wire_refund_policy(policy: &RefundPolicy) -> v1::RefundPolicy {
+pub(super) fn wire_refund_policy(
+    policy: &RefundPolicy,
+    remaining_seats_must_qualify: bool,
+) -> v1::RefundPolicy {
     let schedule = policy.schedule.as_ref();
     let steps = schedule.map_or(&[][..], |schedule| &schedule.steps);
     v1::RefundPolicy {
@@ -75,6 +78,7 @@ pub(super) fn wire_refund_policy(policy: &RefundPolicy) -> v1::RefundPolicy {
             RefundFee::BasisPoints(points) => Fee::FeeBasisPoints(points),
             RefundFee::PerSeatMinor(fee) => Fee::FeePerSeatMinor(fee),
         }),
+        remaining_seats_must_qualify,
         steps: steps.iter().map(wire_step).collect(),
         close_before_start: schedule.and_then(|schedule| schedule.close).map(wire_close),
         time_zone: schedule.map(|schedule| schedule.clock.time_zone.to_string()).unwrap_or_default(),

@@ -1,7 +1,6 @@
 //! Machines that disagree about the time of day, and a store whose clock is set. Nothing compares the machines' clocks: the store's
 //! counts for holds, and none for leases.
 
-use std::path::Path;
 use std::time::Duration;
 
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
@@ -9,20 +8,14 @@ use earlybird_proto::v1::Hold;
 use jiff::Timestamp;
 
 use super::{Cluster, PERFORMANCES, disperse, until_acknowledged};
+use crate::chaos::eventually;
 use crate::chaos::server::ChaosServer;
-use crate::chaos::{eventually, skips_without};
+pub(super) use crate::faketime::library;
 
 /// By how much each node's clock is ahead.
 const AHEAD_S: [i64; 3] = [300, 0, -300];
 /// Life of a hold: shorter than clocks are apart, longer than the test lasts.
 const HOLD_TTL: Duration = Duration::from_secs(120);
-/// The library that shows a process another time, where packages put it. `make setup` installs it.
-const LIBRARIES: [&str; 3] = [
-    "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1",
-    "/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1",
-    "/usr/lib64/faketime/libfaketime.so.1",
-];
-
 /// Shifts every use of `clock_timestamp()` in a database by this table.
 const MOVABLE_CLOCK: &str = "
     CREATE TABLE public.shift (ms bigint NOT NULL);
@@ -33,12 +26,6 @@ const MOVABLE_CLOCK: &str = "
     DO $$ BEGIN
         EXECUTE format('ALTER DATABASE %I SET search_path = public, pg_catalog', current_database());
     END $$";
-
-/// The library, if it is here.
-pub(super) fn library() -> Option<&'static str> {
-    let found = LIBRARIES.into_iter().find(|path| Path::new(path).exists());
-    if skips_without("libfaketime", found.is_some()) { None } else { found }
-}
 
 /// By how much the node's clock is ahead of this process's, as the first line of its log shows.
 fn ahead_s(server: &ChaosServer) -> i64 {
