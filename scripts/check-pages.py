@@ -40,7 +40,7 @@ def anchors(text):
 def source_words(paths):
     """The names of several words that the sources have."""
     for path in paths:
-        if path.endswith((".rs", ".proto", ".sql")):
+        if path.endswith((".rs", ".proto", ".sql")) or re.fullmatch(r"/sdk/python/src/.*\.py", path):
             yield from re.findall(r"\w+_\w+", (ROOT / path[1:]).read_text(encoding="utf-8"))
 
 

@@ -110,6 +110,16 @@ def test_calls_move_on_from_a_dead_endpoint(connect, dead_url, node, performance
     assert changes_of(connect(node.url), performance, "CANCELLED")
 
 
+def test_on_retry_gets_each_error_that_is_retried(connect, dead_url, node, performance):
+    errors = []
+    urls = [dead_url, node.url]
+    connect(urls, on_retry=errors.append).session().hold_seats(performance=performance, buyer_id="ann", seats=[1])
+    assert changes_of(connect(urls, on_retry=errors.append), performance, "HELD")
+    with pytest.raises(earlybird.SeatTaken):
+        connect(urls, on_retry=errors.append).seating.hold_seats(performance=performance, buyer_id="bob", seats=[1])
+    assert [error.code for error in errors] == [Code.UNAVAILABLE] * 3
+
+
 def test_unreachable_node_is_an_error_with_a_known_outcome(connect, dead_url):
     client = connect(dead_url, timeout=1)
     with pytest.raises(earlybird.EarlybirdError, match="Connection refused") as refused:

@@ -1,22 +1,21 @@
 // Runs calls: chooses the endpoint and the token for each attempt, and retries.
 
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { create, type DescMethod, type DescMethodStreaming, type Message } from "@bufbuild/protobuf";
 import { Code } from "@connectrpc/connect";
-import { type Endpoint, Endpoints, type TlsOptions } from "./endpoints.js";
+import { type ConnectionOptions, TIMEOUT_MS_MAX } from "./connection.js";
+import { type Endpoint, Endpoints } from "./endpoints.js";
 import { EarlybirdError, fromStatus } from "./errors.js";
 import { checkFields } from "./fields.js";
 import { addToJson } from "./json.js";
+import type { Pauses } from "./pauses.js";
 import type { Resume } from "./resume.js";
 import { chooseDelayMs, classify, hasRequestId, isReadOnly, isRepeatable } from "./retries.js";
 import { type TokenSource, Tokens, writeHeaders } from "./tokens.js";
 
-export interface ClientOptions {
+export interface ClientOptions extends ConnectionOptions {
   /** A function is called again shortly before its token expires, and when a node refuses the token. */
   token?: TokenSource;
-  /** For `https://` endpoints. */
-  tls?: TlsOptions;
   /** The time for a call with all its retries. Default: 30,000. */
   timeoutMs?: number;
   /** Called before each retry and reconnection, for logs and metrics. */
@@ -52,8 +51,6 @@ interface Retries {
 }
 
 const TIMEOUT_MS = 30_000;
-/** The longest delay of `setTimeout`. */
-const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 export function sendUnary(method: DescMethod): Send {
   return async (request, { endpoint, token, timeoutMs, signal }) => {
@@ -70,11 +67,12 @@ export class Caller {
   readonly #endpoints: Endpoints;
   readonly #tokens: Tokens;
   readonly #options: ClientOptions;
-  #isClosed = false;
+  readonly #pauses: Pauses;
 
-  constructor(addresses: readonly string[], options: ClientOptions) {
-    this.#endpoints = new Endpoints(addresses, options.tls);
-    this.#tokens = new Tokens(options.token);
+  constructor(addresses: readonly string[], options: ClientOptions, pauses: Pauses) {
+    this.#endpoints = new Endpoints(addresses, options);
+    this.#tokens = new Tokens(pauses, options.token);
+    this.#pauses = pauses;
     this.#options = options;
   }
 
@@ -155,7 +153,7 @@ export class Caller {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#pauses.close();
     this.#endpoints.close();
   }
 
@@ -187,11 +185,11 @@ export class Caller {
     if (performance.now() + delayMs >= retries.deadlineMs) throw error;
     this.#options.onRetry?.(error);
     // The next attempt reports an abort.
-    await sleep(delayMs, undefined, { signal: retries.signal }).catch(() => {});
+    await this.#pauses.wait(delayMs, retries.signal);
   }
 
   #throwIfCancelled(signal?: AbortSignal): void {
-    if (this.#isClosed) throw new EarlybirdError("the client is closed", { code: Code.Canceled });
+    this.#pauses.throwIfClosed();
     if (signal?.aborted) throw new EarlybirdError("the call was aborted", { code: Code.Canceled, cause: signal.reason });
   }
 }

@@ -19,6 +19,7 @@ import { Tickets } from "./generated/earlybird/v1/tickets_pb.js";
 import { WaitingRooms } from "./generated/earlybird/v1/waiting_rooms_pb.js";
 import { Waitlist } from "./generated/earlybird/v1/waitlist_pb.js";
 import { Webhooks } from "./generated/earlybird/v1/webhooks_pb.js";
+import { pausesOf } from "./pauses.js";
 import { createService, type ServiceClient } from "./service.js";
 import { createSession, type Session } from "./session.js";
 
@@ -50,7 +51,7 @@ export class Earlybird {
 
   /** `endpoints` are the URLs of gRPC ports in one cluster, such as `http://127.0.0.1:50051`. The first call connects. */
   constructor(endpoints: string | readonly string[], options: ClientOptions = {}) {
-    const caller = new Caller([endpoints].flat(), options);
+    const caller = new Caller([endpoints].flat(), options, pausesOf(this));
     this.#caller = caller;
     this.accessCodes = createService(AccessCodes, caller);
     this.admin = createService(Admin, caller);

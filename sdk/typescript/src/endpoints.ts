@@ -1,19 +1,13 @@
 // The connections to the nodes, and the choice among them.
 
-import type { SecureContextOptions } from "node:tls";
 import type { Transport } from "@connectrpc/connect";
-import { createGrpcTransport, Http2SessionManager } from "@connectrpc/connect-node";
-
-/** Options of `node:tls`, such as `ca` for a private authority, and `cert` and `key` for mutual TLS. */
-export type TlsOptions = SecureContextOptions & { servername?: string };
-
-/** Pings find a node that is frozen or cut off, so that its calls can move to another node before they time out. */
-const PINGS = { pingIntervalMs: 5_000, pingTimeoutMs: 10_000 };
+import { createGrpcTransport } from "@connectrpc/connect-node";
+import { Connection, type ConnectionOptions } from "./connection.js";
 
 export interface Endpoint {
   readonly address: string;
   readonly transport: Transport;
-  readonly connection: Http2SessionManager;
+  readonly connection: Connection;
 }
 
 /** All calls go to one endpoint until it fails, and then to the next. */
@@ -21,14 +15,14 @@ export class Endpoints {
   readonly #all: Endpoint[];
   #index = 0;
 
-  constructor(addresses: readonly string[], tls?: TlsOptions) {
+  constructor(addresses: readonly string[], options: ConnectionOptions) {
     if (addresses.length === 0) throw new TypeError("at least one endpoint is required");
     this.#all = addresses.map(address => {
       if (!/^https?:\/\//.test(address) || !URL.canParse(address)) {
         throw new TypeError(`the endpoint "${address}" must be a URL such as http://127.0.0.1:50051`);
       }
-      if (tls && !address.startsWith("https:")) throw new TypeError(`with the option tls, the endpoint "${address}" must start with https://`);
-      const connection = new Http2SessionManager(address, PINGS, tls);
+      if (options.tls && !address.startsWith("https:")) throw new TypeError(`with the option tls, the endpoint "${address}" must start with https://`);
+      const connection = new Connection(address, options);
       return { address, connection, transport: createGrpcTransport({ baseUrl: address, sessionManager: connection }) };
     });
   }
@@ -43,6 +37,6 @@ export class Endpoints {
   }
 
   close(): void {
-    for (const { connection } of this.#all) connection.abort();
+    for (const { connection } of this.#all) connection.close();
   }
 }

@@ -3,7 +3,7 @@ export { durationFromMs, durationMs, timestampDate, timestampFromDate } from "@b
 export { Code } from "@connectrpc/connect";
 export type { CallOptions, ClientOptions } from "./caller.js";
 export { Earlybird } from "./client.js";
-export type { TlsOptions } from "./endpoints.js";
+export type { TlsOptions } from "./connection.js";
 export {
   AccessCodeInvalid,
   AccessCodeUsed,

@@ -2,6 +2,7 @@
 
 import { Code } from "@connectrpc/connect";
 import { EarlybirdError } from "./errors.js";
+import type { Pauses } from "./pauses.js";
 
 /** A JWT, or a function that fetches a new one. */
 export type TokenSource = string | (() => string | Promise<string>);
@@ -11,11 +12,13 @@ const FETCH_MS_MAX = 10_000;
 
 export class Tokens {
   readonly #source: TokenSource;
+  readonly #pauses: Pauses;
   #token = "";
   #renewAtMs = 0;
   #fetching?: Promise<string>;
 
-  constructor(source: TokenSource = "") {
+  constructor(pauses: Pauses, source: TokenSource = "") {
+    this.#pauses = pauses;
     this.#source = source;
   }
 
@@ -36,16 +39,17 @@ export class Tokens {
   }
 
   async #fetch(source: () => string | Promise<string>): Promise<string> {
-    let timer: NodeJS.Timeout | undefined;
+    const fetched = new AbortController();
     // Without this limit, one fetch that hangs would block all later calls.
-    const limit = new Promise<never>((_, reject) => {
-      const message = `the token function did not return within ${FETCH_MS_MAX} ms`;
-      timer = setTimeout(() => reject(new EarlybirdError(message, { code: Code.Unauthenticated })), FETCH_MS_MAX);
-    });
+    const limit = async (): Promise<never> => {
+      await this.#pauses.wait(FETCH_MS_MAX, fetched.signal);
+      this.#pauses.throwIfClosed();
+      throw new EarlybirdError(`the token function did not return within ${FETCH_MS_MAX} ms`, { code: Code.Unauthenticated });
+    };
     try {
-      this.#token = await Promise.race([source(), limit]);
+      this.#token = await Promise.race([source(), limit()]);
     } finally {
-      clearTimeout(timer);
+      fetched.abort();
     }
     const lifeMs = readExpiryMs(this.#token) - Date.now();
     this.#renewAtMs = Date.now() + Math.max(lifeMs - RENEW_EARLY_MS, lifeMs / 2);

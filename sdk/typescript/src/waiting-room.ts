@@ -1,9 +1,9 @@
 // Waits for a buyer's turn in a waiting room.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { durationMs } from "@bufbuild/protobuf/wkt";
 import type { Earlybird } from "./client.js";
 import { type Entrant, Entrant_State, type WaitingRoomStatus, WaitingRoomStatus_State } from "./generated/earlybird/v1/waiting_rooms_pb.js";
+import { pausesOf } from "./pauses.js";
 
 export interface TurnRequest {
   /** `waitingRooms/{room}`. */
@@ -38,7 +38,8 @@ const ENTRANT_OUTCOMES: Partial<Record<Entrant_State, Turn["outcome"]>> = {
 const WAITING_TICKS = 5;
 
 /** Enters a waiting room, and polls until the buyer is admitted or cannot be. Calling it again continues with the same number. */
-export async function waitForTurn({ waitingRooms }: Earlybird, request: TurnRequest, { signal, onProgress }: TurnOptions = {}): Promise<Turn> {
+export async function waitForTurn(client: Earlybird, request: TurnRequest, { signal, onProgress }: TurnOptions = {}): Promise<Turn> {
+  const { waitingRooms } = client;
   const { buyerId, ...entry } = request;
   const { name, performance } = request;
   const entered = await waitingRooms.enterWaitingRoom({ ...entry, buyerIds: [buyerId] }, { signal });
@@ -55,6 +56,6 @@ export async function waitForTurn({ waitingRooms }: Earlybird, request: TurnRequ
     onProgress?.(entrant, status);
     const tickMs = status.tick ? durationMs(status.tick) : 1_000;
     // The next call reports an abort.
-    await sleep(tickMs * (entrant.state === Entrant_State.READY ? 1 : WAITING_TICKS), undefined, { signal }).catch(() => {});
+    await pausesOf(client).wait(tickMs * (entrant.state === Entrant_State.READY ? 1 : WAITING_TICKS), signal);
   }
 }

@@ -37,7 +37,7 @@ async function start(program, args, folder, env) {
     if (child.exitCode !== null) throw new Error(`${program} ended with ${child.exitCode}`);
     return readFile(readyFile, "utf8").then(JSON.parse).catch(() => null);
   });
-  return { ...ready, kill: () => kill() && exit };
+  return { ...ready, kill: () => kill() && exit, signal: name => child.kill(name) };
 }
 
 /** `settings` are environment variables of the node. `options` are those of `client`. */
@@ -74,6 +74,8 @@ export async function openNode({ settings = {}, options = {}, payments = true } 
       };
       return (await client.catalog.createPerformance({ performanceId, performance })).name;
     },
+    /** `SIGSTOP` freezes the node, and `SIGCONT` lets it continue. */
+    signal: name => running.signal(name),
     /** kill -9, and a restart on the same file and port. */
     async crash() {
       await running.kill();

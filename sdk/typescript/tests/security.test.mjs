@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHmac } from "node:crypto";
+import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { createServer } from "node:tls";
 import { Code, Earlybird } from "@earlybird/sdk";
 import { eventually, openNode } from "./node.mjs";
 
@@ -51,6 +53,15 @@ test("an untrusted certificate, a wrong token and a missing provider are not ret
   const { name, amountMinor } = await node.client.session.holdSeats({ performance, buyerId: "ann", seats: [9] });
   await assert.rejects(node.client.orders.payHold({ hold: name, buyerId: "ann", amountMinor, paymentKey: "k" }), { reason: "PAYMENTS_OFF" });
   assert.deepEqual(node.retries, []);
+});
+
+test("a peer that is silent after the TLS handshake gets no call", async t => {
+  const silent = createServer({ cert: tls.ca, key: await readFile(join(folder, "key.pem")), ALPNProtocols: ["h2"] }, socket => socket.resume());
+  await once(silent.listen(0, "127.0.0.1"), "listening");
+  const client = new Earlybird([`https://127.0.0.1:${silent.address().port}`, node.url], { tls, token: sign(3600), connectTimeoutMs: 500 });
+  t.after(() => client.close());
+  t.after(() => silent.close());
+  await client.members.deleteMember({ memberId: "ann" });
 });
 
 test("a refused token is replaced once for all waiting calls", async () => {

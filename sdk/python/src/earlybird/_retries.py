@@ -3,6 +3,7 @@
 import random
 import time
 import uuid
+from collections.abc import Callable
 from typing import Any
 
 from grpc import RpcError, StatusCode
@@ -12,6 +13,8 @@ from earlybird._error import EarlybirdError
 from earlybird._method import Method
 from earlybird._status import error_of_call
 from earlybird.generated.reasons import BY_REASON
+
+OnRetry = Callable[[EarlybirdError], object] | None
 
 NOTHING_CHANGED = {"NOT_OWNER", "DRAINING", "DEADLINE_EXCEEDED", "OVERLOADED", "TOKEN_EXPIRED"}
 OUTCOME_UNKNOWN = {"OWNER_LOST", "OWNER_SILENT", "STORE_UNAVAILABLE", "SHARD_RESTARTED", "PAYMENT_UNKNOWN"}
@@ -73,7 +76,13 @@ class Retries:
     """The attempts of one call. Gives the request an id if it needs one."""
 
     def __init__(
-        self, method: Method[Any, Any], request: Any, timeout: float, endpoints: Endpoints[Any], token_refreshes: bool
+        self,
+        method: Method[Any, Any],
+        request: Any,
+        timeout: float,
+        endpoints: Endpoints[Any],
+        token_refreshes: bool,
+        on_retry: OnRetry = None,
     ) -> None:
         if not timeout > 0:
             raise ValueError(f"timeout must be positive, not {timeout}")
@@ -86,6 +95,7 @@ class Retries:
         self._timeout = timeout
         self._endpoints = endpoints
         self._token_refreshes = token_refreshes
+        self._on_retry = on_retry
         self._outcome_unknown = False
         self._repeatable = True
         self._attempt_start = time.monotonic()
@@ -108,6 +118,8 @@ class Retries:
         self._backoff = min(self._backoff * 2, PAUSE_SECONDS_MAX)
         # An attempt without time for an answer would hide this error behind a timeout.
         if self._may_retry(error) and pause + PAUSE_SECONDS_MIN < self.seconds_left():
+            if self._on_retry is not None:
+                self._on_retry(error)
             self._attempt_start = time.monotonic() + pause
             return pause
 

@@ -6,6 +6,7 @@ import grpc
 
 from earlybird._async.session import SessionTransport
 from earlybird._async.transport import Token, Transport
+from earlybird._retries import OnRetry
 from earlybird.generated.async_services import Commands, Services
 
 
@@ -26,7 +27,7 @@ class AsyncSession(Commands):
 class AsyncClient(Services):
     """A client for asyncio, with one attribute for each service. Use it in one event loop.
 
-    The arguments are those of `Client`. The function for `token` may be async.
+    The arguments are those of `Client`. The function for `token` may be async, but not that for `on_retry`.
     """
 
     def __init__(
@@ -36,8 +37,9 @@ class AsyncClient(Services):
         token: Token = None,
         tls: grpc.ChannelCredentials | None = None,
         timeout: float = 30,
+        on_retry: OnRetry = None,
     ) -> None:
-        super().__init__(Transport(endpoints, token, tls, timeout))
+        super().__init__(Transport(endpoints, token, tls, timeout, on_retry))
 
     def session(self) -> AsyncSession:
         """Returns a new session. Its stream opens with the first command."""

@@ -11,7 +11,7 @@ from earlybird._endpoints import CHANNEL_OPTIONS, Endpoint, Endpoints
 from earlybird._error import EarlybirdError
 from earlybird._method import Method, Reply, Request
 from earlybird._resume import advance_page, advance_stream
-from earlybird._retries import Retries, end_exchange
+from earlybird._retries import OnRetry, Retries, end_exchange
 from earlybird._status import error_of_call
 
 Item = TypeVar("Item")
@@ -26,15 +26,21 @@ def connect(endpoint: Endpoint) -> grpc.aio.Channel:
 
 class Transport:
     def __init__(
-        self, urls: str | Sequence[str], token: Token, tls: grpc.ChannelCredentials | None, timeout: float
+        self,
+        urls: str | Sequence[str],
+        token: Token,
+        tls: grpc.ChannelCredentials | None,
+        timeout: float,
+        on_retry: OnRetry,
     ) -> None:
         self.endpoints = Endpoints(urls, tls, connect)
         self._token = token
         self._timeout = timeout
+        self._on_retry = on_retry
 
     def retries(self, method: Method[Request, Any], request: Request, timeout: float | None) -> Retries:
         seconds = self._timeout if timeout is None else timeout
-        return Retries(method, request, seconds, self.endpoints, callable(self._token))
+        return Retries(method, request, seconds, self.endpoints, callable(self._token), self._on_retry)
 
     async def metadata(self) -> tuple[tuple[str, str], ...]:
         token = self._token() if callable(self._token) else self._token

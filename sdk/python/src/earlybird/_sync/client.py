@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 import grpc
 
+from earlybird._retries import OnRetry
 from earlybird._sync.session import SessionTransport
 from earlybird._sync.transport import Token, Transport
 from earlybird.generated.sync_services import Commands, Services
@@ -33,6 +34,7 @@ class Client(Services):
             cache the token.
         tls: The result of `grpc.ssl_channel_credentials`, for a private CA or a client certificate.
         timeout: Seconds that a call may take with all its retries, or that a stream may take to reconnect.
+        on_retry: A function that gets the error before each retry and reconnection, for logs and metrics.
     """
 
     def __init__(
@@ -42,8 +44,9 @@ class Client(Services):
         token: Token = None,
         tls: grpc.ChannelCredentials | None = None,
         timeout: float = 30,
+        on_retry: OnRetry = None,
     ) -> None:
-        super().__init__(Transport(endpoints, token, tls, timeout))
+        super().__init__(Transport(endpoints, token, tls, timeout, on_retry))
 
     def session(self) -> Session:
         """Returns a new session. Its stream opens with the first command."""
