@@ -24,16 +24,28 @@ const COMPRESSED: u8 = 1;
 /// # Errors
 /// `UNIMPLEMENTED` for another compression, with the accepted ones as gRPC prescribes.
 pub(super) fn take_gzip_encoding(headers: &mut HeaderMap) -> Result<bool, Status> {
-    match headers.remove(ENCODING) {
-        None => Ok(false),
-        Some(encoding) if encoding == "identity" => Ok(false),
-        Some(encoding) if encoding == "gzip" => Ok(true),
-        Some(_) => {
-            let mut status = Status::unimplemented("grpc-encoding must be gzip or identity");
-            status.metadata_mut().insert("grpc-accept-encoding", MetadataValue::from_static("gzip,identity"));
-            Err(status)
+    take_codings(headers, ENCODING).ok_or_else(|| {
+        let mut status = Status::unimplemented("grpc-encoding must be gzip or identity");
+        status.metadata_mut().insert("grpc-accept-encoding", MetadataValue::from_static("gzip,identity"));
+        status
+    })
+}
+
+/// Removes a header that lists content codings (RFC 9110, section 8.4), and returns whether it names gzip. None if it names another
+/// compression, or more than one.
+pub(super) fn take_codings(headers: &mut HeaderMap, name: &str) -> Option<bool> {
+    let mut is_gzip = false;
+    for line in headers.get_all(name) {
+        for coding in line.to_str().ok()?.to_ascii_lowercase().split(',') {
+            match coding.trim() {
+                "" | "identity" => {}
+                "gzip" | "x-gzip" if !is_gzip => is_gzip = true,
+                _ => return None,
+            }
         }
     }
+    headers.remove(name);
+    Some(is_gzip)
 }
 
 /// A request body whose compressed messages are replaced by plain ones.
@@ -70,6 +82,9 @@ impl Decompressed {
 
     fn decompress(&self, compressed: &[u8]) -> Result<Bytes, Status> {
         let mut plain = vec![0; PREFIX_BYTES];
+        if compressed.is_empty() {
+            return Ok(plain.into());
+        }
         let mut decoder = MultiGzDecoder::new(compressed).take(self.message_bytes_max as u64 + 1);
         let length = decoder.read_to_end(&mut plain).map_err(|error| {
             Problem::invalid_field(ENCODING, format!("the message is not valid gzip: {error}"))

@@ -2,6 +2,7 @@
 
 pub(super) mod backlog;
 mod buyers;
+pub(super) mod challenge;
 pub(super) mod connect;
 pub(super) mod connection;
 mod content_type;

@@ -20,6 +20,7 @@ use tonic::{Code, Status};
 
 use super::pages::serve_pages;
 use crate::api::grpc_server::GrpcServer;
+use crate::api::listener::challenge::set_status;
 use crate::api::listener::connection::Connection;
 use crate::api::listener::gate::Gate;
 use crate::api::listener::serve::ConnectionServer;
@@ -113,10 +114,11 @@ fn send_content(kind: &'static str, content: impl Into<Bytes>) -> Response<Bytes
 
 fn send_error(status: &Status) -> Response<Bytes> {
     let mut response = send_content("text/plain; charset=utf-8", format!("{}\n", status.message()));
-    *response.status_mut() = match status.code() {
+    let http_status = match status.code() {
         Code::NotFound => StatusCode::NOT_FOUND,
         Code::Unauthenticated => StatusCode::UNAUTHORIZED,
         _ => StatusCode::FORBIDDEN,
     };
+    set_status(&mut response, http_status);
     response
 }

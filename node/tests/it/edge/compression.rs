@@ -69,7 +69,9 @@ async fn size_limits_apply_after_decompression() {
 async fn wrong_compression_is_named() {
     let server = Server::start().await;
     let url = format!("http://{}/earlybird.v1.Catalog/ListVenues", server.grpc());
-    for (encoding, code, accepted) in [("gzip", "3", None), ("zstd", "12", Some("gzip,identity"))] {
+    for (encoding, code, accepted) in
+        [("gzip", "3", None), ("GZIP", "3", None), ("zstd", "12", Some("gzip,identity"))]
+    {
         let request = reqwest::Client::new().post(&url).header("content-type", "application/grpc-web");
         let response =
             request.header("grpc-encoding", encoding).body(&b"\x01\0\0\0\x03abc"[..]).send().await.unwrap();

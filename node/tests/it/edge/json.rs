@@ -6,7 +6,7 @@ use flate2::write::GzEncoder;
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};
 
-use super::tokens::{server, token};
+use super::tokens::{options_with_tokens, server, token};
 use super::{CLUB, catalog, import, performance, request_id};
 use crate::support::Server;
 
@@ -134,5 +134,51 @@ async fn tokens_limits_and_the_admin_log_are_those_of_grpc() {
         let (status, error) = send(long.header("content-encoding", "gzip").bearer_auth(token)).await;
         assert_eq!(status, 400);
         assert!(error["message"].as_str().unwrap().contains("too long"), "{error}");
+    }
+}
+
+#[tokio::test]
+async fn content_codings_are_read_as_http_defines_them() {
+    let server = Server::start().await;
+    for (lines, body, expected) in [
+        (&["GZIP"][..], gzip("{}"), 200),
+        (&["x-gzip"], gzip("{}"), 200),
+        (&["identity, Gzip,"], gzip("{}"), 200),
+        (&["identity", "gzip"], gzip("{}"), 200),
+        (&["gzip"], Vec::new(), 200),
+        (&["Identity"], b"{}".into(), 200),
+        (&[""], b"{}".into(), 200),
+        (&["gzip"], b"{}".into(), 400),
+        (&["gzip, gzip"], gzip("{}"), 501),
+        (&["gzip", "br"], gzip("{}"), 501),
+    ] {
+        let request = server.post_json("Catalog/ListVenues", body);
+        let request = lines.iter().fold(request, |request, line| request.header("content-encoding", *line));
+        let response = request.send().await.expect("a response");
+        let accepted = response.headers().get("accept-encoding").map(|value| value.to_str().expect("text"));
+        assert_eq!(
+            (response.status().as_u16(), accepted),
+            (expected, (expected == 501).then_some("gzip")),
+            "{lines:?}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn every_port_sends_a_challenge_with_401() {
+    let (options, _secret) = options_with_tokens();
+    let options = options
+        .with("EARLYBIRD_CONSOLE__LISTEN", "127.0.0.1:0")
+        .with("EARLYBIRD_BROWSERS__LISTEN", "127.0.0.1:0");
+    let (server, client) = (Server::start_with(options).await, reqwest::Client::new());
+    let calls = [server.grpc(), server.console(), server.browsers()].map(|address| {
+        let url = format!("http://{address}/earlybird.v1.Seating/HoldSeats");
+        client.post(url).header("content-type", "application/json").body("{}")
+    });
+    for request in calls.into_iter().chain([client.get(format!("http://{}/metrics", server.console()))]) {
+        let response = request.bearer_auth("wrong").send().await.expect("a response");
+        let challenge = response.headers().get("www-authenticate").map(|value| value.to_str().expect("text"));
+        let expected = (401, Some("Bearer realm=\"earlybird\""));
+        assert_eq!((response.status().as_u16(), challenge), expected, "{}", response.url());
     }
 }

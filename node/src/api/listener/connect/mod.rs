@@ -18,7 +18,7 @@ use bytes::Bytes;
 use earlybird_proto::methods::find_method;
 use earlybird_proto::reflection::DESCRIPTORS;
 use futures::future::{BoxFuture, Either};
-use http::header::{ALLOW, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, TE};
+use http::header::{ACCEPT_ENCODING, ALLOW, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, TE};
 use http::{HeaderMap, HeaderValue, Method, Request, Response, StatusCode};
 use http_body_util::Full;
 use prost_reflect::MethodDescriptor;
@@ -30,6 +30,7 @@ use self::request::{BodyFormat, ConnectBody};
 use self::response::{translate_response, write_error};
 use super::connection::Connection;
 use super::grpc_web::{GrpcWeb, TextResponse};
+use super::gzip::take_codings;
 use super::unread::count_bytes;
 use crate::api::errors::Problem;
 
@@ -119,9 +120,12 @@ fn translate_head(
         return Err(refuse(StatusCode::UNSUPPORTED_MEDIA_TYPE, problem.into()));
     };
     let headers = request.headers_mut();
-    let is_gzip = translate_timeout(headers)
-        .and_then(|()| take_content_encoding(headers))
-        .map_err(|status| Box::new(write_error(&status)))?;
+    translate_timeout(headers).map_err(|status| Box::new(write_error(&status)))?;
+    let Some(is_gzip) = take_codings(headers, CONTENT_ENCODING.as_str()) else {
+        let mut refusal = write_error(&Status::unimplemented("content-encoding must be gzip or identity"));
+        refusal.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
+        return Err(Box::new(refusal));
+    };
     headers.remove(CONTENT_LENGTH);
     headers.remove("grpc-encoding");
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(GRPC));
@@ -146,14 +150,4 @@ fn translate_timeout(headers: &mut HeaderMap) -> Result<(), Status> {
         .ok_or_else(|| Problem::invalid_field(TIMEOUT, "must be a whole number of milliseconds"))?;
     headers.insert("grpc-timeout", timeout);
     Ok(())
-}
-
-/// Removes the header `content-encoding`, and returns whether it was `gzip`.
-fn take_content_encoding(headers: &mut HeaderMap) -> Result<bool, Status> {
-    match headers.remove(CONTENT_ENCODING) {
-        None => Ok(false),
-        Some(encoding) if encoding == "identity" => Ok(false),
-        Some(encoding) if encoding == "gzip" => Ok(true),
-        Some(_) => Err(Status::unimplemented("content-encoding must be gzip or identity")),
-    }
 }

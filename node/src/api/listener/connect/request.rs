@@ -72,7 +72,9 @@ impl ConnectBody {
                     error.downcast::<Status>().map_or_else(|_| too_long(bytes_max), |status| *status)
                 })?
                 .to_bytes();
-            let plain = if self.is_gzip { decompress(&received, bytes_max)? } else { received };
+            // Clients send an empty message without compressing it, whatever the header says.
+            let is_compressed = self.is_gzip && !received.is_empty();
+            let plain = if is_compressed { decompress(&received, bytes_max)? } else { received };
             self.write_message(&plain).map(Frame::data)
         };
         Body::new(StreamBody::new(futures::stream::once(message)))

@@ -17,6 +17,7 @@ use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use super::request::{BodyFormat, PREFIX_BYTES};
+use crate::api::listener::challenge::set_status;
 
 pub(super) async fn translate_response(
     response: Response<Body>,
@@ -109,7 +110,7 @@ pub(super) fn write_error(status: &Status) -> Response<Bytes> {
     };
     let json = serde_json::to_string(&error).expect("an error has only texts and numbers");
     let mut response = respond(BodyFormat::Json, (json + "\n").into());
-    *response.status_mut() = http_status;
+    set_status(&mut response, http_status);
     if let Some(delay_ms) = delay_ms {
         response.headers_mut().insert(RETRY_AFTER, delay_ms.div_ceil(1_000).into());
     }
