@@ -1,6 +1,8 @@
 //! A show, and what lists tell of the sales of its performances, in their stored forms.
 
-use earlybird_engine::{Layout, Millis, Sequence, Settings, State, Timestamp};
+use std::collections::BTreeSet;
+
+use earlybird_engine::{Layout, Millis, SeatIndex, Sequence, Settings, State, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::body::{BodyError, decode_body, encode_body};
@@ -46,7 +48,7 @@ pub struct ListedSale {
     /// The last entry of the journal that it knows of. What knows of a later one counts.
     pub sequence: Sequence,
     pub start_time: Option<Timestamp>,
-    /// The price of the cheapest seat, and that of the most expensive one.
+    /// The price of the cheapest seat that can be bought alone, and that of the most expensive one.
     pub price_min_minor: i64,
     pub price_max_minor: i64,
     pub free_seats: u32,
@@ -70,18 +72,23 @@ impl<'l> CategorySeats<'l> {
         Self { layout, counts }
     }
 
-    /// The lowest and the highest price of an ordinary ticket. A category counts only if a seat has its price.
+    /// The lowest and the highest price of an ordinary ticket. A category counts only if a seat has its price. The lowest is that of a seat
+    /// which can be bought alone, so a companion seat counts for it only after its release.
     #[must_use]
-    pub fn price_range_minor(&self, settings: &Settings) -> (i64, i64) {
-        let (mut counts, mut prices) = (self.counts.clone(), Vec::new());
-        for (seat, _) in &settings.seat_prices {
+    pub fn price_range_minor(&self, settings: &Settings, now: Timestamp) -> (i64, i64) {
+        let companions = if settings.binds_companions(now) { self.layout.companions.as_slice() } else { &[] };
+        let bound: BTreeSet<SeatIndex> = companions.iter().map(|(seat, _)| *seat).collect();
+        let own: BTreeSet<SeatIndex> = settings.seat_prices.iter().map(|(seat, _)| *seat).collect();
+        let (mut counts, mut alone, mut accompanied) = (self.counts.clone(), Vec::new(), Vec::new());
+        for seat in own.union(&bound) {
             let Some(place) = self.layout.seats.get(seat.as_usize()) else { continue };
             counts[usize::from(place.category.0)] -= 1;
+            let prices = if bound.contains(seat) { &mut accompanied } else { &mut alone };
             prices.extend(settings.seat_price(*seat, place.category, ""));
         }
         let categories = settings.price_minor_by_category.iter().zip(counts);
-        prices.extend(categories.filter(|(_, count)| *count > 0).map(|(price, _)| *price));
-        (prices.iter().copied().min().unwrap_or(0), prices.iter().copied().max().unwrap_or(0))
+        alone.extend(categories.filter(|(_, count)| *count > 0).map(|(price, _)| *price));
+        (alone.iter().copied().min().unwrap_or(0), alone.into_iter().chain(accompanied).max().unwrap_or(0))
     }
 }
 
@@ -112,8 +119,9 @@ impl ListedSale {
         settings: &Settings,
         start_time: Option<Timestamp>,
         free_seats: u32,
+        now: Timestamp,
     ) -> Self {
-        let (price_min_minor, price_max_minor) = seats.price_range_minor(settings);
+        let (price_min_minor, price_max_minor) = seats.price_range_minor(settings, now);
         Self {
             sequence,
             start_time,
@@ -127,12 +135,24 @@ impl ListedSale {
 
     /// The sale of a performance that was created so.
     #[must_use]
-    pub fn of_state(state: &State, seats: &CategorySeats<'_>, created: &PerformanceSpec) -> Self {
+    pub fn of_state(
+        state: &State,
+        seats: &CategorySeats<'_>,
+        created: &PerformanceSpec,
+        now: Timestamp,
+    ) -> Self {
         let start_time = state.terms().map_or(created.start_time, |terms| terms.start_time);
         Self {
             is_cancelled: state.cancelled_at().is_some(),
             is_deleted: state.is_deleted(),
-            ..Self::new(state.sequence(), seats, state.settings(), start_time, state.public_counts().free)
+            ..Self::new(
+                state.sequence(),
+                seats,
+                state.settings(),
+                start_time,
+                state.public_counts().free,
+                now,
+            )
         }
     }
 

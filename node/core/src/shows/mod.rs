@@ -178,7 +178,7 @@ impl Shows {
             (all.latest_sales(), all)
         };
         let (sales, mut all) = self.run_on_index(build).await?;
-        match stored_prices::correct_price_ranges(self.store.clone(), self.clock.machine(), sales).await {
+        match stored_prices::correct_price_ranges(self.store.clone(), &self.clock, sales).await {
             Ok(corrected) => all.correct_sales(corrected),
             // One damaged performance must not stop every search.
             Err(error @ StoreError::Corrupt { .. }) => {

@@ -61,8 +61,8 @@ impl SalesReport {
             if self.told.get(id) != Some(&shard.read_state(|state| state.sequence())) {
                 // The seats are counted outside the lock, so that holds do not wait for it.
                 let info = shard.performance();
-                let seats = CategorySeats::count(&info.layout);
-                let sale = shard.read_state(|state| ListedSale::of_state(state, &seats, &info.spec));
+                let (seats, now) = (CategorySeats::count(&info.layout), shard.now());
+                let sale = shard.read_state(|state| ListedSale::of_state(state, &seats, &info.spec, now));
                 self.waiting.insert(id.clone(), sale);
             }
         }

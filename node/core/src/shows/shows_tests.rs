@@ -31,6 +31,7 @@ async fn lists_follow_the_sale() {
             &shard.performance().settings,
             None,
             capacity,
+            shard.now(),
         ),
     };
     let spec = ShowSpec { title: "Carmen".into(), dates: vec![date], ..ShowSpec::default() };

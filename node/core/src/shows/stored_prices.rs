@@ -1,4 +1,4 @@
-//! Corrects the price ranges that older releases stored: those span all categories and ignore `seat_prices`.
+//! Corrects the price ranges that older releases stored: those count companion seats, and the oldest ignore `seat_prices`.
 //!
 //! A stored sale does not tell its release, and only a later journal entry can replace it in the store. So each node
 //! makes the correction in memory when it reads all shows.
@@ -11,12 +11,12 @@ use earlybird_persistence::{CatalogCacheStore, PerformanceId, StoreError, VenueI
 use hashbrown::HashMap;
 
 use crate::catalog::{Catalog, CategorySeats, ListedSale};
-use crate::runtime::machine::Machine;
+use crate::runtime::clock::Clock;
 
 /// Performances that are read at a time: on SQLite, appends wait meanwhile.
 const PAGE_PERFORMANCES: usize = 500;
 
-/// A sale whose range is that of all its categories, which may or may not be that of its seats.
+/// A stored sale, whose range may or may not be that of its seats.
 struct SuspectSale {
     performance: PerformanceId,
     sale: ListedSale,
@@ -29,17 +29,17 @@ struct SuspectSale {
 /// The store does not answer, or a performance or a venue is corrupt.
 pub(super) async fn correct_price_ranges(
     store: Arc<dyn CatalogCacheStore>,
-    machine: &Arc<dyn Machine>,
+    clock: &Clock,
     sales: HashMap<PerformanceId, ListedSale>,
 ) -> Result<Vec<(PerformanceId, ListedSale)>, StoreError> {
     // The node's own catalog would keep the venues of past performances in its cache.
-    let catalog = Catalog::new(store, Arc::clone(machine));
+    let catalog = Catalog::new(store, Arc::clone(clock.machine()));
     let mut corrected = Vec::new();
     for (venue, suspects) in find_suspects(&catalog, sales).await? {
         let Some(stored) = catalog.venue(&venue).await? else { continue };
         let seats = CategorySeats::count(&stored.venue.layout.0);
         for SuspectSale { performance, sale, settings } in suspects {
-            let (price_min_minor, price_max_minor) = seats.price_range_minor(&settings);
+            let (price_min_minor, price_max_minor) = seats.price_range_minor(&settings, clock.now());
             let right = ListedSale { price_min_minor, price_max_minor, ..sale };
             if right != sale {
                 corrected.push((performance, right));
@@ -64,16 +64,11 @@ async fn find_suspects(
             let Some(sale) = sales.remove(&listed.id) else { continue };
             let terms = changes.remove(&listed.id).and_then(|changes| changes.terms);
             let settings = terms.map_or(listed.spec.settings, |terms| terms.settings);
-            let prices = &settings.price_minor_by_category;
-            if prices.iter().min() == Some(&sale.price_min_minor)
-                && prices.iter().max() == Some(&sale.price_max_minor)
-            {
-                suspects.entry(listed.venue).or_default().push(SuspectSale {
-                    performance: listed.id,
-                    sale,
-                    settings,
-                });
-            }
+            suspects.entry(listed.venue).or_default().push(SuspectSale {
+                performance: listed.id,
+                sale,
+                settings,
+            });
         }
     }
     Ok(suspects)

@@ -208,3 +208,38 @@ async fn price_range_that_an_older_release_stored_is_corrected() {
     assert_eq!(listed_range(&house).await, (500, STALLS_MINOR));
     assert!(is_found(&house, up_to(500)).await);
 }
+
+#[tokio::test]
+async fn lowest_price_is_that_of_a_seat_which_can_be_bought_alone() {
+    let house = House::open().await;
+    let mut catalog = CatalogClient::new(house.server.channel());
+    let seats = "zone,row,seat,category\nMain,A,1,Wheelchair\nMain,A,2,Companion\nMain,B,1,Stalls\n";
+    let mut import = v1::ImportVenueRequest::default();
+    (import.venue_id, import.seating_plan, import.request_id) = ("club".into(), seats.into(), request_id());
+    catalog.import_venue(import).await.unwrap();
+    let price = |category: &str, amount_minor| v1::Price { category: category.into(), amount_minor };
+    let mut gig = v1::Performance {
+        name: "performances/gig".into(),
+        display_name: "Gig".into(),
+        venue: "venues/club".into(),
+        currency_code: "KRW".into(),
+        prices: vec![price("Stalls", 900), price("Wheelchair", 700), price("Companion", 0)],
+        phases: vec![general(-60, 3_600)],
+        ..Default::default()
+    };
+    let performance = Some(gig.clone());
+    let request =
+        v1::CreatePerformanceRequest { performance_id: "gig".into(), performance, request_id: request_id() };
+    catalog.create_performance(request).await.unwrap();
+    create_show(&house, &gig.name).await;
+    assert_eq!(listed_range(&house).await, (700, 900));
+    assert!(!is_found(&house, up_to(699)).await);
+
+    gig.companion_release_time = Some(from_now(-60));
+    let update_mask = mask("companion_release_time");
+    let request =
+        v1::UpdatePerformanceRequest { performance: Some(gig), update_mask, request_id: request_id() };
+    house.admin.clone().update_performance(request).await.expect("a good time");
+    eventually("the released seat counts", async || (listed_range(&house).await == (0, 900)).then_some(()))
+        .await;
+}

@@ -241,7 +241,7 @@ impl CatalogService {
             capacity,
             sale: ListedSale {
                 is_cancelled,
-                ..ListedSale::new(sequence, &seats, &settings, start_time, free_seats)
+                ..ListedSale::new(sequence, &seats, &settings, start_time, free_seats, self.node.clock.now())
             },
         }))
     }
