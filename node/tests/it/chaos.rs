@@ -16,6 +16,7 @@ pub(crate) mod crowd;
 mod crowd_rush;
 mod ctl;
 mod ctl_apply;
+mod ctl_apply_twice;
 mod ctl_box_office;
 mod ctl_counter;
 mod ctl_door;

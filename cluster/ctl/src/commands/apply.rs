@@ -9,6 +9,7 @@
 mod allotments;
 mod campaign;
 mod code_set;
+mod dates;
 mod performance;
 mod phase_rooms;
 mod scope;
@@ -22,10 +23,14 @@ mod terms;
 mod venue;
 mod waiting_room;
 
+use std::collections::HashMap;
 use std::path::Path;
+
+use earlybird_proto::v1::Campaign;
 
 use self::campaign::{WantedCampaign, compare_campaign, put_campaign};
 use self::code_set::{WantedCodes, compare_codes, put_codes};
+use self::dates::{keep_dropped_dates, warn_of_dropped_dates};
 use self::performance::{HostVenues, WantedPerformance, compare_performance, put_performance};
 use self::phase_rooms::check_named_rooms;
 use self::show::{WantedShow, compare_show, put_show};
@@ -39,7 +44,7 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::Shown as _;
 use crate::rows::Changes;
-use crate::sale_file::{SaleFile, write_line};
+use crate::sale_file::{FieldChange, SaleFile, write_line};
 
 /// Everything in a file, compared with what there is.
 struct WantedSale<'f> {
@@ -49,6 +54,8 @@ struct WantedSale<'f> {
     show: Option<WantedShow<'f>>,
     code_sets: Vec<WantedCodes<'f>>,
     campaigns: Vec<WantedCampaign<'f>>,
+    /// The changes as people read them, by the name of each resource that has amounts or relative times.
+    readable: HashMap<String, Vec<FieldChange>>,
 }
 
 pub(crate) async fn apply(
@@ -62,17 +69,7 @@ pub(crate) async fn apply(
         can_ask(manner)?;
     }
     let (on, sale) = check_file(connection, &file).await?;
-    let (mut changes, mut summary) = (Changes::default(), Summary::default());
-    list_changes(&sale.venue.venue, &mut changes, &mut summary);
-    sale.rooms.iter().for_each(|room| list_changes(room, &mut changes, &mut summary));
-    for performance in &sale.performances {
-        list_changes(performance, &mut changes, &mut summary);
-    }
-    if let Some(show) = &sale.show {
-        list_changes(show, &mut changes, &mut summary);
-    }
-    sale.code_sets.iter().for_each(|set| list_changes(set, &mut changes, &mut summary));
-    sale.campaigns.iter().for_each(|campaign| list_changes(campaign, &mut changes, &mut summary));
+    let (changes, summary) = list_changes(&sale);
     if !is_dry_run && !changes.is_empty() {
         if !manner.yes {
             eprintln!("{}", changes.text());
@@ -117,9 +114,11 @@ async fn compare_sale<'f>(
 ) -> Result<WantedSale<'f>, Failure> {
     let mut venue = compare_venue(on, file, review).await?;
     let mut hosts = HostVenues::new(&mut venue);
-    let mut performances = Vec::new();
+    let (mut performances, mut readable) = (Vec::new(), HashMap::new());
     for section in &file.performances {
-        performances.push(compare_performance(on, section, &mut hosts, review).await?);
+        let (performance, changes) = compare_performance(on, section, &mut hosts, review).await?;
+        readable.insert(performance.name.clone(), changes);
+        performances.push(performance);
     }
     let mut rooms = Vec::new();
     for section in &file.waiting_rooms {
@@ -130,19 +129,43 @@ async fn compare_sale<'f>(
         Some(section) => Some(compare_show(on, section, &performances, review).await?),
         None => None,
     };
+    warn_of_dropped_dates(on, &performances, show.as_ref().map(|show| &show.wanted), review).await?;
     let (mut code_sets, mut campaigns) = (Vec::new(), Vec::new());
     for section in &file.code_sets {
         code_sets.push(compare_codes(on, file, section, review).await?);
     }
     for section in &file.campaigns {
-        campaigns.push(compare_campaign(on, file, section, review).await?);
+        let mut campaign = compare_campaign(on, file, section, review).await?;
+        // The amounts of an existing campaign never change.
+        if !campaign.exists {
+            readable.insert(
+                campaign.name.clone(),
+                section.compare_readably(&Campaign::default(), &campaign.wanted)?,
+            );
+        } else if let Some(show) = &show {
+            keep_dropped_dates(&mut campaign, &performances, &show.wanted);
+        }
+        campaigns.push(campaign);
     }
-    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns })
+    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns, readable })
 }
 
-fn list_changes<T>(resource: &Wanted<'_, T>, changes: &mut Changes, summary: &mut Summary) {
-    changes.add(&resource.name, resource.changes.clone());
-    summary.count(&resource.name, resource.exists, !resource.changes.is_empty());
+fn list_changes(sale: &WantedSale<'_>) -> (Changes, Summary) {
+    fn outline<'w, T>(resource: &'w Wanted<'_, T>) -> (&'w String, bool, &'w Vec<FieldChange>) {
+        (&resource.name, resource.exists, &resource.changes)
+    }
+    let resources = std::iter::once(outline(&sale.venue.venue))
+        .chain(sale.rooms.iter().map(outline))
+        .chain(sale.performances.iter().map(outline))
+        .chain(sale.show.iter().map(outline))
+        .chain(sale.code_sets.iter().map(outline))
+        .chain(sale.campaigns.iter().map(outline));
+    let (mut changes, mut summary) = (Changes::default(), Summary::default());
+    for (name, exists, literal) in resources {
+        changes.add(name, literal, sale.readable.get(name).unwrap_or(literal));
+        summary.count(name, exists, !literal.is_empty());
+    }
+    (changes, summary)
 }
 
 async fn put_sale(on: &Node, sale: WantedSale<'_>) -> Result<(), Failure> {

@@ -4,11 +4,11 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, ReflectMessage as _, Value};
 
-use super::compare::{DURATION, TIMESTAMP};
 use super::faults::Origin;
 use super::seat_selections::{ALLOTTED_SEATS, SEATS_NEEDED, read_selection};
 use super::times::{TIME_NEEDED, read_span_from_start, read_time};
 use super::tree::{Content, Tree};
+use super::values::{DURATION, TIMESTAMP};
 
 /// Fields of a venue, a performance or a show that the server sets.
 const SET_BY_SERVER: [&str; 11] = [
@@ -241,11 +241,11 @@ fn read_duration(text: &str) -> Option<(i64, i32)> {
     Some((span.as_secs().try_into().ok()?, span.subsec_nanos().try_into().ok()?))
 }
 
-/// A time or a duration: both have seconds and nanoseconds.
+/// A time or a duration: both have seconds and nanoseconds. A node keeps whole milliseconds.
 fn two_parts(message: &MessageDescriptor, seconds: i64, nanos: i32) -> Value {
     let mut value = DynamicMessage::new(message.clone());
     value.set_field_by_number(1, Value::I64(seconds));
-    value.set_field_by_number(2, Value::I32(nanos));
+    value.set_field_by_number(2, Value::I32(nanos - nanos % 1_000_000));
     Value::Message(value)
 }
 

@@ -19,6 +19,7 @@ mod section;
 mod syntax;
 mod times;
 mod tree;
+mod values;
 
 use std::collections::HashMap;
 use std::path::Path;

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::rc::Rc;
 
+use jiff::Span;
 use jiff::tz::TimeZone;
 use prost_reflect::prost::Message;
 use prost_reflect::{DynamicMessage, MessageDescriptor};
@@ -15,7 +16,9 @@ use super::fields::{WrongField, merge_table};
 use super::ids::{check_id, suggest_id};
 use super::refund_steps::find_unreachable_steps;
 use super::seat_selections::read_selection;
+use super::times::read_span_from_start;
 use super::tree::Tree;
+use super::values::{Notation, read_timestamp};
 use crate::failure::Failure;
 use crate::seat_names::SeatSelection;
 
@@ -81,7 +84,38 @@ impl Section {
 
     /// The fields in which two versions of something differ.
     pub(crate) fn compare<T: Message>(&self, before: &T, after: &T) -> Result<Vec<FieldChange>, Failure> {
-        Ok(compare(&self.read_message(before)?, &self.read_message(after)?, &self.zone))
+        let notation = Notation::Literal(&self.zone);
+        Ok(compare([(&self.read_message(before)?, &notation), (&self.read_message(after)?, &notation)]))
+    }
+
+    /// As [`Self::compare`], but for people: with amounts in major units, and with the file's relative times, which many dates share.
+    pub(crate) fn compare_readably<T: Message>(
+        &self,
+        before: &T,
+        after: &T,
+    ) -> Result<Vec<FieldChange>, Failure> {
+        let mut spans = Vec::new();
+        collect_spans_from_start(&self.table, &mut spans);
+        let (before, after) = (self.read_message(before)?, self.read_message(after)?);
+        let notations = [&before, &after].map(|message| {
+            let currency = message.get_field_by_name("currency_code");
+            let start = message.get_field_by_name("start_time");
+            let start = start.and_then(|start| read_timestamp(start.as_message()?));
+            let relative_times = spans.iter().filter_map(|(span, text)| {
+                Some((start?.to_zoned(self.zone.clone()).checked_add(*span).ok()?.timestamp(), *text))
+            });
+            Notation::Readable {
+                zone: &self.zone,
+                currency: currency.and_then(|code| code.as_str().map(str::to_owned)).unwrap_or_default(),
+                relative_times: relative_times.collect(),
+            }
+        });
+        let mut changes = compare([(&before, &notations[0]), (&after, &notations[1])]);
+        if changes.iter().any(|change| change.field == "start_time") {
+            // These times only follow the start.
+            changes.retain(|change| change.before != change.after || change.field == "start_time");
+        }
+        Ok(changes)
     }
 
     /// Whether the section states a field, such as `refund_policy.close_time`.
@@ -146,6 +180,14 @@ impl Section {
         let mut read = DynamicMessage::new(self.message.clone());
         read.transcode_from(message).map_err(Failure::failed)?;
         Ok(read)
+    }
+}
+
+/// Finds all times such as `30m before start`, each with its text.
+fn collect_spans_from_start<'t>(tree: &'t Tree, spans: &mut Vec<(Span, &'t str)>) {
+    spans.extend(tree.text().and_then(|text| Some((read_span_from_start(text)?.ok()?, text.trim()))));
+    for inner in tree.items().iter().chain(tree.entries().iter().map(|(_, value)| value)) {
+        collect_spans_from_start(inner, spans);
     }
 }
 

@@ -1,6 +1,7 @@
 //! `earlybirdctl apply` validates a whole sale file, with a real node, before it changes anything.
 
 use std::path::Path;
+use std::process::Output;
 
 use earlybird_proto::v1;
 use earlybird_proto::v1::admin_client::AdminClient;
@@ -8,7 +9,7 @@ use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
 use uuid::Uuid;
 
-use super::ctl::run;
+use super::ctl::{run, told};
 use crate::support::Server;
 
 const PAGE: &str = include_str!("../../../../docs/operations/sale-files.md");
@@ -33,8 +34,8 @@ impl Office {
         std::fs::write(self.folder.path().join(name), text).expect("the file is written");
     }
 
-    /// Applies the manual's example with these replacements. Returns the exit code and the error stream.
-    async fn apply(&self, edits: &[(&str, &str)], flag: &str) -> (i32, String) {
+    /// Applies the manual's example with these replacements.
+    async fn run_apply(&self, edits: &[(&str, &str)], flag: &str) -> Output {
         let mut text = example().to_owned();
         for (from, to) in edits {
             assert!(text.contains(from), "{from}");
@@ -43,7 +44,12 @@ impl Office {
         self.write("sale.toml", &text);
         let file = self.folder.path().join("sale.toml");
         let arguments = ["apply", file.to_str().expect("a path"), flag];
-        let output = run(&format!("http://{}", self.server.grpc()), &arguments).await;
+        run(&format!("http://{}", self.server.grpc()), &arguments).await
+    }
+
+    /// Returns the exit code and the error stream.
+    async fn apply(&self, edits: &[(&str, &str)], flag: &str) -> (i32, String) {
+        let output = self.run_apply(edits, flag).await;
         (output.status.code().expect("it ends"), String::from_utf8(output.stderr).expect("text"))
     }
 
@@ -68,6 +74,19 @@ impl Office {
             }
             assert!(said.contains(&format!("\n{} error", causes.len())), "{said}");
         }
+    }
+
+    async fn command(&self, line: &str) {
+        told(&format!("http://{}", self.server.grpc()), &line.split(' ').collect::<Vec<_>>()).await;
+    }
+
+    /// The output of a dry run: each row of the table with its cells joined by `|`, and the lines below it.
+    async fn read_table(&self, edits: &[(&str, &str)]) -> Vec<String> {
+        let output = self.run_apply(edits, "--dry-run").await;
+        let text = String::from_utf8(output.stdout).expect("text");
+        let rows = text.lines().filter(|line| !line.starts_with(['┌', '╞', '└'])).skip(1);
+        rows.map(|row| row.trim_matches('│').split('┆').map(str::trim).collect::<Vec<_>>().join("|"))
+            .collect()
     }
 
     async fn performance(&self, id: &str) -> v1::Performance {
@@ -159,13 +178,10 @@ async fn changes_that_a_node_would_refuse_are_refused_first() {
     let delete =
         v1::DeletePerformanceRequest { name: "performances/carmen-gala".into(), request_id: request_id() };
     AdminClient::new(channel).delete_performance(delete).await.expect("it is deleted");
-    let cancel = ["cancel", "carmen-20270501-1930", "--reason", "illness", "--yes"];
-    assert!(run(&format!("http://{}", office.server.grpc()), &cancel).await.status.success());
 
     let causes = [
         ("id = \"carmen\"", "SHOW_EXISTS"),
         ("carmen-gala", "PERFORMANCE_EXISTS"),
-        ("2027-05-01 19:30", "PERFORMANCE_CANCELLED"),
         ("seating_plan", "no area has the text"),
     ];
     let edits = [
@@ -204,4 +220,117 @@ async fn edited_seating_plan_is_refused() {
         .await;
     std::fs::remove_file(office.folder.path().join("club.json")).expect("it is removed");
     assert!(office.succeed(&[], "--yes", UNCHANGED).await.contains("was not compared"));
+}
+
+/// Keeps the example on sale, whenever the test runs.
+const FAR_DATES: [(&str, &str); 3] =
+    [("2027-05-01", "2099-05-01"), ("2027-05-02", "2099-05-02"), ("2027-05-02", "2099-05-02")];
+
+#[tokio::test]
+async fn cancelled_date_is_skipped() {
+    let office = Office::open().await;
+    office.succeed(&[], "--yes", CREATED).await;
+    office.command("cancel carmen-gala --reason illness --yes").await;
+    assert!(!office.succeed(&[], "--yes", UNCHANGED).await.contains("skipped"));
+    let dearer = [("90_000", "95_000")];
+    let updated = "Applied; updated 2 performances; unchanged: 1 venue, 1 performance, 1 show.";
+    for summary in [updated, UNCHANGED] {
+        let said = office.succeed(&dearer, "--yes", summary).await;
+        assert!(
+            said.contains("performances/carmen-gala is cancelled and cannot change, so it is skipped"),
+            "{said}"
+        );
+    }
+    assert_eq!(office.performance("carmen-gala").await.prices[0].amount_minor, 90_000);
+    assert_eq!(office.performance("carmen-20270502-1400").await.prices[0].amount_minor, 95_000);
+}
+
+#[tokio::test]
+async fn date_that_leaves_the_file_is_named_until_it_is_cancelled() {
+    let office = Office::open().await;
+    let campaign = "[[campaigns]]\nid = 'spring'\npercent_basis_points = 1\nvalid_days = 9\nperformances = ['carmen']\n[show]";
+    let first = [&FAR_DATES[..], &[("[show]", campaign)]].concat();
+    let dropped = async |edits: &[(&str, &str)]| -> Vec<String> {
+        let (code, said) = office.apply(&[&first, edits].concat(), "--yes").await;
+        assert_eq!(code, 0, "{said}");
+        let names = said.lines().filter_map(|line| {
+            line.strip_prefix("warning: performances/")?.split_once(" is not in the file")
+        });
+        names.map(|(id, _)| id.to_owned()).collect()
+    };
+    assert_eq!(dropped(&[]).await, [""; 0]);
+    let edits = [("14:00", "15:00"), ("carmen-gala", "carmen-finale")];
+    assert_eq!(dropped(&edits).await, ["carmen-20990502-1400", "carmen-gala"]);
+    // Another file may have added the gala to the show.
+    assert_eq!(dropped(&edits).await, ["carmen-20990502-1400"]);
+    office.command("cancel carmen-20990502-1400 --reason moved --yes").await;
+    assert_eq!(dropped(&edits).await, [""; 0]);
+}
+
+#[tokio::test]
+async fn move_of_a_date_with_orders_is_announced() {
+    let office = Office::open().await;
+    office.succeed(&FAR_DATES, "--yes", CREATED).await;
+    let moved = [&FAR_DATES[..], &[("2099-05-02 19:30", "2099-05-09 19:30")]].concat();
+    let summary = "Dry run; would update 1 performance; unchanged: 1 venue, 2 performances, 1 show.";
+    assert!(!office.succeed(&moved, "--dry-run", summary).await.contains("warning"));
+    office.command("sell carmen-gala --count 2 --cash --yes").await;
+    let said = office.succeed(&moved, "--dry-run", summary).await;
+    assert!(
+        said.contains("performances/carmen-gala gets a new start_time, but has orders for 2 of its seats"),
+        "{said}"
+    );
+    assert_eq!(
+        office.read_table(&moved).await,
+        ["performances/carmen-gala|start_time|2099-05-02 19:30|2099-05-09 19:30"]
+    );
+}
+
+#[tokio::test]
+async fn closing_times_that_the_file_states_stay_when_a_date_moves() {
+    let office = Office::open().await;
+    let fixed = [
+        ("\"start\"", "2027-05-02 19:30"),
+        ("\"refunds-korea.json\"", "{ close_time = '1day before start' }"),
+    ];
+    office.succeed(&fixed, "--yes", CREATED).await;
+    let former_start = office.performance("carmen-gala").await.start_time;
+    let moved = [&fixed[..], &[("start_time = 2027-05-02", "start_time = 2027-05-03")]].concat();
+    let (_, said) = office.apply(&moved, "--yes").await;
+    assert!(said.contains("a phase in the file still closes at the former one"), "{said}");
+    let gala = office.performance("carmen-gala").await;
+    assert_eq!(
+        [gala.phases[0].close_time, gala.refund_policy.expect("a policy").close_time],
+        [former_start; 2]
+    );
+    office.succeed(&moved, "--yes", UNCHANGED).await;
+}
+
+#[tokio::test]
+async fn shared_changes_are_shown_once_in_major_units() {
+    let office = Office::open().await;
+    let campaign =
+        "[[campaigns]]\nid = 'spring'\namount_minor = 250\ncurrency_code = 'GBP'\nvalid_days = 9\n[show]";
+    let pounds = [("KRW", "GBP"), ("[show]", campaign)];
+    let rows = office.read_table(&pounds).await;
+    for row in [
+        "3 performances|prices VIP||900.00 GBP",
+        "3 performances|phases GENERAL||open_time 2027-04-01 10:00, close_time start",
+        "shows/carmen|dates||3 performances",
+        "campaigns/spring|amount||2.50 GBP",
+        "3 performances: carmen-20270501-1930, carmen-20270502-1400, carmen-gala",
+    ] {
+        assert!(rows.iter().any(|shown| shown == row), "{row}: {rows:#?}");
+    }
+    let own: Vec<&str> = rows.iter().filter_map(|row| row.strip_prefix("performances/")).collect();
+    assert_eq!(
+        own,
+        [
+            "carmen-20270501-1930|start_time||2027-05-01 19:30",
+            "carmen-20270502-1400|start_time||2027-05-02 14:00",
+            "carmen-gala|booking_fee||20.00 GBP",
+            "carmen-gala|start_time||2027-05-02 19:30",
+        ]
+    );
+    assert!(!rows.concat().contains("_minor"), "{rows:#?}");
 }

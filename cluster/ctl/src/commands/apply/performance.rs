@@ -8,12 +8,14 @@ use earlybird_proto::v1::{
     CreatePerformanceRequest, GetPerformanceRequest, GetVenueRequest, Performance, UpdatePerformanceRequest,
     ValidatePerformanceRequest, Venue,
 };
+use prost_types::FieldMask;
 use tonic::Code;
 
 use super::allotments::VenueSeats;
+use super::dates::warn_of_moved_orders;
 use super::spelling::respell_performance;
 use super::steps::{Review, Wanted, late_refusal, mask, request_id};
-use super::terms::change_performance;
+use super::terms::{change_performance, follow_venue_zone, to_stored_form};
 use super::venue::WantedVenue;
 use crate::commands::seats::read_seats;
 use crate::connect::Node;
@@ -114,21 +116,29 @@ impl HostVenues {
     }
 }
 
+/// Also returns the changes as people read them.
 pub(super) async fn compare_performance<'f>(
     on: &Node,
     section: &'f Section,
     hosts: &mut HostVenues,
     review: &mut Review,
-) -> Result<WantedPerformance<'f>, Failure> {
+) -> Result<(WantedPerformance<'f>, Vec<FieldChange>), Failure> {
     let name = of_performance(&section.id);
     let request = GetPerformanceRequest { name: name.clone() };
     let present = review.take_found(section, on.catalog().get_performance(on.quick(request)).await)?;
     let exists = present.is_some();
     let (before, mut wanted) = change_performance(section, &hosts.own_name, present.unwrap_or_default())?;
     let venue = hosts.find(on, section, &wanted, review).await?;
-    respell_performance(&mut wanted, &before, &venue.categories);
+    respell_performance(&mut wanted, &venue.categories);
+    follow_venue_zone(section, &before, &mut wanted, &venue.time_zone);
     let allotted = hosts.allot_seats(on, section, &before, &mut wanted, review).await?;
-    let changes = [allotted, section.compare(&before, &wanted)?].concat();
+    let stored = to_stored_form(&wanted, &before);
+    let changes = [allotted.clone(), section.compare(&before, &stored)?].concat();
+    if before.cancellation.is_some() && !changes.is_empty() {
+        review.notes.push(format!("note: {name} is cancelled and cannot change, so it is skipped"));
+        return Ok((Wanted { section, name, exists, wanted: before, changes: Vec::new() }, Vec::new()));
+    }
+    let readable = [allotted, section.compare_readably(&before, &stored)?].concat();
 
     let is_fixed = |field: &str| exists && FIXED_FIELDS.contains(&field);
     for FieldChange { field, before, .. } in changes.iter().filter(|change| is_fixed(change.outer_field())) {
@@ -147,19 +157,19 @@ pub(super) async fn compare_performance<'f>(
         };
         review.take_verdict(section, on.catalog().validate_performance(on.quick(request)).await.map(drop))?;
     }
-    if section.has_field("phases") && leaves_sale_end_behind(&before, &wanted) {
-        review.notes.push(format!(
-            "warning: {name} gets a new start_time, but a phase in the file closes at the former one. The node moves that \
-             close_time with the start, and the next apply would move it back: write close_time = \"start\""
-        ));
+    if exists && wanted.start_time != before.start_time {
+        warn_of_moved_orders(on, &name, review).await?;
+        if section.has_field("phases")
+            && changes.iter().all(|change| change.outer_field() != "phases")
+            && wanted.phases.iter().any(|phase| phase.close_time == before.start_time)
+        {
+            review.notes.push(format!(
+                "warning: {name} gets a new start_time, but a phase in the file still closes at the former one; to move it with the \
+                 start, write close_time = \"start\""
+            ));
+        }
     }
-    Ok(Wanted { section, name, exists, wanted, changes })
-}
-
-fn leaves_sale_end_behind(before: &Performance, wanted: &Performance) -> bool {
-    wanted.start_time != before.start_time
-        && wanted.phases == before.phases
-        && wanted.phases.iter().any(|phase| phase.close_time == before.start_time)
+    Ok((Wanted { section, name, exists, wanted, changes }, readable))
 }
 
 pub(super) async fn put_performance(on: &Node, performance: WantedPerformance<'_>) -> Result<(), Failure> {
@@ -167,21 +177,42 @@ pub(super) async fn put_performance(on: &Node, performance: WantedPerformance<'_
     if changes.is_empty() {
         return Ok(());
     }
-    let put = if exists {
-        // It has the etag that was read: what somebody else has changed since then was not shown, and is not overwritten.
-        let request = UpdatePerformanceRequest {
-            performance: Some(wanted),
-            update_mask: Some(mask(&changes)),
-            request_id: request_id(),
-        };
-        on.admin().update_performance(on.quick(request)).await
-    } else {
+    if !exists {
         let request = CreatePerformanceRequest {
             performance_id: section.id.clone(),
             performance: Some(wanted),
             request_id: request_id(),
         };
-        on.catalog().create_performance(on.quick(request)).await
+        let created = on.catalog().create_performance(on.quick(request)).await;
+        return created.map(drop).map_err(|status| late_refusal(section, status));
+    }
+    let update = async |performance: Performance, update_mask: FieldMask| {
+        let request = UpdatePerformanceRequest {
+            performance: Some(performance),
+            update_mask: Some(update_mask),
+            request_id: request_id(),
+        };
+        let updated = on.admin().update_performance(on.quick(request)).await;
+        updated.map(tonic::Response::into_inner).map_err(|status| late_refusal(section, status))
     };
-    put.map(drop).map_err(|status| late_refusal(section, status))
+    // It has the etag that was read: what somebody else has changed since then was not shown, and is not overwritten.
+    let updated = update(wanted.clone(), mask(&changes)).await?;
+    let paths = find_overridden_fields(section, &wanted, &updated);
+    if !paths.is_empty() {
+        update(Performance { etag: updated.etag, ..wanted }, FieldMask { paths }).await?;
+    }
+    Ok(())
+}
+
+/// When the start moves, a node moves the closing times that equal the former start. Those that the file states have to be set again.
+fn find_overridden_fields(section: &Section, wanted: &Performance, updated: &Performance) -> Vec<String> {
+    let keeps_phases = wanted
+        .phases
+        .iter()
+        .all(|stated| updated.phases.iter().any(|phase| phase.close_time == stated.close_time));
+    let [stated_close, close] = [wanted, updated].map(|terms| terms.refund_policy.as_ref()?.close_time);
+    let keeps_refunds = stated_close.is_none() || stated_close == close;
+    let fields = [("phases", keeps_phases), ("refund_policy", keeps_refunds)].into_iter();
+    let overridden = fields.filter(|(field, is_kept)| !is_kept && section.has_field(field));
+    overridden.map(|(field, _)| field.to_owned()).collect()
 }

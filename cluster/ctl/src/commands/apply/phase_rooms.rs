@@ -44,7 +44,7 @@ pub(super) async fn check_named_rooms(
     for Wanted { section, name: performance, wanted, .. } in performances {
         for (index, phase) in wanted.phases.iter().enumerate() {
             let (name, key) = (phase.waiting_room.as_str(), find_key(section, index));
-            if name.is_empty() || !section.has_field(&key) {
+            if name.is_empty() || wanted.cancellation.is_some() || !section.has_field(&key) {
                 continue;
             }
             if !rooms.contains_key(name) {

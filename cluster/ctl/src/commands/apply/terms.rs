@@ -5,12 +5,15 @@
 
 use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::refund_policy::Fee;
-use earlybird_proto::v1::{Limits, Performance, RefundPolicy};
+use earlybird_proto::v1::{HoldAck, Limits, Performance, RefundPolicy, ReturnPolicy, SeatPrice};
+use jiff::civil::Time;
 use prost_types::Duration;
 
 use super::phase_rooms::assign_rooms;
 use crate::failure::Failure;
 use crate::sale_file::Section;
+
+const TIME_OF_DAY: &str = "%H:%M";
 
 /// The performance as it is, and as the file wants it.
 pub(super) fn change_performance(
@@ -18,6 +21,7 @@ pub(super) fn change_performance(
     venue: &str,
     present: Performance,
 ) -> Result<(Performance, Performance), Failure> {
+    let shown_close = present.refund_policy.as_ref().and_then(|policy| policy.close_time);
     let mut before = present;
     if let Some(policy) = &mut before.refund_policy
         && policy.close_before_start.is_some()
@@ -43,7 +47,74 @@ pub(super) fn change_performance(
     let mut wanted = section.change(&here)?;
     assign_rooms(section, &mut wanted.phases);
     leave_out_defaults(&mut wanted);
+    if let Some(policy) = &mut wanted.refund_policy
+        && let Some(close) = &mut policy.close_before_start
+    {
+        if let Ok(time) = Time::strptime(TIME_OF_DAY, &close.time) {
+            close.time = time.strftime(TIME_OF_DAY).to_string();
+        }
+        // A node accepts both ways if they agree, and keeps the day.
+        let shown_day = before.refund_policy.as_ref().and_then(|shown| shown.close_before_start.as_ref());
+        if policy.close_time == shown_close
+            && shown_day == Some(&*close)
+            && wanted.start_time == before.start_time
+        {
+            policy.close_time = None;
+        }
+    }
     Ok((before, wanted))
+}
+
+/// Gives a refund policy that counts days the venue's time zone, as a node does. An update would otherwise send the former zone back.
+pub(super) fn follow_venue_zone(
+    section: &Section,
+    before: &Performance,
+    wanted: &mut Performance,
+    zone: &str,
+) {
+    let (Some(shown), Some(policy)) = (&before.refund_policy, &mut wanted.refund_policy) else { return };
+    let counts_days = !policy.steps.is_empty() || policy.close_before_start.is_some();
+    let stated = section.read_text("refund_policy.time_zone").unwrap_or_default();
+    if counts_days
+        && section.has_field("refund_policy")
+        && !shown.time_zone.is_empty()
+        && !zone.is_empty()
+        && (stated.is_empty() || stated.eq_ignore_ascii_case(zone))
+    {
+        let spelt = if shown.time_zone.eq_ignore_ascii_case(zone) { shown.time_zone.as_str() } else { zone };
+        spelt.clone_into(&mut policy.time_zone);
+    }
+}
+
+/// The wanted performance as a node would show it. This is only for comparing: the node's errors refer to the positions in the file's lists.
+pub(super) fn to_stored_form(wanted: &Performance, before: &Performance) -> Performance {
+    let mut stored = Performance { seat_prices: group_seat_prices(&wanted.seat_prices), ..wanted.clone() };
+    if stored.hold_ack == i32::from(HoldAck::Unspecified) && before.hold_ack() == HoldAck::Durable {
+        stored.hold_ack = before.hold_ack;
+    }
+    let has_no_effect = |policy: ReturnPolicy| {
+        let drop_zero = |span: Option<Duration>| span.filter(|span| *span != Duration::default());
+        let (rest_min, rest_max) = (drop_zero(policy.rest_min), drop_zero(policy.rest_max));
+        ReturnPolicy { rest_min, rest_max, ..policy } == ReturnPolicy::default()
+    };
+    if before.return_policy.is_none() && stored.return_policy.is_some_and(has_no_effect) {
+        stored.return_policy = None;
+    }
+    stored
+}
+
+/// One item for each price, in the order of their first seats.
+fn group_seat_prices(stated: &[SeatPrice]) -> Vec<SeatPrice> {
+    let mut grouped: Vec<SeatPrice> = Vec::new();
+    for own in stated {
+        match grouped.iter_mut().find(|group| group.price == own.price) {
+            Some(group) => group.seats.extend(&own.seats),
+            None => grouped.push(own.clone()),
+        }
+    }
+    grouped.iter_mut().for_each(|group| group.seats.sort_unstable());
+    grouped.sort_by_key(|group| group.seats.first().copied());
+    grouped
 }
 
 fn leave_out_defaults(performance: &mut Performance) {

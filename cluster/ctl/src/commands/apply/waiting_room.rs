@@ -10,7 +10,6 @@ use earlybird_proto::v1::{
 use prost_types::Timestamp;
 use tonic::Code;
 
-use super::spelling::respell_room;
 use super::steps::{Review, Wanted, late_refusal, mask};
 use crate::commands::waiting_rooms::read_status;
 use crate::connect::Node;
@@ -61,8 +60,7 @@ pub(super) async fn compare_room<'f>(
     }
     let now_ms = unix_ms(&SystemTime::now().into());
     base.draw_time = choose_draw_time(&before, &status, find_opening(&name, &served, now_ms), now_ms);
-    let mut wanted = section.change(&base)?;
-    respell_room(&mut wanted, &before);
+    let wanted = section.change(&base)?;
     check_settings(section, &wanted, review);
 
     let mut changes = section.compare(&before, &wanted)?;
@@ -91,6 +89,7 @@ pub(super) async fn compare_room<'f>(
 fn find_opening(room: &str, performances: &[&Performance], now_ms: u64) -> Option<Timestamp> {
     performances
         .iter()
+        .filter(|performance| performance.cancellation.is_none())
         .flat_map(|performance| &performance.phases)
         .filter(|phase| phase.waiting_room == room)
         .filter(|phase| phase.close_time.is_some_and(|time| unix_ms(&time) > now_ms))

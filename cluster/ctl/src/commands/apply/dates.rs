@@ -1,0 +1,103 @@
+//! Warns of what an edit of a file's dates does to dates that are on sale.
+
+use std::collections::HashSet;
+use std::time::SystemTime;
+
+use earlybird_proto::time::unix_ms;
+use earlybird_proto::v1::{Campaign, GetSeatMapRequest, Performance, Show};
+
+use super::steps::{Review, Wanted};
+use crate::commands::catalog::read_performances;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::id_of;
+
+/// Most dates that get a warning of their own.
+const WARNINGS_MAX: usize = 20;
+
+/// Warns of dates that stay on sale although the file has them no more.
+pub(super) async fn warn_of_dropped_dates(
+    on: &Node,
+    performances: &[Wanted<'_, Performance>],
+    show: Option<&Show>,
+    review: &mut Review,
+) -> Result<(), Failure> {
+    if performances.is_empty() {
+        return Ok(());
+    }
+    let stated: HashSet<&str> = performances.iter().map(|date| date.name.as_str()).collect();
+    let runs: HashSet<&str> = stated.iter().copied().filter_map(find_run).collect();
+    // Several files may add dates to one show, so its other dates are suspect only beside a new date at the same venue.
+    let new_venues: HashSet<&String> =
+        performances.iter().filter(|date| !date.exists).map(|date| &date.wanted.venue).collect();
+    let show_dates = show.iter().flat_map(|show| &show.dates).filter(|date| new_venues.contains(&date.venue));
+    let show_dates: HashSet<&str> =
+        show_dates.map(|date| date.performance.as_str()).filter(|name| !stated.contains(name)).collect();
+    if runs.is_empty() && show_dates.is_empty() {
+        return Ok(());
+    }
+    let now_ms = unix_ms(&SystemTime::now().into());
+    let mut dropped = read_performances(on).await?;
+    dropped.retain(|Performance { name, cancellation, phases, .. }| {
+        let is_related =
+            show_dates.contains(name.as_str()) || find_run(name).is_some_and(|run| runs.contains(run));
+        is_related
+            && !stated.contains(name.as_str())
+            && cancellation.is_none()
+            && phases.iter().any(|phase| phase.close_time.is_some_and(|time| unix_ms(&time) > now_ms))
+    });
+    for Performance { name, .. } in dropped.iter().take(WARNINGS_MAX) {
+        let id = id_of(name);
+        review.notes.push(format!(
+            "warning: {name} is not in the file, and stays on sale. To move that date, write {{ id = \"{id}\", start_time = … }}; \
+             to call it off, run `earlybirdctl cancel {id}`"
+        ));
+    }
+    if dropped.len() > WARNINGS_MAX {
+        let more = dropped.len() - WARNINGS_MAX;
+        review.notes.push(format!("warning: {more} more dates are not in the file, and stay on sale"));
+    }
+    Ok(())
+}
+
+/// `carmen` for `carmen-20270501-1930`. None for a name that was not made from an item of `dates`.
+fn find_run(name: &str) -> Option<&str> {
+    let (rest, time) = name.rsplit_once('-')?;
+    let (run, day) = rest.rsplit_once('-')?;
+    let is_number =
+        |text: &str, digits| text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit());
+    (is_number(day, 8) && is_number(time, 4)).then_some(run)
+}
+
+/// Warns if buyers have orders for a date that gets another start.
+pub(super) async fn warn_of_moved_orders(on: &Node, name: &str, review: &mut Review) -> Result<(), Failure> {
+    let request = GetSeatMapRequest { performance: name.to_owned() };
+    let counts = on.seating().get_seat_map(on.quick(request)).await?.into_inner().counts.unwrap_or_default();
+    let seats = counts.sold + counts.paying;
+    if seats > 0 {
+        review.notes.push(format!(
+            "warning: {name} gets a new start_time, but has orders for {seats} of its seats. They stay valid for the new time: \
+             tell the buyers"
+        ));
+    }
+    Ok(())
+}
+
+/// Keeps the dates that the file has dropped in a campaign for the file's show. A node never takes a performance from a campaign.
+pub(super) fn keep_dropped_dates(
+    campaign: &mut Wanted<'_, Campaign>,
+    performances: &[Wanted<'_, Performance>],
+    show: &Show,
+) {
+    let covered = &mut campaign.wanted.performances;
+    if !performances.iter().all(|date| covered.contains(&date.name)) {
+        return;
+    }
+    campaign.changes.retain(|change| {
+        let is_dropped = change.outer_field() == "performances"
+            && change.after.is_empty()
+            && show.dates.iter().any(|date| date.performance == change.before);
+        covered.extend(is_dropped.then(|| change.before.clone()));
+        !is_dropped
+    });
+}
