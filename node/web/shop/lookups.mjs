@@ -20,7 +20,8 @@ async function readSeats({ catalog }, parent) {
   const blocks = [...new Set(seats.map(seat => seat.zone))];
   const short = blocks.map(block => block.match(/ (\S*\d\S*|[A-Z]{1,2})$/)?.[1] ?? block);
   const names = new Map(blocks.map((block, index) => [block, short.indexOf(short[index]) === short.lastIndexOf(short[index]) ? short[index] : block]));
-  return seats.map(({ zone, row, number, category, standing }) => ({ block: (!standing && names.get(zone)) || zone, row, number, category, standing }));
+  return seats.map(({ zone, row, number, category, standing, companionOf }) =>
+    ({ block: (!standing && names.get(zone)) || zone, row, number, category, standing, isCompanion: companionOf !== undefined }));
 }
 
 /**

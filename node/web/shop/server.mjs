@@ -179,14 +179,13 @@ async function readBody(request) {
   return body;
 }
 
-/** The lowest price that a seat has. A category may have no seats, and a seat may have a price of its own. */
-function findLowestPrice({ prices, seatPrices }, seats) {
+/** The lowest price of a seat that can be bought alone. A category may have no seats, and a seat may have a price of its own. */
+function findLowestPrice({ prices, seatPrices, companionReleaseTime }, seats) {
   const ofCategory = new Map(prices.map(({ category, amountMinor }) => [category, amountMinor]));
   const own = new Map(seatPrices.flatMap(({ seats, price }) => seats.map(seat => [seat, price.case === "amountMinor" ? price.value : ofCategory.get(price.value)])));
-  const amounts = new Set(own.values());
-  const categories = new Set();
-  for (let seat = 0; seat < seats.length; seat++) if (!own.has(seat)) categories.add(seats[seat].category);
-  for (const category of categories) amounts.add(ofCategory.get(category));
+  const isReleased = companionReleaseTime && Number(companionReleaseTime.seconds) * 1000 <= Date.now();
+  const amounts = new Set();
+  for (const [seat, { category, isCompanion }] of seats.entries()) if (isReleased || !isCompanion) amounts.add(own.get(seat) ?? ofCategory.get(category));
   return [...amounts].reduce((least, amount) => (amount < least ? amount : least));
 }
 

@@ -86,6 +86,12 @@ test("a performance is listed from the lowest price that a seat has", async () =
   assert.match(await (await fetch(house.url)).text(), /from £12\.50/);
 });
 
+test("a free companion seat is not the price that a performance is listed from", async () => {
+  const price = ({ category }) => ({ category, amountMinor: category === "Companion" ? 0n : 2_000n });
+  await sell(house.api, join(PLANS, "theatre.json"), "access", "access", prices => ({ currencyCode: "GBP", prices: prices.map(price), bookingFeeMinor: 150n }));
+  assert.match(await (await fetch(house.url)).text(), /from £21\.50/);
+});
+
 for (const [language, cancel, question, cancelled] of [
   ["en", "Cancel order", "Cancel this order?", "Order cancelled"],
   ["ko", "예매 취소", "예매를 취소하시겠습니까?", "예매 취소 완료"],

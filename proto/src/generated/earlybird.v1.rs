@@ -1224,7 +1224,8 @@ pub struct ShowDate {
     /// ISO 4217 code of the prices.
     #[prost(string, tag = "5")]
     pub currency_code: ::prost::alloc::string::String,
-    /// The price of the cheapest seat, in minor units. `seat_prices` count; categories without seats do not.
+    /// The price of the cheapest seat that can be bought alone, in minor units. `seat_prices` count. Categories without seats do not, nor do
+    /// companion seats before their release.
     #[prost(int64, tag = "6")]
     pub price_min_minor: i64,
     /// The price of the most expensive seat, in minor units.
