@@ -1,7 +1,9 @@
-// The names of blocks, seen from afar, and the letters of rows whose ends are out of sight.
+// The names of blocks, and the letters of rows whose ends are out of sight.
 
-import type { Block, Hall } from "../hall/types";
+import type { Block, Box, Hall } from "../hall/types";
+import { placeCaptions, type Caption } from "./captions";
 import type { Pixels } from "./raster";
+import { reaches } from "./shapes";
 import type { Pen } from "./sheet";
 import type { Skin } from "./style";
 import type { Size, View } from "./view";
@@ -15,6 +17,8 @@ const SEATS_FROM_PX = 11;
 const NAME_PX = 13.5;
 const COUNT_PX = 10;
 const HALL_PX = 560;
+/** Size of a name beside its block: in parts of the distance of neighbours, and its bounds in pixels. */
+const CAPTION = { size: 0.75, minPx: 9, maxPx: 16 };
 
 /** Whether blocks are shown by their names, and a press opens one. */
 export const showsBlocks = (hall: Hall, scale: number): boolean => hall.pitch * scale < SEATS_FROM_PX;
@@ -30,6 +34,8 @@ export class BlockNames {
   private readonly names: string[];
   /** At the sizes of `NAME_PX` and `COUNT_PX`. */
   private readonly widths: { name: number; count: number }[];
+  /** For the scale that was painted last. */
+  private captions: { scale: number; placed: Caption[] } | undefined;
 
   constructor(private readonly hall: Hall, private readonly free: ArrayLike<number>, { font, formatSeatsLeft }: Skin) {
     const context = new OffscreenCanvas(1, 1).getContext("2d")!;
@@ -71,6 +77,25 @@ export class BlockNames {
       holes.set(corners.map(at => at * density), index * 4);
     });
     return holes;
+  }
+
+  /** Writes the names that have no room among the seats, which from near are all, beside their blocks. */
+  writeCaptions(context: Context, pixels: Pixels, skin: Skin, density: number) {
+    const { hall } = this;
+    const scale = pixels.scale / density;
+    const sizePx = Math.min(CAPTION.maxPx, Math.max(CAPTION.minPx, hall.pitch * scale * CAPTION.size));
+    if (this.captions?.scale !== scale) {
+      const holes = this.holes(scale, 1 / scale) ?? new Float32Array(this.names.length * 4);
+      const labels = hall.blocks.map((_, index) => [...holes.subarray(index * 4, index * 4 + 4)] as Box);
+      const isNamed = (index: number) => hall.blocks[index].corners || labels[index][0] < labels[index][2];
+      const widths = this.widths.map(({ name }, index) => (isNamed(index) ? 0 : (name * sizePx) / NAME_PX / scale));
+      this.captions = { scale, placed: placeCaptions(hall, widths, sizePx / scale, labels.filter(([left, , right]) => left < right)) };
+    }
+    const shown = this.captions.placed.filter(({ box }) => reaches(box, sizePx / scale, pixels));
+    if (!shown.length) return;
+    context.font = `700 ${sizePx * density}px ${skin.font}`;
+    context.fillStyle = skin.ink;
+    for (const { block, x, y } of shown) context.fillText(this.names[block], x * pixels.scale - pixels.left, y * pixels.scale - pixels.top);
   }
 
   /** Writes the names that reach into a tile. */

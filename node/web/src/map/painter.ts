@@ -78,6 +78,7 @@ export class Painter {
       if (skin.styleStanding && reaches(block.box, (2 * density) / scale, pixels)) paintStanding(context, block, skin.styleStanding(hall.block[block.first]), skin, pixels, density);
     }
     if (holes) this.names?.write(context, pixels, holes, skin, density);
+    this.names?.writeCaptions(context, pixels, skin, density);
     if (labels && hall.pitch * scale >= ROW_LETTERS_PX * density) this.write(context, pixels, density);
     context.restore();
   }
