@@ -30,6 +30,7 @@ pub(crate) use self::waiting_rooms::{RoomChoice, WaitingRoomsCommand};
 use crate::failure::EXIT_CODES;
 use crate::help::group_commands;
 use crate::kafka::{AccessFlags, Partitioner};
+use crate::list_flags::TableFlags;
 use crate::member_list::MemberList;
 use crate::names;
 use crate::output::{Output, escape_lines};
@@ -171,8 +172,8 @@ pub(crate) enum Command {
     },
     /// Checks a seating plan or seat list without a node: prints its counts, its front and warnings
     CheckPlan {
-        /// A JSON plan from pretix's editor, or a seat list as CSV or xlsx
-        file: PathBuf,
+        #[command(flatten)]
+        file: PlanFile,
         /// Also draws the plan into this file, with its seats shaded from best to worst
         #[arg(long, value_name = "FILE")]
         svg: Option<PathBuf>,
@@ -458,6 +459,16 @@ pub(crate) enum Rebalance {
         #[arg(long)]
         dry_run: bool,
     },
+}
+
+/// A seating plan, and what the content of a seat list may not tell.
+#[derive(Debug, Args)]
+pub(crate) struct PlanFile {
+    /// A JSON plan from pretix's editor, or a seat list as CSV or xlsx with the fields zone, row, seat, category, x, y, capacity, companion and wheelchair
+    #[arg(value_name = "FILE")]
+    pub(crate) path: PathBuf,
+    #[command(flatten)]
+    pub(crate) table: TableFlags,
 }
 
 /// Seats by what is written on them. They fit everything that is given.

@@ -6,11 +6,15 @@ use std::io::{Cursor, Read as _};
 use std::path::PathBuf;
 
 use clap::{Args, ValueHint};
-use earlybird_tables::{Column, RowFault, TableError, TableOptions, TableRow, read_list, read_table};
+use earlybird_tables::{
+    Cell, Column, ListKind, ListOptions, Notes, RowFault, TableError, TableRow, has_digit, parse_yes_or_no,
+    read_list, read_table, value_pattern,
+};
 use earlybird_text::codes::code_key;
 
 use crate::failure::Failure;
-use crate::member_list::{EncodingName, is_rounded_number};
+use crate::list_flags::{ListFlags, describe_list_error, list_notes};
+use crate::member_list::is_rounded_number;
 
 /// Most codes that one command generates or imports.
 pub(crate) const CODES_MAX: u32 = 1_000_000;
@@ -18,38 +22,53 @@ const BYTES_MAX: u64 = 256 << 20;
 const FAULTS_LISTED_MAX: usize = 20;
 
 #[rustfmt::skip]
-const HEADINGS: &[&str] = &[
-    "access_code", "presale code", "code", "access codes", "presale codes", "codes", "선예매 코드", "인증 코드", "인증 번호", "코드",
+const CODE_TABLE: ListKind<3> = ListKind { key: 0, bytes_max: BYTES_MAX, columns: [
+    Column { field: "code", is_required: true, names: &[
+        "access_code", "presale code", "code", "access codes", "presale codes", "codes", "선예매 코드", "인증 코드", "인증 번호", "코드",
+        "promo code", "voucher code", "gutscheincode", "zugangscode", "vorverkaufscode", "code d'accès", "código de acceso", "código",
+        "codice", "コード",
+    ] },
+    Column { field: "state", is_required: false, names: &["state", "status", "상태", "statut", "estado"] },
+    Column { field: "revoke_time", is_required: false, names: &["revoke_time", "revoked", "revoked at", "revoked on"] },
+] };
+const PLAIN_LIST: ListKind<1> = ListKind { key: 0, bytes_max: BYTES_MAX, columns: [CODE_TABLE.columns[0]] };
+
+/// States in lower case. Any other state is named in a note.
+const VALID_STATES: &[&str] = &["", "unused", "active", "valid", "new", "aktiv", "gültig", "미사용"];
+#[rustfmt::skip]
+const REVOKED_STATES: &[&str] = &[
+    "revoked", "cancelled", "canceled", "void", "blocked", "disabled", "gesperrt", "storniert", "widerrufen", "취소", "폐기",
 ];
+/// Parts of a heading that no list of headings has, such as `Codes2027`.
+const HEADING_PARTS: &[&str] = &["code", "voucher", "coupon", "gutschein", "list", "column", "코드"];
 
 /// A file with codes, and what its content may not tell.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct CodeList {
-    /// CSV or xlsx file with a column named code, or a list with one code on each line
+    /// CSV or xlsx file with the field code, and optionally state and revoke_time; or a list with one code on each line
     #[arg(value_hint = ValueHint::FilePath)]
     file: PathBuf,
-    /// Heading of the column with the codes
-    #[arg(long, value_name = "HEADING")]
-    column: Option<String>,
+    #[command(flatten)]
+    flags: ListFlags,
     /// Reads every row as a code, also the first
-    #[arg(long, conflicts_with = "column")]
+    #[arg(long, conflicts_with_all = ["columns", "header_line"])]
     no_header: bool,
-    /// Encoding of a text file without a byte order mark [default: detected]
-    #[arg(long, value_enum, ignore_case = true)]
-    encoding: Option<EncodingName>,
-    /// Sheet of an xlsx file [default: the one that has the column]
-    #[arg(long, value_name = "NAME")]
-    sheet: Option<String>,
 }
 
 /// The codes of a file, each once.
 #[derive(Debug, Default)]
 pub(crate) struct ListedCodes {
+    /// Without the revoked ones.
     pub(crate) codes: Vec<String>,
+    /// The keys of the codes that any row marks as revoked.
+    pub(crate) revoked_keys: HashSet<String>,
     /// Rows that repeat an earlier code.
     pub(crate) repeated: usize,
     /// Rows with other cells, but no code.
     pub(crate) empty: usize,
+    /// What was left out, or is unlike the rest.
+    pub(crate) notes: Vec<String>,
+    row_notes: Notes,
     keys: HashSet<String>,
     faults: Vec<RowFault>,
     fault_count: usize,
@@ -63,63 +82,103 @@ impl CodeList {
         let read = File::open(&self.file).and_then(|file| file.take(BYTES_MAX + 1).read_to_end(&mut bytes));
         let listed = read.map_err(TableError::from).and_then(|_| self.parse(&bytes));
         listed.map_err(|error| {
-            let remedy = match error {
-                TableError::Encoding { .. } => ", or name its encoding with --encoding",
-                TableError::SeveralSheets(_) => ", or choose one with --sheet",
-                _ => "",
-            };
-            Failure::usage(format!("{}: {error}{remedy}", self.file.display()))
+            Failure::usage(format!("{}: {}", self.file.display(), describe_list_error(&error)))
         })
     }
 
     fn parse(&self, bytes: &[u8]) -> Result<ListedCodes, TableError> {
-        let options = TableOptions {
-            encoding: self.encoding.map(Into::into),
-            sheet: self.sheet.as_deref(),
-            bytes_max: BYTES_MAX,
-        };
-        let given = self.column.as_deref();
-        let columns =
-            [Column { names: if given.is_some() { given.as_slice() } else { HEADINGS }, is_required: true }];
-        let mut listed = ListedCodes::default();
-        if self.no_header {
-            read_list(Cursor::new(bytes), options, |row| listed.add(row))?;
-        } else if let Err(error) = read_table(Cursor::new(bytes), options, &columns, |row| listed.add(row)) {
-            let (TableError::NoHeader(cause), None) = (&error, given) else { return Err(error) };
-            read_list(Cursor::new(bytes), options, |row| listed.add(row))?;
-            if !starts_with_code(&listed.codes) {
-                let remedy = "--column names another, and --no-header reads every row as a code";
-                return Err(TableError::NoHeader(format!("{cause}; {remedy}")));
+        let mut options = self.flags.to_options();
+        options.reads_all_rows |= self.no_header;
+        for choice in &mut options.columns {
+            // A heading alone is that of the codes.
+            let field = choice.split_once('=').map(|(field, _)| field.trim().to_lowercase());
+            if !CODE_TABLE.columns.iter().any(|column| Some(column.field) == field.as_deref()) {
+                choice.insert_str(0, "code=");
             }
         }
+        let mut listed = ListedCodes::default();
+        let notes = if self.no_header {
+            listed.add_plain_list(bytes, &options)?
+        } else {
+            listed.add_any_list(bytes, &options)?
+        };
         if listed.fault_count > 0 {
             return Err(TableError::Rows { first: listed.faults, count: listed.fault_count });
         }
         if listed.codes.is_empty() {
-            Err(TableError::NoHeader("the file has no codes".to_owned()))
-        } else {
-            Ok(listed)
+            let causes = [vec!["the file has no codes".to_owned()], notes].concat();
+            return Err(TableError::WrongOption(causes.join("; ")));
         }
+        listed.notes = [notes, std::mem::take(&mut listed.row_notes).into_lines()].concat();
+        listed.codes.retain(|code| !listed.revoked_keys.contains(&code_key(code)));
+        Ok(listed)
     }
 }
 
 impl ListedCodes {
-    fn add(&mut self, TableRow { line, cells }: TableRow<1>) -> Result<(), TableError> {
-        let code = cells
-            .and_then(|[cell]| cell.text().and_then(read_code).map_err(|cause| format!("the code {cause}")));
-        match code {
-            Ok(None) => self.empty += 1,
-            Ok(Some(code)) if self.keys.insert(code_key(&code)) => self.codes.push(code),
-            Ok(Some(_)) => self.repeated += 1,
-            Err(cause) => {
-                self.fault_count += 1;
-                if self.faults.len() < FAULTS_LISTED_MAX {
-                    self.faults.push(RowFault { line, cause });
+    /// Reads a table, or else a list that plainly has no header. Returns the reader's notes.
+    fn add_any_list(&mut self, bytes: &[u8], options: &ListOptions) -> Result<Vec<String>, TableError> {
+        match read_table(Cursor::new(bytes), &CODE_TABLE, options, |row| self.add(row)) {
+            Err(error @ TableError::NoHeader { .. })
+                if options.columns.is_empty() && options.header_line.is_none() =>
+            {
+                let notes = self.add_plain_list(bytes, options)?;
+                if starts_with_code(&self.codes) {
+                    Ok(notes)
+                } else {
+                    Err(TableError::WrongOption(format!(
+                        "{error}, and --no-header reads every row as a code"
+                    )))
                 }
+            }
+            read => read.map(list_notes),
+        }
+    }
+
+    fn add_plain_list(&mut self, bytes: &[u8], options: &ListOptions) -> Result<Vec<String>, TableError> {
+        let add = |TableRow { line, cells }: TableRow<1>| {
+            self.add(TableRow { line, cells: cells.map(|[code]| [code, Cell::Empty, Cell::Empty]) })
+        };
+        read_list(Cursor::new(bytes), &PLAIN_LIST, options, add).map(list_notes)
+    }
+
+    fn add(&mut self, TableRow { line, cells }: TableRow<3>) -> Result<(), TableError> {
+        if let Err(cause) = cells.and_then(|cells| self.add_code(line, &cells)) {
+            self.fault_count += 1;
+            if self.faults.len() < FAULTS_LISTED_MAX {
+                self.faults.push(RowFault { line, cause });
             }
         }
         if self.codes.len() > CODES_MAX as usize {
             return Err(TableError::TooLarge(format!("the file has more than {CODES_MAX} codes; split it")));
+        }
+        Ok(())
+    }
+
+    fn add_code(&mut self, line: u64, [code, state, revoke_time]: &[Cell; 3]) -> Result<(), String> {
+        let Some(code) = code.text().and_then(read_code).map_err(|cause| format!("the code {cause}"))? else {
+            self.empty += 1;
+            self.row_notes.add("lines without a code", || format!("line {line}"));
+            return Ok(());
+        };
+        let (key, state) = (code_key(&code), state.text().map_or_else(|cause| cause, str::to_lowercase));
+        let has_revoke_time = !revoke_time.text().is_ok_and(|text| {
+            ["", "null", "none", "n/a"].contains(&text.to_lowercase().as_str())
+                || parse_yes_or_no(text) == Some(false)
+        });
+        if has_revoke_time || REVOKED_STATES.contains(&state.as_str()) {
+            self.row_notes.add("revoked codes, which are not added", || format!("line {line} {code:?}"));
+            self.revoked_keys.insert(key.clone());
+        } else if !VALID_STATES.contains(&state.as_str()) {
+            self.row_notes.add("states that are not imported, so a new code is unused", || {
+                format!("line {line} {state:?}")
+            });
+        }
+        if self.keys.insert(key) {
+            self.codes.push(code);
+        } else {
+            self.repeated += 1;
+            self.row_notes.add("lines that repeat a code", || format!("line {line}"));
         }
         Ok(())
     }
@@ -137,15 +196,20 @@ fn read_code(text: &str) -> Result<Option<String>, String> {
     check_code(code).map(|()| Some(code.to_owned()))
 }
 
-/// Whether the first row is like the second. An unknown heading or a title must not become a code that anyone can guess.
+/// Whether the first row is like those below it. An unknown heading or a title must not become a code that anyone can guess.
 fn starts_with_code(codes: &[String]) -> bool {
     let [first, rest @ ..] = codes else { return false };
+    let has_heading_part = |code: &str| HEADING_PARTS.iter().any(|part| code.to_lowercase().contains(part));
+    let Some(second) = rest.first() else {
+        return has_digit(first) && !first.contains(' ') && !has_heading_part(first);
+    };
     let shape = |code: &str| (code.chars().count(), code.matches(' ').count());
-    let has_digit = first.contains(|character: char| character.is_ascii_digit());
-    match rest.first() {
-        Some(second) => shape(first) == shape(second) && (has_digit || first.contains('-')),
-        None => has_digit && !first.contains(' '),
-    }
+    let has_lower_case = |code: &str| code.contains(char::is_lowercase);
+    let is_like_first = |code: &String| !has_digit(code) && value_pattern(code) == value_pattern(first);
+    shape(first) == shape(second)
+        && (has_digit(first) || (first.contains('-') && rest.iter().any(is_like_first)))
+        && (!has_heading_part(first) || has_heading_part(second))
+        && (!has_lower_case(first) || rest.iter().any(|code| has_lower_case(code)))
 }
 
 /// # Errors
@@ -164,15 +228,19 @@ pub(crate) fn check_code(code: &str) -> Result<(), String> {
 mod tests {
     use super::*;
 
-    fn parse(text: &str, column: Option<&str>, no_header: bool) -> Result<Vec<String>, String> {
-        let list = CodeList {
-            file: PathBuf::new(),
-            column: column.map(str::to_owned),
-            no_header,
-            encoding: None,
-            sheet: None,
-        };
-        list.parse(text.as_bytes()).map(|listed| listed.codes).map_err(|error| error.to_string())
+    #[derive(clap::Parser)]
+    struct ListArguments {
+        #[command(flatten)]
+        list: CodeList,
+    }
+
+    fn read(text: &str, flags: &[&str]) -> Result<ListedCodes, String> {
+        let ListArguments { list } = clap::Parser::parse_from([&["import", "file"], flags].concat());
+        list.parse(text.as_bytes()).map_err(|error| error.to_string())
+    }
+
+    fn parse(text: &str, flags: &[&str]) -> Result<Vec<String>, String> {
+        read(text, flags).map(|listed| listed.codes)
     }
 
     #[test]
@@ -182,27 +250,74 @@ mod tests {
             "\u{feff} AB-12 \r\n\r\n00734\r\nab12",
             "Fan club\nname;Presale code\nann;AB-12\ncy;\nbob;=\"00734\"\n",
         ] {
-            assert_eq!(parse(text, None, false), Ok(vec!["AB-12".into(), "00734".into()]), "{text}");
+            assert_eq!(parse(text, &[]), Ok(vec!["AB-12".into(), "00734".into()]), "{text}");
         }
-        assert_eq!(parse("code\n\"'=1+1\"\n", None, false), Ok(vec!["=1+1".into()]));
+        assert_eq!(parse("code\n\"'=1+1\"\n", &[]), Ok(vec!["=1+1".into()]));
     }
 
     #[test]
     fn an_unknown_heading_does_not_become_a_code() {
         let text = "VOUCHER\nAB12345\n";
-        assert!(parse(text, None, false).unwrap_err().contains("--no-header"));
-        assert_eq!(parse(text, Some("voucher"), false).unwrap(), ["AB12345"]);
-        assert_eq!(parse(text, None, true).unwrap(), ["VOUCHER", "AB12345"]);
+        assert!(parse(text, &[]).unwrap_err().contains("--no-header"));
+        assert_eq!(parse(text, &["--column", "voucher"]).unwrap(), ["AB12345"]);
+        assert_eq!(parse(text, &["--no-header"]).unwrap(), ["VOUCHER", "AB12345"]);
+    }
+
+    #[test]
+    fn titles_and_headings_do_not_become_codes() {
+        for text in [
+            "Presale codes,\nName,Code\nAnn Lee,AB12-CD34\n",
+            "Presale codes\nCode\nAB12-CD34\n",
+            "Codes;2027-01-05\nName;Code\nAnn Lee;AB12-CD34\nTotal;1\n",
+            "Gutschein-Code\nAB12-CD34\n",
+            "Spring tour 2027\n-----\nAB12-CD34\nTotal: 1\n",
+            "code\nAB12-CD34\nChecked on Monday\nExported by Ann\n",
+        ] {
+            assert_eq!(parse(text, &[]), Ok(vec!["AB12-CD34".into()]), "{text}");
+        }
+        for (text, flag) in [
+            ("Kortings-Bewijs\nK7QM-X3TD-9WHFA\n", "--no-header"),
+            ("FANS-ONLY\nK7QM-X3TD\n", "--no-header"),
+            ("Liste2027\nK7QM-X3TD\n", "--no-header"),
+            ("Presale codes,\nName,Voucher\nAnn Lee,AB12-CD34\n", "--header-line"),
+            ("Presale codes\nName;Voucher\nAnn Lee;AB12-CD34\n", "--header-line"),
+            ("Presale codes\nVoucher\nAB12-CD34\nEF56-GH78\n", "--header-line"),
+        ] {
+            let refusal = parse(text, &[]).unwrap_err();
+            assert!(refusal.contains(flag) && refusal.contains("line 1"), "{text}: {refusal}");
+        }
+        assert_eq!(
+            parse("Presale codes,\nName,Voucher\nAnn,AB12\n", &["--column=code=Voucher"]).unwrap(),
+            ["AB12"]
+        );
+        assert_eq!(parse("code\nAB12\nBig fan\n", &["--all-rows"]).unwrap(), ["AB12", "Big fan"]);
+    }
+
+    #[test]
+    fn revoked_codes_and_unread_columns_are_named() {
+        let export = "code,grade,state,revoke_time\nAB12,fan,UNUSED,\nCD34,fan,REVOKED,\nEF56,fan,USED,\nGH78,fan,,\ngh-78,fan,,2027-01-05\n";
+        let listed = read(export, &[]).unwrap();
+        assert_eq!(listed.codes, ["AB12", "EF56"]);
+        assert_eq!(listed.revoked_keys, HashSet::from(["CD34", "GH78"].map(code_key)));
+        assert_eq!(
+            listed.notes,
+            [
+                r#"columns that are not read (1): "grade""#,
+                r#"revoked codes, which are not added (2): line 3 "CD34", line 6 "gh-78""#,
+                r#"states that are not imported, so a new code is unused (1): line 4 "used""#,
+                "lines that repeat a code (1): line 6",
+            ]
+        );
     }
 
     #[test]
     fn wrong_rows_refuse_the_file_by_line() {
-        let cause = parse("code\nAB12\nx\n1.23457E+11\n", None, false).unwrap_err();
+        let cause = parse("code\nAB12\nx\n1.23457E+11\n", &[]).unwrap_err();
         assert!(
             cause.starts_with("line 3: the code \"x\" must have 3 to 64") && cause.contains("line 4:"),
             "{cause}"
         );
-        assert!(parse("AB12,ann\n", None, true).unwrap_err().starts_with("line 1: 2 values"));
-        assert_eq!(parse("code\n", None, false).unwrap_err(), "the file has no codes");
+        assert!(parse("AB12,ann\n", &["--no-header"]).unwrap_err().starts_with("line 1: 2 values"));
+        assert_eq!(parse("code\n", &[]).unwrap_err(), "the file has no codes");
     }
 }

@@ -16,6 +16,7 @@ mod credential_file;
 mod failure;
 mod help;
 mod kafka;
+mod list_flags;
 mod member_list;
 mod names;
 mod output;

@@ -12,7 +12,9 @@ use zip::{CompressionMethod, ZipWriter};
 libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |file: &[u8]| {
     // A changed zip file fails its checksum, so the fuzzer changes the sheet and the workbook is packed here.
     if file.starts_with(b"<sheetData>") {
-        check_import(&pack_workbook(file));
+        check_import(&pack_workbook(file, b"000"));
+    } else if let Some(format) = file.strip_prefix(b"format:") {
+        check_import(&pack_workbook(SHEET.as_bytes(), format));
     } else {
         check_import(file);
     }
@@ -33,7 +35,8 @@ fn check_import(file: &[u8]) {
     assert_eq!(read, venue);
 }
 
-fn pack_workbook(sheet: &[u8]) -> Vec<u8> {
+/// `format` is the number format of style 2.
+fn pack_workbook(sheet: &[u8], format: &[u8]) -> Vec<u8> {
     const TYPES: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
     let link = |kind: &str, target: &str| {
         format!(
@@ -43,13 +46,14 @@ fn pack_workbook(sheet: &[u8]) -> Vec<u8> {
     let workbook = format!(
         r#"<workbook xmlns:r="{TYPES}"><sheets><sheet name="S" sheetId="1" r:id="r"/></sheets></workbook>"#
     );
-    let styles = r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="000"/></numFmts>
+    let before_format = r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode=""#;
+    let after_format = r#""/></numFmts>
         <cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/></cellXfs></styleSheet>"#;
     let parts: [(&str, Vec<u8>); 5] = [
         ("_rels/.rels", link("officeDocument", "xl/workbook.xml").into()),
         ("xl/_rels/workbook.xml.rels", link("worksheet", "worksheets/1.xml").into()),
         ("xl/workbook.xml", workbook.into()),
-        ("xl/styles.xml", styles.into()),
+        ("xl/styles.xml", [before_format.as_bytes(), format, after_format.as_bytes()].concat()),
         ("xl/worksheets/1.xml", [b"<worksheet>", sheet, b"</worksheet>"].concat()),
     ];
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
@@ -61,7 +65,7 @@ fn pack_workbook(sheet: &[u8]) -> Vec<u8> {
     zip.finish().expect("a vector takes bytes").into_inner()
 }
 
-const SEEDS: [&str; 7] = [
+const SEEDS: [&str; 9] = [
     include_str!("../../../venues/club.json"),
     r#"{"front":{"x":0,"y":-9},"wheelchair_categories":["W"],"categories":[{"name":"R"},{"name":"W"}],"zones":[{"name":"Stalls","rows":[
         {"row_number":"A","row_label":"Row %s","position":{"x":0,"y":70},"seats":[
@@ -76,7 +80,11 @@ const SEEDS: [&str; 7] = [
     "zone,row,seat,category,capacity\nStalls,A,1,VIP,\nStalls,A,3,Wheelchair,\nBalcony,10,1,R,\nFloor,,,GA,9\n",
     "row;seat;x;y;companion\r\nA;1;0;50;\r\nA;2;10,5;50;yes\r\n\"B\";1;21;90;\r\n",
     "\u{feff}[Seats]\n구역\t열\t좌석\t등급\n1층\t가\t1\tR석\n",
-    r#"<sheetData><row r="1"><c t="inlineStr"><is><t>row</t></is></c><c t="inlineStr"><is><t>seat</t></is></c></row>
-        <row r="2"><c r="A2" t="str"><v>A</v></c><c s="2"><v>1</v></c></row><row><c/><c s="0"><v>2</v></c></row></sheetData>
-        <mergeCells><mergeCell ref="A2:A3"/></mergeCells>"#,
+    "Hall\nBereich;Reihe;Platz;Rollstuhl\nSaal;1;1;x\nSaal;1;2;\nSumme;;2\nStand: Mai 2027\n",
+    r"format:[Red]&quot;FAN&quot;\-00#_ ;0.0E+0;General;@",
+    SHEET,
 ];
+
+const SHEET: &str = r#"<sheetData><row r="1"><c t="inlineStr"><is><t>row</t></is></c><c t="inlineStr"><is><t>seat</t></is></c></row>
+        <row r="2"><c r="A2" t="str"><v>A</v></c><c s="2"><v>1</v></c></row><row><c/><c s="0"><v>2</v></c></row></sheetData>
+        <mergeCells><mergeCell ref="A2:A3"/></mergeCells>"#;

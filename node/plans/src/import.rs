@@ -5,6 +5,7 @@ use std::hash::Hash;
 use std::sync::Arc;
 
 use earlybird_engine::{CategoryIndex, Layout, Row, RowIndex, SeatIndex, SeatPlace, ZoneIndex};
+use earlybird_tables::ListOptions;
 use earlybird_text::names::{Matching, comparison_key};
 
 use crate::areas::read_areas;
@@ -12,6 +13,7 @@ use crate::bounds::{
     SEATS_MAX, check_count, check_label, check_names_together, check_point, find_label_fault, is_in_range,
 };
 use crate::companions::tie_companions;
+use crate::drawn_stage::draw_stage;
 use crate::error::PlanError;
 use crate::fields::{AnyValue, TextOr};
 use crate::file::read_plan;
@@ -58,9 +60,22 @@ pub fn import_venue(
     named: &SeatingHints,
     standing_areas: &[NewStandingArea],
 ) -> Result<ImportedPlan, PlanError> {
+    import_with_options(file, &ListOptions::default(), named, standing_areas)
+}
+
+/// As [`import_venue`], with the columns, sheet or header line of a seat list.
+///
+/// # Errors
+/// As [`import_venue`].
+pub fn import_with_options(
+    file: &[u8],
+    options: &ListOptions,
+    named: &SeatingHints,
+    standing_areas: &[NewStandingArea],
+) -> Result<ImportedPlan, PlanError> {
     let mut importer = Importer::default();
     let has_plan = !file.is_empty() || standing_areas.is_empty();
-    let mut plan = if has_plan { read_plan(file, &mut importer.warnings)? } else { Plan::default() };
+    let mut plan = if has_plan { read_plan(file, options, &mut importer.warnings)? } else { Plan::default() };
     let standing_areas = collect_areas(&mut plan, standing_areas, &mut importer.warnings)?;
     check_label("name", &plan.name)?;
     importer.declare_categories(&plan)?;
@@ -71,6 +86,7 @@ pub fn import_venue(
         return Err(PlanError::at("zones", "the plan has no seats; at least one is needed"));
     }
     let stated_companions = std::mem::take(&mut importer.stated_companions);
+    let marked_seats = std::mem::take(&mut importer.wheelchair_seats);
     let (mut venue, mut warnings) = importer.build_venue(&plan)?;
     warn_of_repeated_seats(&venue, &mut warnings);
     if !standing_areas.is_empty() {
@@ -79,23 +95,30 @@ pub fn import_venue(
     warn_of_similar_names(&venue.layout.0.zones, &mut warnings);
     warn_of_similar_names(&venue.layout.0.categories, &mut warnings);
 
+    let has_stage = plan.is_laid_out && !matches!(named.front, Some(NamedFront::Point(_)));
+    let drawn_front = has_stage.then(|| draw_stage(&mut venue)).filter(|_| named.front.is_none());
     let hints = check_hints(&venue, merge_hints(&plan, named)?)?;
     let front = find_front(&venue, hints.front.as_ref())?;
     let mut layout = Layout::clone(&venue.layout.0);
     rank_seats(&mut layout, &venue, &front);
     sort_rows(&mut layout, &mut venue.row_labels);
-    mark_wheelchair_places(&mut layout, &venue.row_labels, &hints.wheelchair_categories);
+    mark_wheelchair_places(&mut layout, &venue.row_labels, &hints.wheelchair_categories, &marked_seats);
     venue.layout = layout.into();
     tie_companions(&mut venue, &stated_companions, &mut warnings);
     mark_wheelchair_places(
         Arc::make_mut(&mut venue.layout.0),
         &venue.row_labels,
         &hints.wheelchair_categories,
+        &marked_seats,
     );
+    if !marked_seats.is_empty() {
+        venue.extension.get_or_insert_default().wheelchair_seats = marked_seats;
+    }
     if hints != SeatingHints::default() {
         venue.extension.get_or_insert_default().hints = Some(hints);
     }
-    Ok(ImportedPlan { venue, front: front.description, warnings: warnings.into_lines() })
+    let front = drawn_front.map_or(front.description, str::to_owned);
+    Ok(ImportedPlan { venue, front, warnings: warnings.into_lines() })
 }
 
 fn merge_hints(plan: &Plan, named: &SeatingHints) -> Result<SeatingHints, PlanError> {
@@ -131,6 +154,8 @@ struct Importer {
     worded_labels: Vec<RowLabels>,
     /// For each seat, whether it is a companion seat, if the file says so.
     stated_companions: Vec<Option<bool>>,
+    /// The seats that the file marks as wheelchair places.
+    wheelchair_seats: Vec<u32>,
     warnings: Warnings,
 }
 
@@ -226,6 +251,7 @@ impl Importer {
             });
         }
         self.stated_companions.push(stated);
+        self.wheelchair_seats.extend(seat.is_for_wheelchair.then_some(self.places.len() as u32));
         let (x_hundredths, y_hundredths) = origin.offset_by(seat.position).in_hundredths();
         let guid = if seat.seat_guid.is_empty() {
             format!("seat-{}", self.places.len()).into()

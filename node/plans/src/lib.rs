@@ -11,6 +11,7 @@
 mod areas;
 mod bounds;
 mod companions;
+mod drawn_stage;
 mod error;
 mod fields;
 mod file;
@@ -35,9 +36,10 @@ mod wheelchairs;
 
 pub use areas::{AreaText, VenueArea};
 pub use bounds::{PLAN_BYTES_MAX, SEATS_MAX};
+pub use earlybird_tables::ListOptions;
 pub use error::PlanError;
 pub use hints::{FrontPoint, NamedFront, SeatingHints};
-pub use import::{ImportedPlan, import_plan, import_venue};
+pub use import::{ImportedPlan, import_plan, import_venue, import_with_options};
 pub use ranking::{apply_hints, check_hints, seat_score};
 pub use seat_search::SeatFilter;
 pub use standing::NewStandingArea;

@@ -18,6 +18,9 @@ pub(crate) struct Plan {
     /// The standing areas of a seat list. Those of a JSON plan are among its drawn areas.
     #[serde(skip)]
     pub(crate) listed_standing_areas: Vec<AreaDraft>,
+    /// Whether the import chose the positions of the seats.
+    #[serde(skip)]
+    pub(crate) is_laid_out: bool,
 }
 
 /// A standing area from any source, before its places exist.
@@ -81,6 +84,9 @@ pub(crate) struct Seat {
     pub(crate) category: Label,
     /// Whether it is a companion seat. This field is earlybird's own.
     pub(crate) companion: Option<Box<AnyValue>>,
+    /// Whether a seat list marks it as a wheelchair place.
+    #[serde(skip)]
+    pub(crate) is_for_wheelchair: bool,
 }
 
 /// Hundredths in one unit of the plan.

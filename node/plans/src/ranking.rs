@@ -57,7 +57,12 @@ pub fn apply_hints(venue: &Venue, hints: &SeatingHints) -> Result<Layout, PlanEr
     if hints.front != venue.hints().front {
         rank_seats(&mut layout, venue, &find_front(venue, hints.front.as_ref())?);
     }
-    mark_wheelchair_places(&mut layout, &venue.row_labels, &hints.wheelchair_categories);
+    mark_wheelchair_places(
+        &mut layout,
+        &venue.row_labels,
+        &hints.wheelchair_categories,
+        venue.marked_wheelchair_seats(),
+    );
     Ok(layout)
 }
 

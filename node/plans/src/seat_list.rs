@@ -2,7 +2,7 @@
 //!
 //! Without positions, zones stand one below the other, rows are centred, and a missing seat number is a gap.
 
-use earlybird_tables::{ListedArea, ListedSeat, SeatList};
+use earlybird_tables::{ListOptions, ListedArea, ListedSeat, SeatList, parse_yes_or_no};
 
 use crate::bounds::{SEATS_MAX, find_label_fault, is_in_range};
 use crate::error::PlanError;
@@ -11,22 +11,25 @@ use crate::name_index::NameIndex;
 use crate::plan::{AreaDraft, Category, Plan, Point, Row, Seat, Zone};
 use crate::unlabelled_front::row_ordinal;
 use crate::warnings::{Warning, Warnings};
+use crate::wheelchairs::names_wheelchairs;
 
 /// Distances in units of the plan.
 const SEAT_GAP: f64 = 25.0;
 const ROW_GAP: f64 = 30.0;
 const ZONE_GAP: f64 = 30.0;
 
-pub(crate) fn read_seat_list(file: &[u8], warnings: &mut Warnings) -> Result<Plan, PlanError> {
-    let SeatList { mut seats, standing_areas, ignored_columns } =
-        earlybird_tables::read_seat_list(file, SEATS_MAX).map_err(|error| {
+pub(crate) fn read_seat_list(
+    file: &[u8],
+    options: &ListOptions,
+    warnings: &mut Warnings,
+) -> Result<Plan, PlanError> {
+    let SeatList { mut seats, standing_areas, notes } =
+        earlybird_tables::read_seat_list(file, options, SEATS_MAX).map_err(|error| {
             PlanError::document(format!("the file is not JSON, so it is read as a seat list: {error}"))
         })?;
     seats.iter().try_for_each(check_seat)?;
     let listed_standing_areas = standing_areas.into_iter().map(check_area).collect::<Result<_, _>>()?;
-    for heading in ignored_columns {
-        warnings.add(Warning::IgnoredColumn, || format!("{heading:?}"));
-    }
+    warnings.list_notes = notes;
     warn_of_doubtful_seats(&seats, warnings);
     for label in seats.iter_mut().flat_map(|seat| [&mut seat.row, &mut seat.seat]) {
         // Some programs export a column of whole numbers as 1.0, 2.0, ….
@@ -55,7 +58,14 @@ pub(crate) fn read_seat_list(file: &[u8], warnings: &mut Warnings) -> Result<Pla
         zones.push(Zone { name, rows: List(rows), ..Zone::default() });
     }
     let categories = categories.names.iter().map(|name| Category { name: Label::from(&**name) }).collect();
-    Ok(Plan { categories: List(categories), zones: List(zones), listed_standing_areas, ..Plan::default() })
+    let is_laid_out = seats.first().is_some_and(|seat| seat.position.is_none());
+    Ok(Plan {
+        categories: List(categories),
+        zones: List(zones),
+        listed_standing_areas,
+        is_laid_out,
+        ..Plan::default()
+    })
 }
 
 /// Checks here what the import would name by a JSON path, so that the error names the line.
@@ -104,12 +114,23 @@ fn warn_of_doubtful_seats(seats: &[ListedSeat], warnings: &mut Warnings) {
         if seat.has_capacity {
             warnings.add(Warning::SeatWithCapacity, || format!("line {}", seat.line));
         }
+        if read_wheelchair(seat).is_none() {
+            warnings.add(Warning::UnclearWheelchair, || format!("line {}", seat.line));
+        }
         let number = |text: &str| text.trim().parse::<u32>().ok();
         let ends =
             seat.seat.split_once(['-', '–', '~']).and_then(|(first, last)| number(first).zip(number(last)));
         if ends.is_some_and(|(first, last)| first < last) {
             warnings.add(Warning::SeatRange, || format!("line {}", seat.line));
         }
+    }
+}
+
+/// Whether a seat is marked as a wheelchair place; none if its cell is unclear.
+fn read_wheelchair(seat: &ListedSeat) -> Option<bool> {
+    match seat.wheelchair.as_str() {
+        "" => Some(false),
+        text => parse_yes_or_no(text).or_else(|| names_wheelchairs(text).then_some(true)),
     }
 }
 
@@ -152,6 +173,7 @@ fn lay_out_row(mut seats: Vec<&ListedSeat>, y: f64) -> Row {
             category: seat.category.as_str().into(),
             companion: (!seat.companion.is_empty())
                 .then(|| Box::new(AnyValue::Text(seat.companion.as_str().into()))),
+            is_for_wheelchair: read_wheelchair(seat) == Some(true),
         }
     };
     Row { row_number, seats: List(seats.into_iter().zip(columns).map(place).collect()), ..Row::default() }

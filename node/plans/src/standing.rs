@@ -64,7 +64,9 @@ fn check_area_count(path: &str, count: usize) -> Result<(), PlanError> {
 
 fn read_drawn_area(source: &str, zone: &Zone, area: &Area) -> Result<AreaDraft, &'static str> {
     let capacity = match area.capacity.as_deref() {
-        Some(AnyValue::Text(text)) => earlybird_tables::parse_count(text).filter(|capacity| *capacity > 0),
+        Some(AnyValue::Text(text)) => {
+            earlybird_tables::parse_count(text, '.').filter(|capacity| *capacity > 0)
+        }
         _ => None,
     };
     let capacity = capacity.ok_or("its capacity is not a whole number above 0")?;

@@ -1,6 +1,8 @@
 //! Guesses the front of a hall from its seats alone: an empty middle that the seats surround, or the side from which the
 //! rows are numbered.
 
+use std::collections::BTreeMap;
+
 use earlybird_text::names::{Matching, comparison_key};
 
 use crate::geometry::{Rectangle, distance, lower_median, mean_point};
@@ -12,6 +14,8 @@ use crate::venue::Venue;
 /// mixing desks are smaller.
 const PITCH_SEATS_MIN: f64 = 4.0;
 const PITCH_SHARE_MIN: f64 = 0.2;
+/// Of the parts of a row that share a zone and a number, this many vote. This bounds the work.
+const ROW_PARTS_MAX: usize = 64;
 
 /// Returns the front and words for it.
 pub(crate) fn guess_front(venue: &Venue) -> (Rectangle, &'static str) {
@@ -46,26 +50,52 @@ pub(crate) fn guess_front(venue: &Venue) -> (Rectangle, &'static str) {
     }
 }
 
-/// The middles of pairs of rows that are numbered one after the other, the lower number first.
+/// The steps from each row to the row with the next number in its zone. A plan may have several parts of a row under one number,
+/// in any order, so each part steps to the nearest seat.
 fn find_row_steps(venue: &Venue, points: &[Point]) -> Vec<(Point, Point)> {
     let layout = &venue.layout.0;
-    let mut first_seat = 0;
-    // A row's seats follow each other, so this is the order of the file.
-    let rows = layout.seats[..points.len()].chunk_by(|place, next| place.row == next.row).map(|seats| {
-        let (row, middle) = (seats[0].row.0 as usize, mean_point(&points[first_seat..][..seats.len()]));
-        first_seat += seats.len();
-        (layout.rows[row].zone, row_ordinal(&venue.row_labels[row]), middle)
-    });
-    let rows: Vec<_> = rows.collect();
-    let step = |pair: &[(_, Option<u32>, Point)]| {
-        let [(zone, number, middle), (next_zone, next_number, next_middle)] = *pair else { return None };
-        match i64::from(next_number?) - i64::from(number?) {
-            1 if zone == next_zone => Some((middle, next_middle)),
-            -1 if zone == next_zone => Some((next_middle, middle)),
-            _ => None,
+    let (mut rows, mut first_seat) = (BTreeMap::<_, Vec<&[Point]>>::new(), 0);
+    // A row's seats follow each other.
+    for seats in layout.seats[..points.len()].chunk_by(|place, next| place.row == next.row) {
+        let row = seats[0].row.0 as usize;
+        if let Some(number) = row_ordinal(&venue.row_labels[row]) {
+            let parts = rows.entry((layout.rows[row].zone, u64::from(number))).or_default();
+            parts.push(&points[first_seat..][..seats.len()]);
         }
+        first_seat += seats.len();
+    }
+    let mut steps = Vec::new();
+    for (&(zone, number), parts) in &rows {
+        let Some(next) = rows.get(&(zone, number + 1)) else { continue };
+        let voters = parts.iter().step_by(parts.len().div_ceil(ROW_PARTS_MAX));
+        steps.extend(voters.filter_map(|part| step_across(part, next)));
+    }
+    steps
+}
+
+/// From the middle seat of `row` towards the nearest seat of `next`, at a right angle to the row. Rows differ in their length and
+/// their offset, and neither says where the front is. None if `next` only continues the row, or the row is a table.
+fn step_across(row: &[Point], next: &[&[Point]]) -> Option<(Point, Point)> {
+    let by_distance_to = |from: Point| {
+        move |left: &Point, right: &Point| distance(from, *left).total_cmp(&distance(from, *right))
     };
-    rows.windows(2).filter_map(step).collect()
+    let middle = row.iter().copied().min_by(by_distance_to(mean_point(row)))?;
+    let nearest = next.iter().copied().flatten().copied().min_by(by_distance_to(middle))?;
+    let end = row.iter().copied().max_by(by_distance_to(middle))?;
+    let start = row.iter().copied().max_by(by_distance_to(end))?;
+    let (x, y) = (end.x - start.x, end.y - start.y);
+    let is_off_line = |side: f64| {
+        row.iter()
+            .any(|seat| side * ((seat.x - start.x) * y - (seat.y - start.y) * x) > (x * x + y * y) / 5.0)
+    };
+    // A curved row bends to one side only.
+    if is_off_line(1.0) && is_off_line(-1.0) {
+        return None;
+    }
+    let along =
+        ((nearest.x - middle.x) * x + (nearest.y - middle.y) * y) / (x * x + y * y).max(f64::MIN_POSITIVE);
+    let across = nearest.offset_by(Point { x: -along * x, y: -along * y });
+    (distance(middle, across) > distance(middle, nearest) / 10.0).then_some((middle, across))
 }
 
 /// The place of a row label in its series: "7", "Row 7", "7열", "G" and "사" are all 7.

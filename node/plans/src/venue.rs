@@ -77,6 +77,10 @@ pub struct VenueExtension {
     /// Ascending by seat.
     #[prost(message, repeated, tag = "21")]
     pub companions: Vec<Companion>,
+    /// The seats that a seat list marks as wheelchair places, ascending. Needs format 10.
+    #[prost(uint32, repeated, tag = "22")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub wheelchair_seats: Vec<u32>,
 }
 
 /// A standing area with its names and its shape.
@@ -153,6 +157,12 @@ impl Venue {
         self.extension.as_ref().map_or(&[], |extension| &extension.standing_areas)
     }
 
+    /// The seats that the file marks as wheelchair places, whatever their category.
+    #[must_use]
+    pub fn marked_wheelchair_seats(&self) -> &[u32] {
+        self.extension.as_ref().map_or(&[], |extension| &extension.wheelchair_seats)
+    }
+
     /// Sets the fields of the layout that are not stored with it. Each seat must have its row, zone and category.
     ///
     /// # Errors
@@ -173,7 +183,11 @@ impl Venue {
         if !layout.standing_areas.is_empty() || !layout.companions.is_empty() {
             layout.check()?;
         }
-        mark_wheelchair_places(layout, &self.row_labels, &named);
+        let marked = self.extension.as_ref().map_or(&[][..], |extension| &extension.wheelchair_seats);
+        if marked.iter().any(|seat| *seat as usize >= layout.seats.len()) {
+            return Err(InvalidSetup("a wheelchair place is not a seat".into()));
+        }
+        mark_wheelchair_places(layout, &self.row_labels, &named, marked);
         Ok(())
     }
 

@@ -2,12 +2,10 @@
 
 use std::collections::BTreeMap;
 
-/// Cases that one warning lists.
-const LISTED_MAX: usize = 100;
+use earlybird_tables::Notes;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Warning {
-    IgnoredColumn,
     NoZone,
     SeatRange,
     RepeatedGuid,
@@ -21,6 +19,7 @@ pub(crate) enum Warning {
     RenamedStandingArea,
     SeatWithCapacity,
     UnclearCompanion,
+    UnclearWheelchair,
     LoneCompanion,
     TooManyCompanions,
 }
@@ -28,7 +27,6 @@ pub(crate) enum Warning {
 impl Warning {
     fn describe(self) -> &'static str {
         match self {
-            Self::IgnoredColumn => "columns that are not read",
             Self::NoZone => "seats without a zone, although others have one",
             Self::SeatRange => {
                 "seat numbers that look like ranges; each is one seat, so write one line for each seat"
@@ -50,6 +48,7 @@ impl Warning {
                 "lines with a seat and a capacity; each is one seat, so leave row and seat empty for a standing area"
             }
             Self::UnclearCompanion => "values of companion that are neither yes nor no; each is ignored",
+            Self::UnclearWheelchair => "values of wheelchair that are neither yes nor no; each is ignored",
             Self::LoneCompanion => {
                 "companion seats without a wheelchair place; each is sold like other seats"
             }
@@ -61,26 +60,18 @@ impl Warning {
 }
 
 #[derive(Default)]
-pub(crate) struct Warnings(BTreeMap<Warning, (usize, Vec<String>)>);
+pub(crate) struct Warnings {
+    /// What the reader of a seat list left out.
+    pub(crate) list_notes: Vec<String>,
+    kinds: BTreeMap<Warning, Notes>,
+}
 
 impl Warnings {
     pub(crate) fn add(&mut self, warning: Warning, case: impl FnOnce() -> String) {
-        let (count, listed) = self.0.entry(warning).or_default();
-        *count += 1;
-        if listed.len() < LISTED_MAX {
-            listed.push(case());
-        }
+        self.kinds.entry(warning).or_default().add(warning.describe(), case);
     }
 
     pub(crate) fn into_lines(self) -> Vec<String> {
-        let line = |(warning, (count, listed)): (Warning, (usize, Vec<String>))| {
-            let more = if count > listed.len() {
-                format!(", and {} more", count - listed.len())
-            } else {
-                String::new()
-            };
-            format!("{} ({count}): {}{more}", warning.describe(), listed.join(", "))
-        };
-        self.0.into_iter().map(line).collect()
+        self.list_notes.into_iter().chain(self.kinds.into_values().flat_map(Notes::into_lines)).collect()
     }
 }

@@ -1,4 +1,5 @@
-//! Finds the places for wheelchairs: the categories that were named, or else by the name of a category, zone or row.
+//! Finds the places for wheelchairs: the categories that were named, or else by the name of a category, zone or row. The seats
+//! that a seat list marks are added.
 
 use earlybird_engine::Layout;
 use earlybird_text::names::{Matching, comparison_key};
@@ -49,8 +50,13 @@ const OPPOSITES: &[&str] = &[
 ];
 
 /// Marks these places, so that best available leaves them to buyers who ask for them. Each seat must have its row, zone and
-/// category. `named_categories` are spelled as in the layout.
-pub fn mark_wheelchair_places(layout: &mut Layout, row_labels: &[Box<str>], named_categories: &[String]) {
+/// category. `named_categories` are spelled as in the layout, and `marked_seats` are among its seats.
+pub fn mark_wheelchair_places(
+    layout: &mut Layout,
+    row_labels: &[Box<str>],
+    named_categories: &[String],
+    marked_seats: &[u32],
+) {
     let guess = |name: &str| named_categories.is_empty() && names_wheelchairs(name);
     let is_named = |name: &str| named_categories.iter().any(|named| named == name);
     let categories: Vec<bool> = layout.categories.iter().map(|name| guess(name) || is_named(name)).collect();
@@ -60,6 +66,9 @@ pub fn mark_wheelchair_places(layout: &mut Layout, row_labels: &[Box<str>], name
         let row = place.row.0 as usize;
         let zone = usize::from(layout.rows[row].zone.0);
         place.is_for_wheelchair = rows[row] || zones[zone] || categories[usize::from(place.category.0)];
+    }
+    for seat in marked_seats {
+        layout.seats[*seat as usize].is_for_wheelchair = true;
     }
     // A category such as "Wheelchair companion" names wheelchairs too.
     for (companion, _) in &layout.companions {

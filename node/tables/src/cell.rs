@@ -5,16 +5,27 @@ use jiff::civil::Date;
 
 /// The longest text that is kept of a cell. Longer cells are an error only in a column that is read.
 const CELL_BYTES_MAX: usize = 256;
-/// Columns further to the right are ignored.
+/// Columns further to the right are not read.
 pub(crate) const COLUMNS_MAX: usize = 1_024;
+/// A message quotes so many characters of a row.
+const QUOTED_CHARS_MAX: usize = 60;
 
 /// The value of a cell.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Cell {
     #[default]
     Empty,
-    /// Text without surrounding spaces, or a number with a decimal point.
+    /// Text without surrounding spaces.
     Text(String),
+    /// The start of a text that is too long to be used.
+    LongText(String),
+    /// A value that an xlsx file stores as a number.
+    Number {
+        /// With a decimal point.
+        plain: String,
+        /// With the leading zeros and the text of its number format, or the cause why that is unknown.
+        shown: Result<String, String>,
+    },
     /// A value that an xlsx file stores as a date.
     Date(Date),
     /// A value that cannot be used, with the cause.
@@ -27,7 +38,7 @@ impl Cell {
         match text.trim_matches(|c: char| c.is_whitespace() || c == '\0' || is_invisible(c)) {
             "" => Self::Empty,
             text if text.len() > CELL_BYTES_MAX => {
-                Self::Unusable(format!("is longer than {CELL_BYTES_MAX} bytes"))
+                Self::LongText(text.chars().take(QUOTED_CHARS_MAX).collect())
             }
             text if is_formula_error(text) => Self::Unusable(format!("has the formula error {text}")),
             text => Self::Text(text.to_owned()),
@@ -41,10 +52,21 @@ impl Cell {
     pub fn text(&self) -> Result<&str, String> {
         match self {
             Self::Empty => Ok(""),
-            Self::Text(text) => Ok(text),
+            Self::Text(text) | Self::Number { shown: Ok(text), .. } => Ok(text),
+            Self::LongText(_) => Err(format!("is longer than {CELL_BYTES_MAX} bytes")),
             Self::Date(date) => Err(format!("is stored as the date {date}; format the column as text")),
-            Self::Unusable(cause) => Err(cause.clone()),
+            Self::Unusable(cause) | Self::Number { shown: Err(cause), .. } => Err(cause.clone()),
         }
+    }
+
+    /// The text of the cell; empty if it has none.
+    pub(crate) fn label(&self) -> &str {
+        if let Self::Text(text) | Self::Number { shown: Ok(text), .. } = self { text } else { "" }
+    }
+
+    /// Stands for all values of a row beyond [`COLUMNS_MAX`], so that they are reported as a column that is not read.
+    pub(crate) fn beyond_limit() -> Self {
+        Self::Unusable(format!("is beyond column {COLUMNS_MAX}"))
     }
 }
 
@@ -52,12 +74,10 @@ impl Cell {
 #[must_use]
 pub fn parse_yes_or_no(text: &str) -> Option<bool> {
     match text.to_lowercase().as_str() {
-        "yes" | "y" | "true" | "1" | "1.0" | "o" | "○" | "✓" | "✔" | "ja" | "wahr" | "예" | "네" | "참" => {
-            Some(true)
-        }
-        "no" | "n" | "false" | "0" | "0.0" | "-" | "nein" | "falsch" | "아니오" | "아니요" | "거짓" => {
-            Some(false)
-        }
+        "yes" | "y" | "true" | "1" | "1.0" | "o" | "○" | "✓" | "✔" | "ja" | "wahr" | "예" | "네" | "참"
+        | "oui" | "vrai" | "si" | "sí" | "sì" | "はい" => Some(true),
+        "no" | "n" | "false" | "0" | "0.0" | "-" | "nein" | "falsch" | "아니오" | "아니요" | "거짓"
+        | "non" | "faux" | "nee" | "いいえ" => Some(false),
         // "x" means yes in Europe, and no in Korea.
         _ => None,
     }
@@ -71,9 +91,36 @@ fn is_formula_error(text: &str) -> bool {
 }
 
 /// A row that is not empty, with all its cells.
+#[derive(Clone, Debug, Default)]
 pub(crate) struct RawRow {
     pub(crate) line: u64,
     pub(crate) cells: Vec<Cell>,
+    /// Whether a workbook shows one of its values struck through.
+    pub(crate) is_struck: bool,
+}
+
+impl RawRow {
+    pub(crate) fn filled(&self) -> impl Iterator<Item = &Cell> {
+        self.cells.iter().filter(|cell| **cell != Cell::Empty)
+    }
+
+    /// The number of cells that are not empty.
+    pub(crate) fn width(&self) -> usize {
+        self.filled().count()
+    }
+
+    /// The text in a column; empty if there is none.
+    pub(crate) fn label_at(&self, position: Option<usize>) -> &str {
+        position.and_then(|at| self.cells.get(at)).map_or("", Cell::label)
+    }
+
+    /// Names the row in a message, such as `line 9 "Total, 120"`.
+    pub(crate) fn quote(&self) -> String {
+        let texts =
+            self.filled().map(|cell| if let Cell::LongText(start) = cell { start } else { cell.label() });
+        let text = texts.filter(|text| !text.is_empty()).collect::<Vec<&str>>().join(", ");
+        format!("line {} {:?}", self.line, text.chars().take(QUOTED_CHARS_MAX).collect::<String>())
+    }
 }
 
 /// A row below the header.

@@ -5,58 +5,55 @@ use std::io::{self, BufRead as _, BufReader, Read, Seek};
 use encoding_rs::Encoding;
 
 use crate::cell::{COLUMNS_MAX, Cell, RawRow};
-use crate::code_page::{TextEncoding, detect_encoding};
+use crate::code_page::detect_encoding;
+use crate::columns::TableQuery;
 use crate::decode::{DecodedText, StreamEnd};
 use crate::error::TableError;
-use crate::header::{Column, HEADER_ROWS_MAX, Header};
+use crate::header::{Header, read_first_rows};
 
 /// Without this limit, one unclosed quote would load the rest of the file into memory.
 const ROW_BYTES_MAX: usize = 1 << 20;
 
-/// Calls `visit` for every row that is not empty.
+/// Calls `visit` for every row that is not empty. Returns the header and the separator.
 pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
     mut file: impl Read + Seek,
-    encoding: Option<TextEncoding>,
-    columns: &[Column<'_>; N],
+    query: &TableQuery<'_, N>,
     mut visit: impl FnMut(&Header<N>, RawRow) -> Result<(), E>,
-) -> Result<Header<N>, E> {
-    let encoding = detect_encoding(&mut file, encoding)?;
-    let (separator, header) = find_header(&mut file, encoding, columns)?;
-    let mut rows = CsvRows::open(&mut file, encoding, separator)?;
+) -> Result<(Header<N>, u8), E> {
+    let encoding = detect_encoding(&mut file, query.options.encoding)?;
+    let declared = declared_separator(&mut file, encoding).map_err(TableError::from)?;
+    let (separator, header) = find_header(&mut file, encoding, declared, query)?;
+    let mut rows = CsvRows::open(&mut file, encoding, separator, declared.is_some())?;
     while let Some(row) = rows.next_row()? {
         visit(&header, row)?;
     }
-    Ok(header)
+    Ok((header, separator))
 }
 
-/// The separator is the one under which a row names the most columns.
+/// The separator is the declared one, or else the one under which a row names the most columns.
 fn find_header<const N: usize>(
     file: &mut (impl Read + Seek),
     encoding: &'static Encoding,
-    columns: &[Column<'_>; N],
+    declared: Option<u8>,
+    query: &TableQuery<'_, N>,
 ) -> Result<(u8, Header<N>), TableError> {
-    let separators = declared_separator(file, encoding)?.map_or_else(|| b",;\t|".to_vec(), |one| vec![one]);
+    let header_line = query.options.header_line;
     let (mut candidates, mut first_error) = (Vec::new(), None);
-    for separator in separators {
-        let (mut reader, mut rows) = (CsvRows::open(&mut *file, encoding, separator)?, Vec::new());
-        while rows.len() < HEADER_ROWS_MAX {
-            match reader.next_row() {
-                Ok(Some(row)) => rows.push(row),
-                Ok(None) => break,
-                Err(error) => {
-                    first_error.get_or_insert(error);
-                    break;
-                }
-            }
-        }
-        candidates.extend(Header::find(&rows, columns).map(|header| (separator, header)));
+    for separator in declared.map_or_else(|| b",;\t|".to_vec(), |one| vec![one]) {
+        let mut reader = CsvRows::open(&mut *file, encoding, separator, declared.is_some())?;
+        let (rows, error) = read_first_rows(header_line, || reader.next_row());
+        first_error = first_error.or(error);
+        candidates.extend(Header::find(&rows, query).map(|header| (separator, header)));
     }
-    let best =
-        candidates.into_iter().rev().max_by_key(|(_, header)| (header.score(columns), header.cells.len()));
+    // A title fits every separator. The one that splits the rows below it shows that it is a title.
+    let best = candidates.into_iter().rev().max_by_key(|(_, header)| {
+        let splits_rows = header.has_wide_rows && header_line.is_none();
+        (header.is_complete, header.count_columns(), header.row.width(), splits_rows, header.row.cells.len())
+    });
     match (best, first_error) {
-        (Some((_, header)), Some(error)) if header.score(columns).1 == 0 => Err(error),
-        (Some((separator, header)), _) => header.check(columns).map(|()| (separator, header)),
-        (None, error) => Err(error.unwrap_or(TableError::Empty)),
+        (Some((_, header)), Some(error)) if header.count_columns() == 0 => Err(error),
+        (Some((separator, header)), _) => header.check(query).map(|()| (separator, header)),
+        (None, error) => Err(error.unwrap_or_else(|| TableError::no_rows(header_line))),
     }
 }
 
@@ -79,12 +76,21 @@ struct CsvRows<R> {
 }
 
 impl<R: Read + Seek> CsvRows<R> {
-    fn open(mut file: R, encoding: &'static Encoding, separator: u8) -> Result<Self, TableError> {
+    fn open(
+        mut file: R,
+        encoding: &'static Encoding,
+        separator: u8,
+        is_declared: bool,
+    ) -> Result<Self, TableError> {
         file.rewind()?;
         let mut builder = csv::ReaderBuilder::new();
         builder.has_headers(false).flexible(true).delimiter(separator);
         let reader = builder.from_reader(DecodedText::new(file, encoding));
-        Ok(Self { reader, record: csv::ByteRecord::new(), encoding })
+        let mut rows = Self { reader, record: csv::ByteRecord::new(), encoding };
+        if is_declared {
+            rows.next_row()?;
+        }
+        Ok(rows)
     }
 
     fn next_row(&mut self) -> Result<Option<RawRow>, TableError> {
@@ -114,9 +120,12 @@ impl<R: Read + Seek> CsvRows<R> {
                     });
                 }
             }
-            let cells: Vec<Cell> = self.record.iter().take(COLUMNS_MAX).map(read_cell).collect();
+            let mut cells: Vec<Cell> = self.record.iter().take(COLUMNS_MAX).map(read_cell).collect();
+            if self.record.iter().skip(COLUMNS_MAX).any(|field| !field.is_empty()) {
+                cells.push(Cell::beyond_limit());
+            }
             if cells.iter().any(|cell| *cell != Cell::Empty) {
-                return Ok(Some(RawRow { line: line - 1, cells }));
+                return Ok(Some(RawRow { line: line - 1, cells, is_struck: false }));
             }
         }
     }

@@ -23,9 +23,18 @@ pub enum TableError {
     #[error("{0}; save the table as xlsx or CSV")]
     Format(String),
     /// No row names all required columns.
+    #[error("{cause}; --column {field}=HEADING names another")]
+    NoHeader { field: &'static str, cause: String },
+    #[error(
+        "line {line}: two columns are named {heading:?}; rename one, or choose one with --column {field}=HEADING"
+    )]
+    RepeatedHeading { field: &'static str, line: u64, heading: String },
+    #[error("the header is in doubt: {0}; name its line with --header-line, or its headings with --column")]
+    DoubtfulHeader(String),
+    /// An option does not fit the file, or the kind of list.
     #[error("{0}")]
-    NoHeader(String),
-    #[error("the sheets {0:?} each have such a table; put all rows on one sheet")]
+    WrongOption(String),
+    #[error("the sheets {0:?} each have such a table; put all rows on one sheet, or choose one with --sheet")]
     SeveralSheets(Vec<String>),
     #[error("{0}")]
     TooLarge(String),
@@ -35,6 +44,13 @@ pub enum TableError {
 }
 
 impl TableError {
+    /// No row can be the header. `header_line` is the line that the user named.
+    pub(crate) fn no_rows(header_line: Option<u64>) -> Self {
+        header_line.map_or(Self::Empty, |line| {
+            Self::WrongOption(format!("line {line} is empty, so it is not the header"))
+        })
+    }
+
     pub(crate) fn at_line(line: u64, cause: impl Into<String>) -> Self {
         Self::Rows { first: vec![RowFault { line, cause: cause.into() }], count: 1 }
     }

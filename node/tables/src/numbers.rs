@@ -37,14 +37,26 @@ pub(crate) fn parse_number(text: &str, common_mark: Option<char>) -> Result<f64,
         .ok_or_else(|| format!("{text:?} is not a number"))
 }
 
-/// Reads a number of people, such as `1500`, `1,500`, `1.500`, `1500.0` or `1500명`. A count has no fraction, so a mark before three
-/// digits groups thousands.
+/// Reads a number of people, such as `1500`, `1,500`, `1.500`, `1500.0` or `1500명`. `decimal_mark` is the one that the file is
+/// expected to use.
+///
+/// A mark before three digits groups thousands, unless the number is as likely a fraction: `1.125` with the decimal mark, or
+/// `125.125`, which is more than any area holds. Spreadsheets write no zero at the end of a fraction, so `1.500` is 1500.
 #[must_use]
-pub fn parse_count(text: &str) -> Option<u32> {
+pub fn parse_count(text: &str, decimal_mark: char) -> Option<u32> {
     let text = comparison_key(text, Matching::Search);
     let text = text.trim_end_matches(['명', '석']).trim();
-    let decimal_mark = if text.contains(',') { '.' } else { ',' };
-    let number = parse_number(text, Some(decimal_mark)).ok()?;
-    // A number that is too large is left to the caller's limit.
+    if let (None, Some((whole, _))) = (proven_mark(text), text.split_once(['.', ',']))
+        && !text.ends_with('0')
+        && (text.contains(decimal_mark) || whole.len() == 3)
+    {
+        return None;
+    }
+    let number = parse_number(text, Some(if text.contains(',') { '.' } else { ',' })).ok()?;
+    to_count(number)
+}
+
+/// A number that is too large is left to the caller's limit.
+pub(crate) fn to_count(number: f64) -> Option<u32> {
     (number >= 0.0 && number.fract() == 0.0).then_some(number as u32)
 }

@@ -2,62 +2,82 @@
 
 use std::io::{Read, Seek};
 
-use crate::cell::{Cell, RawRow, TableRow};
-use crate::code_page::TextEncoding;
+use crate::cell::{RawRow, TableRow};
+use crate::columns::{ListKind, TableQuery};
 use crate::error::TableError;
-use crate::header::{Column, Header};
+use crate::header::Header;
+use crate::options::ListOptions;
+use crate::row_filter::RowFilter;
 use crate::{csv_file, xlsx_file};
 
-/// Settings that cannot always be detected from the file, and its size limit.
-#[derive(Clone, Copy, Debug)]
-pub struct TableOptions<'a> {
-    /// The encoding of a CSV file without a byte order mark; none to detect it.
-    pub encoding: Option<TextEncoding>,
-    /// The sheet of an xlsx file; none for the visible sheet that has the columns.
-    pub sheet: Option<&'a str>,
-    /// The limit on the size of the file, and of an xlsx file after unpacking.
-    pub bytes_max: u64,
+/// How a table was read.
+#[derive(Clone, Debug)]
+pub struct TableReport<const N: usize> {
+    /// Whether the table has each requested column.
+    pub has_columns: [bool; N],
+    /// Lines for the user that name the sheets, columns and rows that were not read, and the rows that are unlike the others.
+    pub notes: Vec<String>,
+    /// Whether totals or notes were left out, which [`ListOptions::reads_all_rows`] would read.
+    pub has_summary_rows: bool,
+    pub(crate) header_line: u64,
+    pub(crate) first_note_line: Option<u64>,
+    /// A comma if semicolons separate the cells, as spreadsheets save them. Otherwise a point.
+    pub(crate) decimal_mark: char,
 }
 
-/// Calls `visit` for each row below the header. The format is detected from the content.
+/// Calls `visit` for each row of data. The format is detected from the content.
 ///
 /// # Errors
-/// The file is not a table with the required columns, or `visit` failed.
+/// The file is not a table with the required columns, its header is in doubt, or `visit` failed.
 pub fn read_table<const N: usize, E: From<TableError>>(
+    file: impl Read + Seek,
+    kind: &ListKind<N>,
+    options: &ListOptions,
+    visit: impl FnMut(TableRow<N>) -> Result<(), E>,
+) -> Result<TableReport<N>, E> {
+    read_rows(file, &TableQuery::new(kind, options, true)?, visit)
+}
+
+/// As [`read_table`], for a list without a header. A row with several values is wrong, because no heading tells which is meant.
+///
+/// # Errors
+/// The file is not text or xlsx, has no rows, or `visit` failed.
+pub fn read_list<E: From<TableError>>(
+    file: impl Read + Seek,
+    kind: &ListKind<1>,
+    options: &ListOptions,
+    visit: impl FnMut(TableRow<1>) -> Result<(), E>,
+) -> Result<TableReport<1>, E> {
+    read_rows(file, &TableQuery::new(kind, options, false)?, visit)
+}
+
+fn read_rows<const N: usize, E: From<TableError>>(
     mut file: impl Read + Seek,
-    options: TableOptions<'_>,
-    columns: &[Column<'_>; N],
+    query: &TableQuery<'_, N>,
     mut visit: impl FnMut(TableRow<N>) -> Result<(), E>,
-) -> Result<Header<N>, E> {
-    let is_xlsx = is_xlsx(&mut file, options.bytes_max)?;
-    let visit_raw = |header: &Header<N>, row: RawRow| {
-        // Joined exports repeat the header, and a table copied from a chat ends with a code fence.
-        let is_fence = matches!(row.cells.as_slice(), [Cell::Text(text)] if text == "```");
-        if row.line <= header.line || row.cells == header.cells || is_fence {
-            return Ok(());
-        }
-        let width = header.cells.len();
-        let cells = if !is_xlsx && row.cells.iter().skip(width).any(|cell| *cell != Cell::Empty) {
-            Err(format!(
-                "{} cells, but the header has {width}; put a value that contains the separator in double quotes",
-                row.cells.len()
-            ))
-        } else {
-            Ok(header
-                .positions
-                .map(|position| position.and_then(|at| row.cells.get(at).cloned()).unwrap_or_default()))
-        };
-        visit(TableRow { line: row.line, cells })
-    };
-    if is_xlsx {
-        xlsx_file::read_rows(file, options.sheet, options.bytes_max, columns, visit_raw)
+) -> Result<TableReport<N>, E> {
+    let is_xlsx = is_xlsx(&mut file, query.kind.bytes_max)?;
+    let mut filter = RowFilter::new(query, !is_xlsx);
+    let visit_raw = |header: &Header<N>, row: RawRow| filter.take(header, row)?.map_or(Ok(()), &mut visit);
+    let (header, sheet_notes, decimal_mark) = if is_xlsx {
+        let (header, notes) = xlsx_file::read_rows(file, query, visit_raw)?;
+        (header, notes, '.')
     } else {
-        csv_file::read_rows(file, options.encoding, columns, visit_raw)
-    }
+        let (header, separator) = csv_file::read_rows(file, query, visit_raw)?;
+        (header, Vec::new(), if separator == b';' { ',' } else { '.' })
+    };
+    Ok(TableReport {
+        has_columns: header.positions.map(|position| position.is_some()),
+        has_summary_rows: filter.has_summary_rows,
+        header_line: header.row.line,
+        first_note_line: filter.first_note_line,
+        decimal_mark,
+        notes: [sheet_notes, filter.into_notes(&header)].concat(),
+    })
 }
 
 /// Tells xlsx from text, and refuses other formats and oversized files.
-pub(crate) fn is_xlsx(file: &mut (impl Read + Seek), bytes_max: u64) -> Result<bool, TableError> {
+fn is_xlsx(file: &mut (impl Read + Seek), bytes_max: u64) -> Result<bool, TableError> {
     if file.seek(std::io::SeekFrom::End(0))? > bytes_max {
         return Err(TableError::TooLarge(format!("the file is larger than {} MiB", bytes_max >> 20)));
     }

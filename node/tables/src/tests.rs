@@ -8,14 +8,46 @@ use super::*;
 
 /// Each seat as `line zone/row/seat/category`, or the error.
 fn read(file: impl AsRef<[u8]>) -> String {
+    read_with(file, &ListOptions::default())
+}
+
+fn read_with(file: impl AsRef<[u8]>, options: &ListOptions) -> String {
     let show = |s: &ListedSeat| format!("{} {}/{}/{}/{}", s.line, s.zone, s.row, s.seat, s.category);
-    match read_seat_list(file.as_ref(), 10_000) {
+    match read_seat_list(file.as_ref(), options, 10_000) {
         Ok(list) => list.seats.iter().map(show).collect::<Vec<_>>().join(", "),
         Err(error) => error.to_string(),
     }
 }
 
-/// A workbook with these sheets. Style 1 is a date and style 2 shows three digits.
+fn notes(file: impl AsRef<[u8]>) -> Vec<String> {
+    read_seat_list(file.as_ref(), &ListOptions::default(), 10_000).unwrap().notes
+}
+
+fn with_columns(columns: &[&str]) -> ListOptions {
+    ListOptions { columns: columns.iter().map(ToString::to_string).collect(), ..ListOptions::default() }
+}
+
+const IDS: ListKind<1> = ListKind {
+    columns: [Column { field: "id", names: &["id", "member"], is_required: true }],
+    key: 0,
+    bytes_max: 1 << 20,
+};
+
+/// The ids of a list with one column and then the notes, or the error.
+fn read_ids(file: impl AsRef<[u8]>, options: &ListOptions) -> String {
+    let mut ids = Vec::new();
+    let report = read_table(Cursor::new(file), &IDS, options, |row| {
+        ids.push(row.cells.and_then(|[id]| id.text().map(str::to_owned)).unwrap_or_else(|cause| cause));
+        Ok::<(), TableError>(())
+    });
+    report.map_or_else(
+        |error| error.to_string(),
+        |report| [vec![ids.join(" ")], report.notes].concat().join("; "),
+    )
+}
+
+/// A workbook with these sheets, of which those that start with a space are hidden. Style 1 is a date, style 2 shows three digits,
+/// style 3 shows FAN and five digits, and style 4 is struck through.
 fn workbook(sheets: &[&str]) -> Vec<u8> {
     const TYPES: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
     let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
@@ -25,7 +57,8 @@ fn workbook(sheets: &[&str]) -> Vec<u8> {
     };
     let (mut list, mut links) = (String::new(), String::new());
     for (n, sheet) in sheets.iter().enumerate() {
-        list += &format!(r#"<sheet name="S{n}" sheetId="{n}" r:id="r{n}"/>"#);
+        let state = if sheet.starts_with(' ') { "hidden" } else { "visible" };
+        list += &format!(r#"<sheet name="S{n}" state="{state}" sheetId="{n}" r:id="r{n}"/>"#);
         links +=
             &format!(r#"<Relationship Id="r{n}" Type="{TYPES}/worksheet" Target="worksheets/{n}.xml"/>"#);
         add(
@@ -43,7 +76,7 @@ fn workbook(sheets: &[&str]) -> Vec<u8> {
     add("xl/_rels/workbook.xml.rels", &format!("<Relationships>{links}</Relationships>"));
     add(
         "xl/styles.xml",
-        r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="000"/></numFmts><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/></cellXfs></styleSheet>"#,
+        r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="000"/><numFmt numFmtId="165" formatCode="&quot;FAN&quot;00000"/></numFmts><fonts><font><b/></font><font><strike/></font></fonts><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="0" fontId="1"/></cellXfs></styleSheet>"#,
     );
     zip.finish().unwrap().into_inner()
 }
@@ -123,7 +156,9 @@ fn code_page_is_told_by_evidence() {
 #[test]
 fn coordinates_have_a_decimal_point_or_comma() {
     let positions = |rows: &str| {
-        let seats = read_seat_list(format!("row;seat;x;y\n{rows}").as_bytes(), 9).unwrap().seats;
+        let seats = read_seat_list(format!("row;seat;x;y\n{rows}").as_bytes(), &ListOptions::default(), 9)
+            .unwrap()
+            .seats;
         seats.into_iter().map(|seat| seat.position).collect::<Vec<_>>()
     };
     assert_eq!(positions("A;1;1,5;-2\nA;2;1,250;1.250"), [Some((1.5, -2.0)), Some((1.25, 1250.0))]);
@@ -138,7 +173,7 @@ fn wrong_files_are_refused_with_line_and_cause() {
     for (file, expected) in [
         ("", "the file has no rows"),
         ("row,seat\n", "line 1: no seats follow the header"),
-        ("row;place\nA;1", "no header row has the column \"seat\": line 1 has [\"row\", \"place\"]"),
+        ("row;chair\nA;1", "no header row has the column \"seat\": line 1 has [\"row\", \"chair\"]"),
         ("row,seat,Seat\nA,1,2", "line 1: two columns are named \"seat\""),
         ("row,seat,x\nA,1,2", "line 1: the header must have both x and y"),
         ("row,seat\nA,1\n\nB,\"2\nC,3\n", "line 4: a double quote is not closed"),
@@ -191,10 +226,8 @@ fn values_that_a_spreadsheet_has_changed_are_named() {
 #[test]
 fn workbook_that_unpacks_beyond_the_limit_is_refused() {
     let file = workbook(&[&"<row/>".repeat(400_000)]);
-    let options = TableOptions { encoding: None, sheet: None, bytes_max: 1 << 20 };
-    let columns = [Column { names: &["row"], is_required: true }];
-    let error = read_table(Cursor::new(file), options, &columns, |_| Ok::<(), TableError>(())).unwrap_err();
-    assert!(error.to_string().starts_with("the workbook unpacks to more than 1 MiB"), "{error}");
+    let error = read_ids(file, &ListOptions::default());
+    assert!(error.starts_with("the workbook unpacks to more than 1 MiB"), "{error}");
     let file = workbook(&[&sheet(&[(1, &"a".repeat(3 << 20))])]);
     assert!(read(file).starts_with("one value of the workbook unpacks to more than 1 MiB"));
 }
@@ -206,4 +239,160 @@ fn formula_error_in_a_csv_file_makes_the_row_wrong() {
         assert!(found.contains(&format!("line 2: seat has the formula error {error}")), "{found}");
     }
     assert_eq!(read("row,seat\nA,#12"), "2 /A/#12/");
+}
+
+#[test]
+fn every_sheet_is_read_or_named() {
+    let stalls = sheet(&[(1, "zone|row|seat|category|capacity"), (2, "1F|A|1|R|")]);
+    let balcony = sheet(&[(1, "zone|row|seat|category"), (2, "2F|A|1|S")]);
+    let both = workbook(&[&stalls, &balcony]);
+    assert!(
+        read(&both).starts_with(r#"the sheets ["S0", "S1"] each have"#) && read(&both).ends_with("--sheet")
+    );
+    assert_eq!(
+        read_with(&both, &ListOptions { sheet: Some("s1".into()), ..ListOptions::default() }),
+        "2 2F/A/1/S"
+    );
+    let file = workbook(&[&sheet(&[(1, "2F|A|1|S")]), &stalls, &format!(" {balcony}"), &sheet(&[])]);
+    assert_eq!(notes(file), [r#"sheets that are not read (2): "S0", "S2" (hidden)"#]);
+    let refusal = read(workbook(&[&sheet(&[(1, "Read me")]), &format!(" {balcony}")]));
+    assert!(
+        refusal.starts_with(r#"sheet "S0": no header row"#) && refusal.contains(r#""S1" (hidden)"#),
+        "{refusal}"
+    );
+}
+
+#[test]
+fn every_column_and_row_is_read_or_named() {
+    let file = "Town hall,,,\nzone,row,seat,price,\nStalls,A,1,9,aisle\nStalls,Total,1,9\n구역,열,좌석,,\nCircle,A,1,9,\n\
+                Total seats,,2,18\nPrices include VAT,,,,\n";
+    assert_eq!(read(file), "3 Stalls/A/1/, 6 Circle/A/1/");
+    assert_eq!(
+        notes(file),
+        [
+            r#"columns that are not read (2): "price", column E"#,
+            r#"lines above the header, which are not read (1): line 1 "Town hall""#,
+            r#"lines that look like totals or notes, and are not read (3): line 4 "Stalls, Total, 1, 9", line 7 "Total seats, 2, 18", line 8 "Prices include VAT""#,
+            r#"lines that repeat the header, and are not read (1): line 5 "구역, 열, 좌석""#,
+        ]
+    );
+    assert_eq!(read("zone,row,seat\nTotal Stand,1,1"), "2 Total Stand/1/1/");
+    assert!(
+        read("row,seat\nA,1\nUpper circle\nA,1").starts_with("line 3: a text stands above further seats")
+    );
+    let joined = format!("row,seat\n{}seat,row\n1,B", "A,1\n".repeat(60));
+    assert!(read(joined).starts_with("line 62: another table starts here"));
+}
+
+#[test]
+fn row_that_is_unlike_the_others_is_named() {
+    for (last, is_named) in
+        [("734", true), ("Ende", true), ("ann@example.org", true), ("ABCDEF", false), ("AB9999", false)]
+    {
+        let found = read_ids(format!("id\nAB1001\nAB1002\nAB1003\n{last}"), &ListOptions::default());
+        let note = if is_named {
+            format!("; lines that are unlike the others, but are read (1): line 5 {last:?}")
+        } else {
+            String::new()
+        };
+        assert_eq!(found, format!("AB1001 AB1002 AB1003 {last}{note}"));
+    }
+    let struck = workbook(&[&sheet(&[(1, "id"), (2, "7"), (3, r#"<c s="4"><v>8</v></c>"#)])]);
+    let found = read_ids(struck, &ListOptions::default());
+    assert_eq!(found, r#"7 8; lines with struck-through text, which are read (1): line 3 "8""#);
+    let numbers: String = (1..=1_000).map(|number| format!("{number}\n")).collect();
+    assert!(read_ids(format!("id\n{numbers}"), &ListOptions::default()).ends_with("999 1000"));
+    assert_eq!(read_ids("id\nAnn Lee\nBob Ray", &ListOptions::default()), "Ann Lee Bob Ray");
+}
+
+#[test]
+fn header_in_doubt_is_refused_until_its_line_is_named() {
+    for (file, line, expected) in [
+        ("id,kind\nann,Member\nbob,Guest", 1, "ann bob"),
+        ("Member,Spring\nname,id\nAnn,m1", 2, "m1"),
+        ("id,\nm1,note\nm2,note", 1, "m1 m2"),
+        ("m1\nid\nm2", 2, "m2"),
+        ("id,m1,m2\nname,Ann,Bob\nmember,yes,no", 1, "name"),
+    ] {
+        let refusal = read_ids(file, &ListOptions::default());
+        assert!(
+            refusal.starts_with("the header is in doubt") && refusal.contains("--header-line"),
+            "{refusal}"
+        );
+        let found = read_ids(file, &ListOptions { header_line: Some(line), ..ListOptions::default() });
+        assert_eq!(found.split(';').next(), Some(expected));
+    }
+    assert!(read_ids("id,kind\nann,Member\nbob,Member", &ListOptions::default()).starts_with("ann bob;"));
+    let nowhere = ListOptions { header_line: Some(2), ..ListOptions::default() };
+    assert_eq!(read_ids("id\n\nm1", &nowhere), "line 2 is empty, so it is not the header");
+}
+
+#[test]
+fn headings_are_known_or_chosen() {
+    for header in ["Bereich;Reihe;Platz;Kategorie", "section_name;row_name;seat_num;price_zone_name"] {
+        assert_eq!(read(format!("{header}\nParkett;A;1;PK1")), "2 Parkett/A/1/PK1");
+    }
+    let file = "Tier,Row,Chair (old),Chair (new),Grade\nCircle,A,9,1,R";
+    for (columns, expected) in [
+        (&["zone=tier", "seat=Chair (new)"][..], "2 Circle/A/1/R"),
+        (&["seat=chair (old)", "category="], "2 /A/9/"),
+        (&["seat=chair"], "line 1: two columns are named"),
+        (&["seat=Stool"], "no header row has the column \"Stool\""),
+        (
+            &["chair=seat"],
+            "the column \"chair=seat\" must be FIELD=HEADING, with one of the fields zone, row",
+        ),
+        (&["seat="], "the column \"seat=\" needs a heading"),
+        (&["zone=Tier", "category=Tier"], "the column \"category=Tier\" repeats"),
+    ] {
+        let found = read_with(file, &with_columns(columns));
+        assert!(found.starts_with(expected), "{found}");
+    }
+    assert!(read(file).ends_with("--column seat=HEADING names another"));
+}
+
+#[test]
+fn id_has_the_text_of_its_number_format() {
+    let rows = [
+        (1, "id"),
+        (2, r#"<c s="3"><v>734</v></c>"#),
+        (3, r#"<c s="3"><v>7.5</v></c>"#),
+        (4, "<c><f>A2+1</f><v/></c>"),
+    ];
+    let found = read_ids(workbook(&[&sheet(&rows)]), &ListOptions::default());
+    assert!(found.starts_with("FAN00734 is the number 7.5 with the format"), "{found}");
+    assert!(found.contains("is a formula without a saved result"), "{found}");
+}
+
+#[test]
+fn fraction_is_no_capacity_and_no_thousands() {
+    let capacity = |file: &[u8]| {
+        let list = read_seat_list(file, &ListOptions::default(), 9).map_err(|error| error.to_string());
+        list.map(|list| list.standing_areas[0].capacity)
+            .map_err(|error| error.starts_with("line 2: capacity"))
+    };
+    for number in ["125.125", "1.125"] {
+        let file = workbook(&[&sheet(&[(1, "category|capacity"), (2, &format!("GA|{number}"))])]);
+        assert_eq!(capacity(&file), Err(true));
+    }
+    for (separator, text, expected) in [
+        (',', "125.125", Err(true)),
+        (';', "125.125", Err(true)),
+        (',', "1.125", Err(true)),
+        (';', "1,125", Err(true)),
+        (',', "1,125", Ok(1_125)),
+        (';', "1.125", Ok(1_125)),
+        (',', "1.500", Ok(1_500)),
+    ] {
+        assert_eq!(
+            capacity(format!("category{separator}capacity\nGA{separator}\"{text}\"").as_bytes()),
+            expected,
+            "{text}"
+        );
+    }
+    let file = workbook(&[&sheet(&[(1, "row|seat|x|y"), (2, "A|1|125.125|0,5")])]);
+    assert_eq!(
+        read_seat_list(&file, &ListOptions::default(), 9).unwrap().seats[0].position,
+        Some((125.125, 0.5))
+    );
 }

@@ -1,16 +1,17 @@
-//! Reads the rows of an xlsx file. Cells are streamed, so the range that a sheet claims costs no memory.
+//! Chooses the sheet of an xlsx file, and reads its rows.
 
 use std::collections::HashMap;
-use std::fmt::Display;
 use std::io::{BufReader, Read, Seek};
 
-use calamine::{DataRef, Reader as _, SheetType, SheetVisible, Style, Xlsx, XlsxCellReader};
+use calamine::{Reader as _, SheetType, SheetVisible, Xlsx};
 use earlybird_text::names::find_name;
-use jiff::civil::Date;
 
-use crate::cell::{COLUMNS_MAX, Cell, RawRow};
+use crate::cell::{Cell, RawRow};
+use crate::columns::TableQuery;
 use crate::error::TableError;
-use crate::header::{Column, HEADER_ROWS_MAX, Header};
+use crate::header::{Header, read_first_rows};
+use crate::notes::Notes;
+use crate::xlsx_sheet::{SheetRows, unreadable};
 
 /// Shared strings and styles are the parts that are held in memory.
 const SHARED_STRINGS_BYTES_MAX: u64 = 128 << 20;
@@ -18,17 +19,15 @@ const STYLES_BYTES_MAX: u64 = 8 << 20;
 /// Parts are measured in pieces of this size. Excel's longest cell is much shorter.
 const PIECE_BYTES: u64 = 1 << 20;
 
-/// Calls `visit` for every row of the table's sheet that is not empty.
+/// Calls `visit` for every row of the table's sheet that is not empty. Returns the header, and a note on the other sheets.
 pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
     mut file: impl Read + Seek,
-    sheet: Option<&str>,
-    bytes_max: u64,
-    columns: &[Column<'_>; N],
+    query: &TableQuery<'_, N>,
     mut visit: impl FnMut(&Header<N>, RawRow) -> Result<(), E>,
-) -> Result<Header<N>, E> {
-    check_unpacked_size(&mut file, bytes_max)?;
+) -> Result<(Header<N>, Vec<String>), E> {
+    let has_formulas = check_unpacked_size(&mut file, query.kind.bytes_max)?;
     let mut workbook = Xlsx::new(BufReader::new(file)).map_err(unreadable)?;
-    let (sheet, header) = find_header(&mut workbook, sheet, columns)?;
+    let (sheet, header, notes) = choose_sheet(&mut workbook, query)?;
     // A cell that is merged downwards has its value in the first row only, and applies to all its rows.
     let merges = workbook.merge_cells_by_sheet_name(&sheet).map_err(unreadable)?;
     let last_lines: HashMap<(u64, usize), u64> = merges
@@ -36,9 +35,9 @@ pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
         .map(|merge| ((u64::from(merge.start.0) + 1, merge.start.1 as usize), u64::from(merge.end.0) + 1))
         .collect();
     let mut merged: [(u64, Cell); N] = std::array::from_fn(|_| (0, Cell::Empty));
-    let mut rows = SheetRows::open(&mut workbook, &sheet)?;
+    let mut rows = SheetRows::open(&mut workbook, &sheet, has_formulas)?;
     while let Some(mut row) = rows.next_row()? {
-        row.cells.resize(row.cells.len().max(header.cells.len()), Cell::Empty);
+        row.cells.resize(row.cells.len().max(header.row.cells.len()), Cell::Empty);
         for (position, (last_line, value)) in header.positions.iter().zip(&mut merged) {
             let Some(position) = *position else { continue };
             if let Some(last) = last_lines.get(&(row.line, position)) {
@@ -49,15 +48,11 @@ pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
         }
         visit(&header, row)?;
     }
-    Ok(header)
+    Ok((header, notes))
 }
 
-fn unreadable(error: impl Display) -> TableError {
-    TableError::Format(format!("the file is damaged or is not an xlsx workbook ({error})"))
-}
-
-/// Unpacks the file without keeping it, because the sizes that a zip file declares can be wrong.
-fn check_unpacked_size(file: impl Read + Seek, bytes_max: u64) -> Result<(), TableError> {
+/// Unpacks the file without keeping it, because the sizes that a zip file declares can be wrong. Returns whether it has formulas.
+fn check_unpacked_size(file: impl Read + Seek, bytes_max: u64) -> Result<bool, TableError> {
     let too_large = |what: &str, limit: u64| {
         TableError::TooLarge(format!(
             "{what} unpacks to more than {} MiB; save the table as CSV",
@@ -70,7 +65,7 @@ fn check_unpacked_size(file: impl Read + Seek, bytes_max: u64) -> Result<(), Tab
     }
     let names: Vec<String> =
         archive.file_names_raw().map(|name| String::from_utf8_lossy(name).to_lowercase()).collect();
-    let (mut total_bytes, mut piece) = (0, Vec::new());
+    let (mut total_bytes, mut piece, mut has_formulas) = (0, Vec::new(), false);
     for (index, name) in names.iter().enumerate() {
         let part_bytes_max = match name.rsplit(['/', '\\']).next() {
             Some("sharedstrings.xml") => SHARED_STRINGS_BYTES_MAX.min(bytes_max / 4),
@@ -82,6 +77,7 @@ fn check_unpacked_size(file: impl Read + Seek, bytes_max: u64) -> Result<(), Tab
             piece.clear();
             let read = (&mut part).take(PIECE_BYTES).read_to_end(&mut piece).map_err(unreadable)? as u64;
             (part_bytes, total_bytes) = (part_bytes + read, total_bytes + read);
+            has_formulas = has_formulas || piece.windows(3).any(|tag| matches!(tag, b"/f>" | b":f>"));
             if total_bytes > bytes_max {
                 return Err(too_large("the workbook", bytes_max));
             } else if part_bytes > part_bytes_max {
@@ -93,107 +89,64 @@ fn check_unpacked_size(file: impl Read + Seek, bytes_max: u64) -> Result<(), Tab
             }
         }
     }
-    Ok(())
+    Ok(has_formulas)
 }
 
-/// The sheet whose header names the most columns, preferring sheets with rows below the header.
-fn find_header<const N: usize>(
+/// The sheet that the user named, or else the only visible one with a complete header and rows below it. Also returns its header,
+/// and a note on the other sheets that are not empty.
+fn choose_sheet<const N: usize>(
     workbook: &mut Xlsx<impl Read + Seek>,
-    wanted: Option<&str>,
-    columns: &[Column<'_>; N],
-) -> Result<(String, Header<N>), TableError> {
+    query: &TableQuery<'_, N>,
+) -> Result<(String, Header<N>, Vec<String>), TableError> {
     let sheets = workbook.sheets_metadata().iter().filter(|sheet| sheet.typ == SheetType::WorkSheet);
-    let sheets = sheets.filter(|sheet| wanted.is_some() || sheet.visible == SheetVisible::Visible);
-    let mut names: Vec<String> = sheets.map(|sheet| sheet.name.clone()).collect();
-    if let Some(wanted) = wanted {
-        let index = find_name(&names, wanted).ok_or_else(|| {
-            TableError::NoHeader(format!("no sheet is named {wanted:?}; the workbook has {names:?}"))
-        })?;
-        names = vec![names.swap_remove(index)];
-    }
-    let mut candidates = Vec::new();
-    for name in names {
-        let mut reader = SheetRows::open(workbook, &name)?;
-        let rows = std::iter::from_fn(|| reader.next_row().transpose()).take(HEADER_ROWS_MAX);
-        let rows = rows.collect::<Result<Vec<RawRow>, TableError>>()?;
-        if let Some(header) = Header::find(&rows, columns) {
-            let (is_complete, found) = header.score(columns);
-            let has_rows = rows.last().is_some_and(|row| row.line > header.line);
-            candidates.push(((is_complete, has_rows, found), name, header));
+    let (names, visible): (Vec<String>, Vec<bool>) =
+        sheets.map(|sheet| (sheet.name.clone(), sheet.visible == SheetVisible::Visible)).unzip();
+    let find_sheet = |wanted: &String| {
+        find_name(&names, wanted).ok_or_else(|| {
+            TableError::WrongOption(format!("no sheet is named {wanted:?}; the workbook has {names:?}"))
+        })
+    };
+    let wanted = query.options.sheet.as_ref().map(find_sheet).transpose()?;
+    let (mut candidates, mut filled) = (Vec::new(), Vec::new());
+    for (index, name) in names.iter().enumerate() {
+        // A sheet that cannot be read counts as not empty.
+        if !matches!(SheetRows::open(workbook, name, false).and_then(|mut rows| rows.next_row()), Ok(None)) {
+            filled.push(index);
+        }
+        if wanted.map_or(visible[index], |wanted| wanted == index) {
+            let mut reader = SheetRows::open(workbook, name, false)?;
+            let (rows, error) = read_first_rows(query.options.header_line, || reader.next_row());
+            error.map_or(Ok(()), Err)?;
+            candidates.extend(Header::find(&rows, query).map(|header| (index, header)));
         }
     }
-    let best = candidates.iter().map(|(score, ..)| *score).max().ok_or(TableError::Empty)?;
-    candidates.retain(|(score, ..)| *score == best);
-    if matches!(best, (true, true, _)) && candidates.len() > 1 {
-        return Err(TableError::SeveralSheets(candidates.into_iter().map(|(_, name, _)| name).collect()));
+    let tables = candidates.iter().filter(|(_, header)| header.is_complete && header.has_rows);
+    if tables.clone().count() > 1 {
+        return Err(TableError::SeveralSheets(tables.map(|(index, _)| names[*index].clone()).collect()));
     }
-    let (_, name, header) = candidates.swap_remove(0);
-    header.check(columns)?;
-    Ok((name, header))
-}
-
-struct SheetRows<'a, R: Read + Seek> {
-    cells: XlsxCellReader<'a, R>,
-    /// The row that is being filled.
-    current: Option<RawRow>,
-}
-
-impl<'a, R: Read + Seek> SheetRows<'a, R> {
-    fn open(workbook: &'a mut Xlsx<R>, sheet: &str) -> Result<Self, TableError> {
-        let cells = workbook.worksheet_cells_reader(sheet).map_err(unreadable)?;
-        Ok(Self { cells, current: Some(RawRow { line: 0, cells: Vec::new() }) })
+    let best = candidates
+        .into_iter()
+        .rev()
+        .max_by_key(|(_, header)| (header.is_complete, header.has_rows, header.count_columns()));
+    let mut notes = Notes::default();
+    for index in filled.into_iter().filter(|index| best.as_ref().is_none_or(|(chosen, _)| chosen != index)) {
+        let remark = if visible[index] { "" } else { " (hidden)" };
+        notes.add("sheets that are not read", || format!("{:?}{remark}", names[index]));
     }
-
-    fn next_row(&mut self) -> Result<Option<RawRow>, TableError> {
-        while let Some(row) = &mut self.current {
-            let Some((cell, style)) = self.cells.next_cell_with_style_id().map_err(unreadable)? else {
-                return Ok(self.current.take().filter(|row| !row.cells.is_empty()));
-            };
-            let (line, column) = (u64::from(cell.get_position().0) + 1, cell.get_position().1 as usize);
-            let value = read_cell(cell.get_value(), self.cells.styles().get(style));
-            if value == Cell::Empty || column >= COLUMNS_MAX {
-                continue;
+    let notes = notes.into_lines();
+    let Some((index, header)) = best else {
+        return Err(match (notes.first(), query.options.header_line) {
+            (Some(note), None) => {
+                TableError::WrongOption(format!("the file has no rows; {note}; --sheet chooses one"))
             }
-            let finished =
-                (line != row.line).then(|| std::mem::replace(row, RawRow { line, cells: Vec::new() }));
-            row.cells.resize(row.cells.len().max(column + 1), Cell::Empty);
-            row.cells[column] = value;
-            if let Some(finished) = finished.filter(|row| !row.cells.is_empty()) {
-                return Ok(Some(finished));
-            }
+            (_, line) => TableError::no_rows(line),
+        });
+    };
+    header.check(query).map_err(|error| match (error, notes.first()) {
+        (TableError::NoHeader { field, cause }, Some(note)) => {
+            TableError::NoHeader { field, cause: format!("sheet {:?}: {cause}; {note}", names[index]) }
         }
-        Ok(None)
-    }
-}
-
-fn read_cell(value: &DataRef<'_>, style: Option<&Style>) -> Cell {
-    match value {
-        DataRef::Empty => Cell::Empty,
-        DataRef::SharedString(text) => Cell::from_text(text),
-        DataRef::String(text) | DataRef::DurationIso(text) => Cell::from_text(text),
-        DataRef::Bool(value) => Cell::Text(value.to_string().to_uppercase()),
-        DataRef::Int(number) => Cell::Text(number.to_string()),
-        DataRef::Float(number) if number.abs() >= 1e15 => Cell::Unusable(
-            "is a number of more than 15 digits, which a spreadsheet rounds; format the column as text"
-                .to_owned(),
-        ),
-        DataRef::Float(number) => {
-            // A number format such as 00000 shows leading zeros, which belong to an id.
-            let format =
-                style.and_then(|style| style.number_format.as_ref()).map(|format| &format.format_code);
-            let digits = format.filter(|code| code.bytes().all(|byte| byte == b'0')).map_or(0, String::len);
-            Cell::from_text(&format!("{number:0digits$}", digits = digits.min(64)))
-        }
-        DataRef::DateTime(time) => {
-            let (year, month, day, ..) = time.to_ymd_hms_milli();
-            let date = Date::new(year as i16, month as i8, day as i8).ok();
-            let date = date.filter(|_| time.is_datetime() && time.as_f64() >= 1.0);
-            date.map_or_else(|| Cell::Unusable("is stored as a time that has no date".to_owned()), Cell::Date)
-        }
-        DataRef::DateTimeIso(text) => text
-            .get(..10)
-            .and_then(|date| date.parse().ok())
-            .map_or_else(|| Cell::from_text(text), Cell::Date),
-        DataRef::Error(error) => Cell::Unusable(format!("has the formula error {error}")),
-    }
+        (error, _) => error,
+    })?;
+    Ok((names[index].clone(), header, notes))
 }

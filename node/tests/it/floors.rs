@@ -52,7 +52,7 @@ const CTL_LAYERS: Layers = &[
     &["cli"],
     &["code_list", "kafka", "sale_file"],
     &["credential_file", "member_list", "output", "period", "seat_names"],
-    &["failure", "help", "names", "plan_picture", "spelling"],
+    &["failure", "help", "list_flags", "names", "plan_picture", "spelling"],
 ];
 
 /// Crates with layers: their folders, from `node/`.

@@ -143,6 +143,16 @@ pub struct ImportVenueRequest {
     /// Standing areas in addition to those of the file. With at least one, `seating_plan` may be empty. Needs format version 9.
     #[prost(message, repeated, tag = "6")]
     pub standing_areas: ::prost::alloc::vec::Vec<StandingArea>,
+    /// Headings of a seat list that the import does not know, each as `FIELD=HEADING`, such as `seat=Chair`. The fields are `zone`, `row`,
+    /// `seat`, `category`, `x`, `y`, `capacity`, `companion` and `wheelchair`. An empty heading leaves the field's column unread.
+    #[prost(string, repeated, tag = "7")]
+    pub columns: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The sheet of an xlsx seat list; empty for the only visible sheet that has one.
+    #[prost(string, tag = "8")]
+    pub sheet: ::prost::alloc::string::String,
+    /// The line of a seat list's header, counted from 1; 0 to detect it.
+    #[prost(uint32, tag = "9")]
+    pub header_line: u32,
 }
 /// Request of `GetVenue`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

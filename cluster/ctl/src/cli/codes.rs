@@ -25,7 +25,7 @@ pub(crate) enum CodesCommand {
         #[arg(value_name = "CODE", required = true, value_parser = read_code)]
         codes: Vec<String>,
     },
-    /// Adds the codes of a CSV, xlsx or text file; adds none if a row is wrong
+    /// Adds the codes of a CSV, xlsx or text file; adds none if a row is wrong, and revokes those that the file marks as revoked
     Import {
         #[command(flatten)]
         terms: CodeTerms,

@@ -5,9 +5,10 @@ use std::io::Read as _;
 use std::path::Path;
 
 use earlybird_engine::SeatIndex;
-use earlybird_plans::{ImportedPlan, PLAN_BYTES_MAX, SeatingHints, Venue, import_plan, seat_score};
+use earlybird_plans::{ImportedPlan, PLAN_BYTES_MAX, SeatingHints, Venue, import_with_options, seat_score};
 use serde::Serialize;
 
+use crate::cli::PlanFile;
 use crate::failure::Failure;
 use crate::output::{Output, Row, Shown, table};
 use crate::plan_picture::draw_plan;
@@ -93,7 +94,8 @@ impl Shown for PlanSummary {
     }
 }
 
-pub(super) fn check_plan(output: Output, file: &Path, svg: Option<&Path>) -> Result<(), Failure> {
+pub(super) fn check_plan(output: Output, plan: &PlanFile, svg: Option<&Path>) -> Result<(), Failure> {
+    let file = &plan.path;
     let refuse = |why: &dyn std::fmt::Display| Failure::failed(format!("{}: {why}", file.display()));
     let mut bytes = Vec::new();
     let read =
@@ -102,7 +104,8 @@ pub(super) fn check_plan(output: Output, file: &Path, svg: Option<&Path>) -> Res
         return Err(refuse(&"the file is larger than 32 MiB, which is the limit"));
     }
     let ImportedPlan { venue, front, warnings } =
-        import_plan(&bytes, &SeatingHints::default()).map_err(|error| refuse(&error))?;
+        import_with_options(&bytes, &plan.table.to_options(), &SeatingHints::default(), &[])
+            .map_err(|error| refuse(&error))?;
     let ranked = rank_seats(&venue);
     if let Some(svg) = svg {
         let written = std::fs::write(svg, draw_plan(&venue, &ranked));

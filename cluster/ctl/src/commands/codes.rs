@@ -1,11 +1,14 @@
 //! `codes`: generates, imports, lists, exports and revokes access codes.
 
+use std::collections::HashSet;
 use std::io::{Write as _, stdout};
 
+use earlybird_proto::Reason;
 use earlybird_proto::v1::{
     AccessCode, CreateAccessCodesRequest, ListAccessCodesRequest, RevokeAccessCodeRequest,
 };
 use earlybird_tables::escape_controls;
+use earlybird_text::codes::code_key;
 use uuid::Uuid;
 
 use super::pages::{read_all, read_first};
@@ -16,6 +19,7 @@ use crate::code_list::{CodeList, ListedCodes};
 use crate::confirm::confirm;
 use crate::connect::Node;
 use crate::failure::Failure;
+use crate::list_flags::print_notes;
 use crate::names::id_of;
 use crate::output::{Listing, Output, progress};
 use crate::rows::{CodeImport, CodeRow, write_codes_csv};
@@ -51,22 +55,42 @@ async fn write_request(on: &Node, terms: CodeTerms) -> Result<CreateAccessCodesR
 }
 
 async fn import(on: &Node, manner: Manner, terms: CodeTerms, list: &CodeList) -> Result<(), Failure> {
-    let ListedCodes { codes, repeated, empty, .. } = list.read()?;
+    let ListedCodes { codes, revoked_keys, repeated, empty, notes, .. } = list.read()?;
+    print_notes(&notes);
     let terms = write_request(on, terms).await?;
+    let to_revoke = find_valid_codes(on, &terms.parent, &revoked_keys).await?;
     // A title or a total that was read as a code shows at one of the ends.
-    let [first, last] =
-        [codes.first(), codes.last()].map(|code| escape_controls(code.map_or("", String::as_str)));
-    confirm(
-        manner,
-        &format!("Add {} codes, from {first} to {last}, to {}?", codes.len(), id_of(&terms.parent)),
-    )?;
+    let ends = codes.first().zip(codes.last()).map(|(first, last)| format!(", from {first} to {last},"));
+    let mut question =
+        format!("Add {} codes{} to {}", codes.len(), ends.unwrap_or_default(), id_of(&terms.parent));
+    if !to_revoke.is_empty() {
+        question += &format!(", and revoke {} of its codes for good", to_revoke.len());
+    }
+    confirm(manner, &escape_controls(&(question + "?")))?;
+    let newly_revoked = revoke_codes(on, &terms.parent, to_revoke).await?.len();
     add_codes(on, &terms, &codes).await?;
     manner.output.print(&CodeImport {
         set: terms.parent,
         codes: codes.len(),
         repeated_rows: repeated,
         empty_rows: empty,
+        revoked_codes: revoked_keys.len(),
+        newly_revoked,
+        notes,
     })
+}
+
+/// The codes of a set that have one of these keys, and are not revoked.
+async fn find_valid_codes(on: &Node, set: &str, keys: &HashSet<String>) -> Result<Vec<String>, Failure> {
+    if keys.is_empty() {
+        return Ok(Vec::new());
+    }
+    let present = match read_codes(on, set).await {
+        Err(Failure::NotFound(Reason::AccessCodeNotFound, _)) => Vec::new(),
+        read => read?,
+    };
+    let valid = present.into_iter().filter(|code| code.revoke_time.is_none()).map(|code| code.code);
+    Ok(valid.filter(|code| keys.contains(&code_key(code))).collect())
 }
 
 /// Adds `codes` with the other fields of `terms`. A code that the set has already stays as it is.
@@ -113,6 +137,10 @@ async fn create_codes(
 
 async fn revoke(on: &Node, manner: Manner, set: &str, codes: Vec<String>) -> Result<(), Failure> {
     confirm(manner, &format!("Revoke {} of {} for good?", codes.join(", "), id_of(set)))?;
+    print_table(manner.output, revoke_codes(on, set, codes).await?)
+}
+
+async fn revoke_codes(on: &Node, set: &str, codes: Vec<String>) -> Result<Vec<AccessCode>, Failure> {
     let mut revoked = Vec::new();
     for code in codes {
         let request = RevokeAccessCodeRequest { parent: set.to_owned(), code };
@@ -130,7 +158,7 @@ async fn revoke(on: &Node, manner: Manner, set: &str, codes: Vec<String>) -> Res
             }
         }
     }
-    print_table(manner.output, revoked)
+    Ok(revoked)
 }
 
 pub(super) async fn read_codes(on: &Node, set: &str) -> Result<Vec<AccessCode>, Failure> {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use earlybird_proto::v1::{ImportMembersRequest, Member};
-use earlybird_tables::{RowFault, escape_controls};
+use earlybird_tables::RowFault;
 use indicatif::ProgressBar;
 use tokio::sync::mpsc::{self, Receiver, Sender};
 use tokio_stream::wrappers::ReceiverStream;
@@ -11,6 +11,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use crate::cli::Connection;
 use crate::connect::Node;
 use crate::failure::Failure;
+use crate::list_flags::print_notes;
 use crate::member_list::MemberList;
 use crate::output::{Output, progress};
 use crate::rows::MemberImport;
@@ -66,7 +67,7 @@ fn check_list(list: &MemberList) -> Result<u64, Failure> {
     });
     let rows = spinner.position();
     spinner.finish_and_clear();
-    notes?.iter().for_each(|note| eprintln!("{}", escape_controls(note)));
+    print_notes(&notes?);
     if rows == 0 { Err(Failure::usage("the file has a header, but no members")) } else { Ok(rows) }
 }
 

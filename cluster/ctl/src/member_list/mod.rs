@@ -5,31 +5,44 @@ mod birth_date;
 use std::fs::File;
 use std::path::PathBuf;
 
-use clap::{Args, ValueEnum, ValueHint};
+use clap::{Args, ValueHint};
 use earlybird_proto::v1::Member;
-use earlybird_tables::{
-    Cell, Column, RowFault, TableError, TableOptions, TableRow, TextEncoding, read_table,
-};
+use earlybird_tables::{Cell, Column, ListKind, RowFault, TableError, TableRow, read_table};
 use jiff::civil::Date;
 
 use self::birth_date::{DateError, DateFormat, parse_birth_date};
 use crate::failure::Failure;
+use crate::list_flags::{ListFlags, describe_list_error, list_notes};
 
-const BYTES_MAX: u64 = 1 << 30;
+const MEMBER_LIST: ListKind<3> = ListKind {
+    columns: [
+        Column { field: "member_id", names: ID_HEADINGS, is_required: true },
+        Column { field: "grade", names: GRADE_HEADINGS, is_required: false },
+        Column { field: "birth_date", names: BIRTH_DATE_HEADINGS, is_required: false },
+    ],
+    key: 0,
+    bytes_max: 1 << 30,
+};
 
 #[rustfmt::skip]
 const ID_HEADINGS: &[&str] = &[
     "member_id", "buyer_id", "customer_id", "user_id", "회원 ID", "회원 아이디", "고객 ID", "아이디", "id",
     "member number", "member no", "membership id", "membership number", "membership no", "customer number",
-    "customer no", "회원 번호", "고객 번호", "member", "회원",
+    "customer no", "회원 번호", "고객 번호", "member", "회원", "mitgliedsnummer", "mitglieds nr", "mitglied nr", "mitglieds id",
+    "kundennummer", "kunden nr", "numéro d'adhérent", "numéro de membre", "numéro client", "número de socio", "lidnummer", "会員番号",
+    "会員ID",
 ];
 #[rustfmt::skip]
 const GRADE_HEADINGS: &[&str] = &[
     "grade", "member grade", "membership grade", "tier", "member tier", "membership tier", "membership level",
-    "member level", "level", "membership", "회원 등급", "고객 등급", "멤버십 등급", "등급",
+    "member level", "level", "membership", "회원 등급", "고객 등급", "멤버십 등급", "등급", "stufe", "mitgliedsstufe",
+    "niveau", "nivel", "会員ランク",
 ];
-const BIRTH_DATE_HEADINGS: &[&str] =
-    &["birth_date", "date of birth", "birthday", "dob", "born", "birth", "생년월일", "생일", "출생일"];
+#[rustfmt::skip]
+const BIRTH_DATE_HEADINGS: &[&str] = &[
+    "birth_date", "date of birth", "birthday", "dob", "born", "birth", "생년월일", "생일", "출생일", "geburtsdatum", "geburtstag",
+    "date de naissance", "fecha de nacimiento", "data di nascita", "geboortedatum", "生年月日",
+];
 
 /// A member list, and what its content may not tell.
 #[derive(Clone, Debug, Args)]
@@ -40,12 +53,8 @@ pub(crate) struct MemberList {
     /// How to read dates such as 03/04/1990 [default: an ambiguous date stops the import before it starts]
     #[arg(long, value_enum, value_name = "FORMAT", ignore_case = true)]
     date_format: Option<DateFormat>,
-    /// Encoding of a CSV file without a byte order mark [default: detected]
-    #[arg(long, value_enum, ignore_case = true)]
-    encoding: Option<EncodingName>,
-    /// Sheet of an xlsx file [default: the one that has the columns]
-    #[arg(long, value_name = "NAME")]
-    sheet: Option<String>,
+    #[command(flatten)]
+    flags: ListFlags,
     /// Heading of the column with the member id
     #[arg(long, value_name = "HEADING")]
     id_column: Option<String>,
@@ -55,26 +64,6 @@ pub(crate) struct MemberList {
     /// Heading of the column with the birth date
     #[arg(long, value_name = "HEADING")]
     birth_date_column: Option<String>,
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub(crate) enum EncodingName {
-    #[value(name = "utf-8", alias = "utf8")]
-    Utf8,
-    #[value(alias = "euc-kr")]
-    Cp949,
-    #[value(alias = "windows-1252", alias = "latin1")]
-    Cp1252,
-}
-
-impl From<EncodingName> for TextEncoding {
-    fn from(name: EncodingName) -> Self {
-        match name {
-            EncodingName::Utf8 => Self::Utf8,
-            EncodingName::Cp949 => Self::Cp949,
-            EncodingName::Cp1252 => Self::Cp1252,
-        }
-    }
 }
 
 /// A member with its line, or a wrong row.
@@ -93,7 +82,7 @@ impl From<TableError> for Interruption {
 }
 
 impl MemberList {
-    /// Calls `visit` for each row, and returns notes on the columns that are missing or not read.
+    /// Calls `visit` for each row, and returns notes on what is missing or not read.
     pub(crate) fn read(
         &self,
         mut visit: impl FnMut(ListedMember) -> Result<(), Failure>,
@@ -105,16 +94,13 @@ impl MemberList {
             ));
         }
         let file = File::open(&self.file).map_err(|error| refuse(error.to_string()))?;
-        let given = [&self.id_column, &self.grade_column, &self.birth_date_column].map(Option::as_deref);
-        let headings = [ID_HEADINGS, GRADE_HEADINGS, BIRTH_DATE_HEADINGS];
-        let columns: [Column<'_>; 3] = std::array::from_fn(|index| match given[index].as_slice() {
-            [] => Column { names: headings[index], is_required: index == 0 },
-            names => Column { names, is_required: true },
-        });
-        let encoding = self.encoding.map(Into::into);
-        let options = TableOptions { encoding, sheet: self.sheet.as_deref(), bytes_max: BYTES_MAX };
+        let mut options = self.flags.to_options();
+        let given = [&self.id_column, &self.grade_column, &self.birth_date_column];
+        for (column, heading) in MEMBER_LIST.columns.iter().zip(given) {
+            options.columns.extend(heading.iter().map(|heading| format!("{}={heading}", column.field)));
+        }
         let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
-        let outcome = read_table(file, options, &columns, |TableRow { line, cells }| {
+        let outcome = read_table(file, &MEMBER_LIST, &options, |TableRow { line, cells }| {
             let member = match cells
                 .map_err(RowError::Wrong)
                 .and_then(|cells| self.read_member(&cells, today))
@@ -127,25 +113,22 @@ impl MemberList {
             };
             visit(member).map_err(Interruption::Visitor)
         });
-        let header = outcome.map_err(|interruption| match interruption {
-            Interruption::Table(error) => refuse(format!("{error}{}", name_remedy(&error))),
+        let report = outcome.map_err(|interruption| match interruption {
+            Interruption::Table(error) => refuse(describe_list_error(&error)),
             Interruption::Visitor(failure) => failure,
         })?;
         let mut notes = Vec::new();
-        for (position, what, flag) in [
-            (header.positions[1], "grade", "--grade-column"),
-            (header.positions[2], "birth date", "--birth-date-column"),
+        for (has_column, what, flag) in [
+            (report.has_columns[1], "grade", "--grade-column"),
+            (report.has_columns[2], "birth date", "--birth-date-column"),
         ] {
-            if position.is_none() {
+            if !has_column {
                 notes.push(format!(
                     "no column has the {what}, so these members will have none; {flag} names one"
                 ));
             }
         }
-        let ignored: Vec<&str> = header.ignored().collect();
-        if !ignored.is_empty() {
-            notes.push(format!("columns that are not imported: {}", ignored.join(", ")));
-        }
+        notes.extend(list_notes(report));
         Ok(notes)
     }
 
@@ -185,13 +168,4 @@ enum RowError {
 /// Whether a text looks like `1.23457E+11`, as a spreadsheet writes a long number into a CSV file.
 pub(crate) fn is_rounded_number(text: &str) -> bool {
     text.contains("E+") && text.replace(',', ".").parse::<f64>().is_ok()
-}
-
-fn name_remedy(error: &TableError) -> &'static str {
-    match error {
-        TableError::Encoding { .. } => ", or name its encoding with --encoding cp949 or --encoding cp1252",
-        TableError::SeveralSheets(_) => ", or choose one with --sheet",
-        TableError::NoHeader(cause) if cause.contains(ID_HEADINGS[0]) => "; --id-column names another",
-        _ => "",
-    }
 }

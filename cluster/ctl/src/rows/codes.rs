@@ -77,19 +77,32 @@ pub(crate) fn write_codes_csv(codes: Vec<AccessCode>) -> String {
 #[derive(Debug, Serialize)]
 pub(crate) struct CodeImport {
     pub(crate) set: String,
-    /// The different codes of the file, also those that the set had before.
+    /// The different codes of the file that are not revoked, also those that the set had before.
     pub(crate) codes: usize,
     pub(crate) repeated_rows: usize,
     pub(crate) empty_rows: usize,
+    /// The codes that the file marks as revoked. None of them is added.
+    pub(crate) revoked_codes: usize,
+    /// Those of them that were still valid in the set, and are now revoked.
+    pub(crate) newly_revoked: usize,
+    /// What was left out, or is unlike the rest. A person has read them before the prompt.
+    pub(crate) notes: Vec<String>,
 }
 
 impl Shown for CodeImport {
     fn text(&self) -> String {
-        let mut text = format!("{} has all {} codes of the file", id_of(&self.set), self.codes);
+        let valid = if self.revoked_codes > 0 { " valid" } else { "" };
+        let mut text = format!("{} has all {}{valid} codes of the file", id_of(&self.set), self.codes);
         for (count, what) in [(self.repeated_rows, "repeat a code"), (self.empty_rows, "have no code")] {
             if count > 0 {
                 text += &format!("; rows that {what}: {count}");
             }
+        }
+        if self.revoked_codes > 0 {
+            text += &format!(
+                "; revoked codes: {}, of which {} were still valid in this set and are now revoked; other sets were not checked",
+                self.revoked_codes, self.newly_revoked
+            );
         }
         text
     }

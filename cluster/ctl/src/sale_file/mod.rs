@@ -11,6 +11,7 @@ mod faults;
 mod fields;
 mod files;
 mod ids;
+mod list_options;
 mod mistyped;
 mod performances;
 mod refund_steps;
@@ -26,6 +27,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use earlybird_proto::reflection::DESCRIPTORS;
+use earlybird_tables::ListOptions;
 use jiff::tz::TimeZone;
 use prost_reflect::MessageDescriptor;
 
@@ -46,6 +48,8 @@ pub(crate) const SEATING_PLAN: &str = "seating_plan";
 #[derive(Debug)]
 pub(crate) struct SaleFile {
     pub(crate) venue: Section,
+    /// How the venue's seat list is read.
+    pub(crate) list_options: ListOptions,
     pub(crate) show: Option<Section>,
     pub(crate) performances: Vec<Section>,
     pub(crate) waiting_rooms: Vec<Section>,
@@ -77,6 +81,7 @@ impl SaleFile {
         let [venue, show] = ["venue", "show"].map(|key| find_single_table(&root, key, &mut faults));
         let Some(venue) = venue else { return Err(Failure::usage(faults)) };
         let (venue, zone) = read_venue_keys(venue, &mut faults);
+        let list_options = list_options::read_list_options(&venue, &mut faults);
 
         let find_message = |name: &str| {
             let message = DESCRIPTORS.get_message_by_name(&format!("earlybird.v1.{name}"));
@@ -109,7 +114,7 @@ impl SaleFile {
         ] {
             check_unique_ids(sections, noun, &mut faults);
         }
-        Ok(Self { venue, show, performances, waiting_rooms, code_sets, campaigns, faults })
+        Ok(Self { venue, list_options, show, performances, waiting_rooms, code_sets, campaigns, faults })
     }
 
     /// The content of the file that `seating_plan` names; none without that key.

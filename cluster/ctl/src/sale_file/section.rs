@@ -194,7 +194,7 @@ fn collect_spans_from_start<'t>(tree: &'t Tree, spans: &mut Vec<(Span, &'t str)>
 /// The keys of a table that are not fields of its message.
 fn own_keys(message: &MessageDescriptor) -> &'static [&'static str] {
     match message.name() {
-        "Venue" => &["id", "seating_plan"],
+        "Venue" => &["id", "seating_plan", "columns", "sheet", "header_line"],
         "Performance" => &["id", WAITING_ROOM],
         _ => &["id"],
     }

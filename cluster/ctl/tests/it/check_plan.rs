@@ -21,6 +21,17 @@ fn plan_is_counted_and_drawn_without_a_node() {
 }
 
 #[test]
+fn unknown_heading_is_refused_with_the_flag_that_maps_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let list = folder.path().join("seats.csv").display().to_string();
+    std::fs::write(&list, "row,chair,category\nA,1,R\nA,2,R\n").unwrap();
+    check_unsent(&["check-plan", &list], 1, "--column seat=HEADING");
+    let output = run(&["check-plan", &list, "--column", "seat=chair", "--output", "json"]);
+    let shown: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!((&shown["seats"], &shown["warnings"]), (&serde_json::json!(2), &serde_json::json!([])));
+}
+
+#[test]
 fn standing_areas_and_companion_seats_are_listed() {
     let folder = tempfile::tempdir().unwrap();
     let [list, svg] = ["seats.csv", "seats.svg"].map(|name| folder.path().join(name).display().to_string());

@@ -173,6 +173,7 @@ fn unreadable_member_list_is_refused_before_anything_is_sent() {
         ),
         (b"id,grade\nann,A\xc7\xc3O\n", "--encoding cp949 or --encoding cp1252", "--encoding=cp1252"),
         (b"Kunde\x1b,grade\nann,vip\n", r#"line 1 has ["Kunde\u{1b}", "grade"]"#, "--id-column=kunde"),
+        (b"Member,\nName,Card\nAnn,m1\n", "the header is in doubt", "--column=member_id=card"),
     ] {
         std::fs::write(&file, content).expect("a file");
         check_unsent(&import, USAGE, says);

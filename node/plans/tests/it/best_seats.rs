@@ -184,3 +184,34 @@ fn wheelchair_places_are_guessed_only_if_none_are_named() {
             .starts_with("wheelchair_categories[0]: unknown category \"Box\"")
     );
 }
+
+#[test]
+fn parts_and_lengths_of_rows_do_not_move_the_front_to_a_side() {
+    // Each part of a row as its label, the x of its first seat, and its number of seats.
+    for parts in [
+        &[("A", 0, 2), ("A", 200, 2), ("B", 0, 2), ("B", 200, 2)][..],
+        &[("A", 200, 2), ("A", 0, 2), ("B", 200, 2), ("B", 0, 2), ("C", 200, 2), ("C", 0, 2)],
+        &[("A", 0, 4), ("B", 0, 12), ("C", 0, 20)],
+        &[("A", 0, 3), ("B", 100, 3), ("C", 200, 3)],
+    ] {
+        for (back, front) in [(30, "the top of the plan"), (-30, "the bottom of the plan")] {
+            let row = |&(label, x, seats): &(&str, i32, i32)| {
+                let seat = |seat: i32| json!({"position": {"x": x + seat * 25, "y": i32::from(label.as_bytes()[0]) * back}});
+                json!({"row_number": label, "seats": (0..seats).map(seat).collect::<Vec<_>>()})
+            };
+            let imported = import(&json!({"zones": [{"rows": parts.iter().map(row).collect::<Vec<_>>()}]}));
+            assert!(imported.front.starts_with(front), "{parts:?}: {}", imported.front);
+        }
+    }
+}
+
+#[test]
+fn numbers_of_tables_do_not_show_the_front() {
+    let table = |number: i32| {
+        let seat = |seat: i32| json!({"position": {"x": seat % 2 * 60, "y": seat / 2 * 25}});
+        let position = json!({"x": number % 8 * 150, "y": number / 8 * 110});
+        json!({"row_number": number + 1, "position": position, "seats": (0..8).map(seat).collect::<Vec<_>>()})
+    };
+    let imported = import(&json!({"zones": [{"rows": (0..24).map(table).collect::<Vec<_>>()}]}));
+    assert!(imported.front.starts_with("the top of the plan"), "{}", imported.front);
+}

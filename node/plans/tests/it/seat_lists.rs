@@ -1,6 +1,6 @@
 //! Seat lists as seating plans.
 
-use earlybird_plans::Venue;
+use earlybird_plans::{FrontPoint, NamedFront, SeatingHints, Venue, apply_hints, import_plan};
 
 use crate::{best_seat, try_import};
 
@@ -45,7 +45,7 @@ fn other_spellings_of_a_name_are_the_same_zone_and_category() {
         try_import("[Seats]\n구역,열,좌석,등급\nStalls,A,1,VIP\nstalls ,a,2,vip\nSTALLS,A,2,Vip\n").unwrap();
     let layout = &imported.venue.layout.0;
     assert_eq!((layout.zones.len(), layout.rows.len(), layout.categories.len()), (1, 1, 1));
-    assert!(imported.warnings[0].ends_with("(1): \"Stalls A 2\""), "{:?}", imported.warnings);
+    assert!(imported.warnings[1].ends_with("(1): \"Stalls A 2\""), "{:?}", imported.warnings);
 }
 
 #[test]
@@ -65,6 +65,7 @@ fn leftovers_of_exports_are_read_or_named() {
     assert!(
         try_import("row,seat\nA,#REF!\n").unwrap_err().contains("line 2: seat has the formula error #REF!")
     );
+    assert_eq!(try_import("```csv\nrow,seat\nA,1\n```").unwrap().venue.capacity(), 1);
     assert!(try_import("// hall\n{}").unwrap_err().starts_with("not JSON: expected value at line 1"));
 }
 
@@ -80,4 +81,55 @@ fn doubtful_parts_of_a_list_are_named() {
             "seat numbers that look like ranges; each is one seat, so write one line for each seat (2): line 4, line 5",
         ]
     );
+}
+
+#[test]
+fn wheelchair_column_marks_seats_of_any_category() {
+    let places = |layout: &earlybird_engine::Layout| {
+        layout.seats.iter().map(|seat| seat.is_for_wheelchair).collect::<Vec<_>>()
+    };
+    for [yes, no] in [["yes", "no"], ["x", ""], ["O", "X"], ["Rollstuhl", ""]] {
+        let imported = try_import(format!(
+            "row,seat,category,wheelchair,companion\nA,2,R,{yes},\nA,1,R,{no},\nA,3,R,{no},yes\n"
+        ))
+        .unwrap();
+        let mut venue = imported.venue;
+        assert_eq!(
+            (places(&venue.layout.0), imported.warnings),
+            (vec![false, true, false], Vec::new()),
+            "{yes}"
+        );
+        assert_eq!(venue.layout.0.companions.len(), 1);
+        venue.complete_layout().unwrap();
+        assert_eq!(places(&venue.layout.0), [false, true, false]);
+        assert_eq!(places(&apply_hints(&venue, &SeatingHints::default()).unwrap()), [false, true, false]);
+    }
+    let unclear = try_import("row,seat,category,wheelchair\nA,1,R,maybe\n").unwrap().warnings;
+    assert_eq!(unclear, ["values of wheelchair that are neither yes nor no; each is ignored (1): line 2"]);
+}
+
+#[test]
+fn list_without_positions_gets_a_stage_before_its_first_row() {
+    for (rows, is_above) in [(["A", "B", "C"], true), (["Back", "B", "A"], false)] {
+        let imported = try_import(list(&rows.map(|row| (row, &[1, 2, 3][..])))).unwrap();
+        let [stage] = &imported.venue.areas[..] else { panic!("{:?}", imported.venue.areas) };
+        let is_beyond =
+            |y: i32| imported.venue.seat_labels.iter().all(|seat| (y < seat.y_hundredths) == is_above);
+        assert!(stage.corners.iter().all(|(_, y)| is_beyond(*y)), "{stage:?}");
+        assert_eq!(
+            (&*stage.text.as_ref().unwrap().text, best_seat(&imported.venue).as_str()),
+            ("Stage", "Stalls A 2")
+        );
+    }
+    let venue = try_import("row,seat,category,capacity\nA,1,R,\n,,GA,9\n").unwrap().venue;
+    assert!(
+        venue
+            .seat_labels
+            .iter()
+            .all(|place| venue.areas[0].corners.iter().all(|(_, y)| *y < place.y_hundredths))
+    );
+    let named =
+        SeatingHints { front: FrontPoint::new(0.0, 900.0).map(NamedFront::Point), ..SeatingHints::default() };
+    assert_eq!(import_plan(b"row,seat\nA,1", &named).unwrap().venue.areas, []);
+    assert_eq!(try_import("row,seat,x,y\nA,1,0,0").unwrap().venue.areas, []);
 }

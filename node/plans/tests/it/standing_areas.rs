@@ -99,7 +99,7 @@ fn line_with_a_capacity_is_a_standing_area() {
         ("Floor,,,GA,1.5", "line 3: capacity \"1.5\" is not a whole number above 0"),
         ("Floor,,,GA,-4", "line 3: capacity \"-4\" is not a whole number above 0"),
         ("Floor,,,GA,", "line 3: row is empty; give a row and a seat, or a capacity"),
-        ("Total,,,,20", "line 3: category is empty"),
+        ("Floor,,,,20", "line 3: category is empty"),
         ("Stalls,B,,R,20", "line 3: seat is empty; write one line for each seat"),
         ("stalls,,,R,20", "line 3: the venue already has a zone \"stalls\""),
         ("Floor,,,GA,99999999999", "line 3: the venue has more than 200000 seats and standing places"),

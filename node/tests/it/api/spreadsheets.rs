@@ -1,9 +1,10 @@
-//! `earlybirdctl` reads member lists, and prints for people and spreadsheets.
+//! `earlybirdctl` reads lists, and prints for people and spreadsheets.
 
 use earlybird_proto::v1;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::members_client::MembersClient;
 
+use super::house::{House, Plan};
 use super::paying::Shop;
 use super::reconciling::reconcile;
 use crate::support::{Server, workspace_program};
@@ -41,6 +42,65 @@ async fn member_list_is_imported_and_wrong_rows_are_named_by_line() {
     let member = MembersClient::new(server.channel()).get_member(request).await.unwrap().into_inner();
     assert_eq!((member.grade.as_str(), member.birth_date.as_str()), ("vip", "1990-04-03"));
     assert!(ctl(server, &import).await.1.ends_with("0 written, 4501 unchanged, 4 left out\n"));
+}
+
+#[tokio::test]
+async fn revoked_code_of_an_export_does_not_work_after_an_import() {
+    let (source, target, folder) =
+        (Server::start().await, Server::start().await, tempfile::tempdir().unwrap());
+    let run = async |server: &Server, line: &str| {
+        let (code, printed) = ctl(server, &Vec::from_iter(line.split(' ').chain(["--yes"]))).await;
+        assert_eq!(code, Some(0), "{line}");
+        printed
+    };
+    run(&source, "codes add fans GOOD-1 LOST-2 LOST-3 --grade fan").await;
+    run(&source, "codes revoke fans LOST-2 LOST-3").await;
+    let file = folder.path().join("codes.csv");
+    std::fs::write(&file, run(&source, "codes export fans").await).unwrap();
+    run(&target, "codes add fans lost3 --grade fan").await;
+    for newly_revoked in [1, 0] {
+        let printed =
+            run(&target, &format!("codes import fans {} --grade fan --output json", file.display())).await;
+        let import: serde_json::Value = serde_json::from_str(&printed).unwrap();
+        assert_eq!(
+            [&import["codes"], &import["revoked_codes"], &import["newly_revoked"]],
+            [1, 2, newly_revoked]
+        );
+        assert!(
+            import["notes"][0].as_str().unwrap().contains(r#""grade", "buyers", "buyers_max""#),
+            "{import}"
+        );
+    }
+    let export = run(&target, "codes export fans").await;
+    let has = |start: &str| export.lines().any(|line| line.starts_with(start));
+    assert!(
+        has(r#""GOOD-1","fan",UNUSED"#) && has(r#""lost3","fan",REVOKED"#) && !has(r#""LOST-2""#),
+        "{export}"
+    );
+}
+
+#[tokio::test]
+async fn sale_file_names_the_columns_of_its_seat_list() {
+    for (form_max, wheelchair_places) in [("10", 1), ("9", 0)] {
+        let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", form_max)).await;
+        let (server, folder) = (&house.server, tempfile::tempdir().unwrap());
+        std::fs::write(folder.path().join("hall.csv"), "Row,Chair\nRow,Chair,Step-free\nA,1,yes\nA,2,no\n")
+            .unwrap();
+        let sale = "[venue]\nid = 'hall'\ntime_zone = 'UTC'\nseating_plan = 'hall.csv'\nheader_line = 2\n\
+                    columns = { seat = 'Chair', wheelchair = 'Step-free' }\n";
+        let file = folder.path().join("sale.toml");
+        std::fs::write(&file, sale).unwrap();
+        for _ in 0..2 {
+            assert_eq!(ctl(server, &["apply", file.to_str().unwrap(), "--yes"]).await.0, Some(0));
+        }
+        let request = v1::ListSeatsRequest { parent: "venues/hall".into(), ..Default::default() };
+        let seats =
+            CatalogClient::new(server.channel()).list_seats(request).await.unwrap().into_inner().seats;
+        assert_eq!(
+            (seats.len(), seats.iter().filter(|seat| seat.wheelchair).count()),
+            (2, wheelchair_places)
+        );
+    }
 }
 
 /// At any moment, the date in one of the two zones differs from the date in Seoul.

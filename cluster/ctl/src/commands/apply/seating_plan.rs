@@ -2,7 +2,8 @@
 
 use earlybird_engine::SeatIndex;
 use earlybird_plans::{
-    FrontPoint, ImportedPlan, NamedFront, NewStandingArea, SeatView, SeatingHints, check_hints, import_venue,
+    FrontPoint, ImportedPlan, ListOptions, NamedFront, NewStandingArea, PlanError, SeatView, SeatingHints,
+    check_hints, import_with_options,
 };
 use earlybird_proto::v1::venue_front::Place;
 use earlybird_proto::v1::{ListSeatsRequest, Seat, Venue};
@@ -16,10 +17,23 @@ use crate::sale_file::{SEATING_PLAN, Section};
 
 const SEATS_PER_PAGE: i32 = 10_000;
 
+/// What a sale file says about the seats of its venue.
+#[derive(Clone, Copy)]
+pub(super) struct PlanSource<'a> {
+    pub(super) file: &'a [u8],
+    pub(super) options: &'a ListOptions,
+    pub(super) areas: &'a [NewStandingArea],
+}
+
+impl PlanSource<'_> {
+    fn import(self, hints: &SeatingHints) -> Result<ImportedPlan, PlanError> {
+        import_with_options(self.file, self.options, hints, self.areas)
+    }
+}
+
 /// Imports the plan of a new venue, and notes its front and its warnings. None if the plan cannot be imported.
 pub(super) fn import_new_plan(
-    plan: &[u8],
-    areas: &[NewStandingArea],
+    plan: PlanSource<'_>,
     section: &Section,
     wanted: &Venue,
     review: &mut Review,
@@ -28,10 +42,10 @@ pub(super) fn import_new_plan(
     if hints.front.is_none() && wanted.front.as_ref().is_some_and(|front| front.place.is_some()) {
         section.add_fault(&mut review.faults, "front", "the point is out of range");
     }
-    let error = match import_venue(plan, &hints, areas) {
+    let error = match plan.import(&hints) {
         Ok(ImportedPlan { venue, front, warnings }) => {
             review.notes.extend(
-                (!plan.is_empty()).then(|| format!("The front of venues/{} is {front}.", section.id)),
+                (!plan.file.is_empty()).then(|| format!("The front of venues/{} is {front}.", section.id)),
             );
             review.notes.extend(warnings.iter().map(|warning| format!("warning: seating_plan: {warning}")));
             return Some(venue);
@@ -43,7 +57,7 @@ pub(super) fn import_new_plan(
         Err(error) => error,
     };
     // The import stops at its first error. If that is in a hint, the seats are still needed, and the other hints may be wrong too.
-    let seats = import_seats(plan, areas).ok();
+    let seats = import_seats(plan).ok();
     let hint_errors = seats.iter().flat_map(|venue| {
         let front = SeatingHints { front: hints.front.clone(), ..SeatingHints::default() };
         let categories = hints.wheelchair_categories.iter().enumerate().map(|(index, name)| {
@@ -55,12 +69,29 @@ pub(super) fn import_new_plan(
     });
     let hint_errors: Vec<(String, String)> = hint_errors.collect();
     if hint_errors.is_empty() {
-        section.add_fault(&mut review.faults, SEATING_PLAN, format!("seating_plan: {error}"));
+        section.add_fault(&mut review.faults, SEATING_PLAN, describe_plan_error(&error));
     }
     for (path, message) in hint_errors {
         section.add_fault(&mut review.faults, &path, format!("{path}: {message}"));
     }
     seats
+}
+
+/// The reader's errors name the flags of `check-plan`, and a sale file has a key for each.
+fn describe_plan_error(error: &PlanError) -> String {
+    let text = error.to_string();
+    let keys = [
+        ("--header-line", "header_line = N"),
+        ("--sheet", "sheet = \"NAME\""),
+        ("--column", "columns = { FIELD = \"HEADING\" }"),
+    ];
+    let keys: Vec<&str> =
+        keys.into_iter().filter(|(flag, _)| text.contains(flag)).map(|(_, key)| key).collect();
+    if keys.is_empty() {
+        format!("seating_plan: {text}")
+    } else {
+        format!("seating_plan: {text} (in [venue]: {})", keys.join(", or "))
+    }
 }
 
 /// The seats with the names by which a file chooses them, as a node will list them.
@@ -105,35 +136,31 @@ fn warn_of_edited_hints(planned: &SeatingHints, section: &Section, present: &Ven
 }
 
 /// Imports a plan with a front that is valid in every plan.
-fn import_seats(
-    plan: &[u8],
-    areas: &[NewStandingArea],
-) -> Result<earlybird_plans::Venue, earlybird_plans::PlanError> {
+fn import_seats(plan: PlanSource<'_>) -> Result<earlybird_plans::Venue, PlanError> {
     let hints =
         SeatingHints { front: Some(NamedFront::Point(FrontPoint::default())), ..SeatingHints::default() };
-    import_venue(plan, &hints, areas).map(|imported| imported.venue)
+    plan.import(&hints).map(|imported| imported.venue)
 }
 
 /// Refuses a plan whose seats are not those of the existing venue: the seats of a venue never change.
 pub(super) async fn compare_plan(
     on: &Node,
-    plan: &[u8],
-    areas: &[NewStandingArea],
+    plan: PlanSource<'_>,
     section: &Section,
     present: &Venue,
     review: &mut Review,
 ) -> Result<(), Failure> {
-    let imported = import_venue(plan, &SeatingHints::default(), areas).map(|imported| imported.venue);
+    let imported = plan.import(&SeatingHints::default()).map(|imported| imported.venue);
     if let Ok(planned) = &imported {
         warn_of_edited_hints(&planned.hints(), section, present, review);
     }
-    let message = match imported.or_else(|_| import_seats(plan, areas)) {
-        Err(error) => format!("seating_plan: {error}"),
+    let message = match imported.or_else(|_| import_seats(plan)) {
+        Err(error) => describe_plan_error(&error),
         Ok(planned) => {
             // Earlier releases ignored the capacity of a plan's area, and their sale files must still apply.
             let seats = planned.layout.0.seated_capacity();
             let lacks_areas =
-                areas.is_empty() && present.standing_areas.is_empty() && seats < planned.capacity();
+                plan.areas.is_empty() && present.standing_areas.is_empty() && seats < planned.capacity();
             let capacity = if lacks_areas { seats } else { planned.capacity() };
             let Some(difference) = find_difference(on, &planned, capacity, present).await? else {
                 let warning = "warning: the venue was imported without the plan's standing areas; to sell them, give it a new id";

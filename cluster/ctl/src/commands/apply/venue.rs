@@ -1,11 +1,12 @@
 //! The venue of a file.
 
+use earlybird_plans::ListOptions;
 use earlybird_proto::names::of_venue;
 use earlybird_proto::v1::{
     GetVenueRequest, ImportVenueRequest, Seat, StandingArea, UpdateVenueRequest, ValidateVenueRequest, Venue,
 };
 
-use super::seating_plan::{compare_plan, import_new_plan, list_seats};
+use super::seating_plan::{PlanSource, compare_plan, import_new_plan, list_seats};
 use super::spelling::respell_venue;
 use super::standing_areas::{check_unchanged, list_new_areas, to_new_areas};
 use super::steps::{Review, Wanted, late_refusal, mask, request_id};
@@ -18,6 +19,7 @@ pub(super) struct WantedVenue<'f> {
     pub(super) venue: Wanted<'f, Venue>,
     /// The plan of a new venue, as it was checked.
     seating_plan: Vec<u8>,
+    list_options: &'f ListOptions,
     /// The areas that the file adds to those of the plan.
     standing_areas: Vec<StandingArea>,
     /// The seats of a new venue; empty if its plan cannot be imported. None if the venue exists.
@@ -39,13 +41,16 @@ pub(super) async fn compare_venue<'f>(
     let areas = to_new_areas(&standing_areas);
     let has_other_areas =
         exists && !check_unchanged(section, &standing_areas, &before.standing_areas, review);
+    let source = PlanSource { file: &[], options: &file.list_options, areas: &areas };
     let is_standing_only = !exists && !areas.is_empty();
     match file.read_seating_plan().or_else(|| is_standing_only.then(|| Ok(Vec::new()))) {
         Some(Ok(_)) if has_other_areas => {}
-        Some(Ok(plan)) if exists => compare_plan(on, &plan, &areas, section, &before, review).await?,
+        Some(Ok(plan)) if exists => {
+            compare_plan(on, PlanSource { file: &plan, ..source }, section, &before, review).await?
+        }
         Some(Ok(plan)) => {
-            if let Some(planned) = import_new_plan(&plan, &areas, section, &section.change(&before)?, review)
-            {
+            let source = PlanSource { file: &plan, ..source };
+            if let Some(planned) = import_new_plan(source, section, &section.change(&before)?, review) {
                 before.categories = planned.layout.0.categories.iter().map(ToString::to_string).collect();
                 before.capacity = u32::try_from(planned.capacity()).map_err(Failure::failed)?;
                 new_seats = Some(list_seats(&planned));
@@ -86,6 +91,7 @@ pub(super) async fn compare_venue<'f>(
     Ok(WantedVenue {
         venue: Wanted { section, name, exists, wanted, changes },
         seating_plan,
+        list_options: &file.list_options,
         standing_areas,
         new_seats,
     })
@@ -109,6 +115,10 @@ pub(super) async fn put_venue(on: &Node, venue: WantedVenue<'_>) -> Result<(), F
             front: wanted.front,
             wheelchair_categories: wanted.wheelchair_categories,
             standing_areas: venue.standing_areas,
+            columns: venue.list_options.columns.clone(),
+            sheet: venue.list_options.sheet.clone().unwrap_or_default(),
+            header_line: u32::try_from(venue.list_options.header_line.unwrap_or(0))
+                .map_err(Failure::failed)?,
         };
         let imported = on.catalog().import_venue(on.patient(request)).await;
         let imported = imported.map_err(|status| late_refusal(section, status))?.into_inner();

@@ -7,7 +7,9 @@ use earlybird_persistence::{
     Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, PerformanceRow, RequestId,
     StoreError, VenueId, VenueRow,
 };
-use earlybird_plans::{ImportedPlan, NewStandingArea, PlanError, SeatingHints, import_venue};
+use earlybird_plans::{
+    ImportedPlan, ListOptions, NewStandingArea, PlanError, SeatingHints, VenueExtension, import_with_options,
+};
 use earlybird_proto::v1;
 use prost::Message;
 use tonic::Status;
@@ -110,10 +112,19 @@ impl CatalogService {
         let plan = request.seating_plan.clone();
         let form = self.node.cluster.journal_form().form_to_write();
         let standing_areas: Vec<_> = request.standing_areas.iter().map(read_standing_area).collect();
+        let options = ListOptions {
+            columns: request.columns.clone(),
+            sheet: Some(request.sheet.clone()).filter(|sheet| !sheet.is_empty()),
+            header_line: Some(request.header_line.into()).filter(|line| *line > 0),
+            ..ListOptions::default()
+        };
         let work = move || {
             let _permit = permit;
-            let mut imported =
-                import_venue(&plan, &named, &standing_areas).map_err(|error| plan_error(&error, &named))?;
+            let mut imported = import_with_options(&plan, &options, &named, &standing_areas)
+                .map_err(|error| plan_error(&error, &named))?;
+            if form < Form::V10 {
+                drop_wheelchair_seats(&mut imported);
+            }
             if form < Form::V9 {
                 drop_extension(&mut imported)?;
             }
@@ -239,6 +250,11 @@ fn fingerprint_import(request: &v1::ImportVenueRequest, named: &SeatingHints) ->
     for area in &request.standing_areas {
         hash.update(&v1::StandingArea { first_seat: 0, ..area.clone() }.encode_length_delimited_to_vec());
     }
+    // Empty for a request without these fields, which so keeps its fingerprint.
+    let (columns, sheet, header_line) = (request.columns.clone(), request.sheet.clone(), request.header_line);
+    hash.update(
+        &v1::ImportVenueRequest { columns, sheet, header_line, ..Default::default() }.encode_to_vec(),
+    );
     Fingerprint(hash.digest())
 }
 
@@ -252,6 +268,18 @@ fn answer_creation_again(row: &PerformanceRow) -> Result<v1::Performance, Status
 fn read_standing_area(area: &v1::StandingArea) -> NewStandingArea {
     let v1::StandingArea { zone, category, first_seat: _, capacity, corners } = area.clone();
     NewStandingArea { zone, category, capacity, corners }
+}
+
+/// Keeps a venue readable for nodes without format 10.
+fn drop_wheelchair_seats(ImportedPlan { venue, warnings, .. }: &mut ImportedPlan) {
+    if venue
+        .extension
+        .as_mut()
+        .is_some_and(|extension| !std::mem::take(&mut extension.wheelchair_seats).is_empty())
+    {
+        warnings.push("the column wheelchair is not stored, because format 10 has not begun".to_owned());
+        venue.extension.take_if(|extension| **extension == VenueExtension::default());
+    }
 }
 
 /// Keeps a venue readable for nodes without format 9. Its seats stay ranked from the front that was named.

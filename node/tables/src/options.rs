@@ -1,0 +1,18 @@
+//! What a user says about a list where its content leaves a doubt.
+
+use crate::code_page::TextEncoding;
+
+/// Each default means that the reader decides from the content.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ListOptions {
+    /// Each as `FIELD=HEADING`. An empty heading leaves the field's column unread.
+    pub columns: Vec<String>,
+    /// The sheet of an xlsx file.
+    pub sheet: Option<String>,
+    /// Counted from 1.
+    pub header_line: Option<u64>,
+    /// The encoding of a CSV file without a byte order mark.
+    pub encoding: Option<TextEncoding>,
+    /// Whether rows that look like totals or notes are read too.
+    pub reads_all_rows: bool,
+}

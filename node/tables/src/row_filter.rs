@@ -1,0 +1,157 @@
+//! Decides for each row whether it is data, and accounts for the rows and columns that are not read.
+
+use std::collections::BTreeSet;
+
+use crate::cell::{Cell, RawRow, TableRow};
+use crate::columns::{TableQuery, heading_keys};
+use crate::error::TableError;
+use crate::header::Header;
+use crate::notes::Notes;
+use crate::odd_rows::{OddRows, has_digit};
+use crate::summary_rows::{is_note, is_ruled_line, is_total};
+
+pub(crate) struct RowFilter<'a, const N: usize> {
+    query: &'a TableQuery<'a, N>,
+    is_csv: bool,
+    notes: Notes,
+    odd_rows: OddRows,
+    /// The columns that have a value, but no heading.
+    unnamed_columns: BTreeSet<usize>,
+    pub(crate) first_note_line: Option<u64>,
+    pub(crate) has_summary_rows: bool,
+}
+
+impl<'a, const N: usize> RowFilter<'a, N> {
+    pub(crate) fn new(query: &'a TableQuery<'a, N>, is_csv: bool) -> Self {
+        Self {
+            query,
+            is_csv,
+            notes: Notes::default(),
+            odd_rows: OddRows::default(),
+            unnamed_columns: BTreeSet::new(),
+            first_note_line: None,
+            has_summary_rows: false,
+        }
+    }
+
+    /// The requested cells of a row; none if the row is not data.
+    pub(crate) fn take(
+        &mut self,
+        header: &Header<N>,
+        mut row: RawRow,
+    ) -> Result<Option<TableRow<N>>, TableError> {
+        if !self.query.has_header {
+            row.cells.retain(|cell| *cell != Cell::Empty);
+        }
+        if row.line == header.row.line {
+            return Ok(None);
+        }
+        if let Some(description) = self.find_reason_to_skip(header, &row)? {
+            self.notes.add(description, || row.quote());
+            return Ok(None);
+        }
+        if row.is_struck {
+            self.notes.add("lines with struck-through text, which are read", || row.quote());
+        }
+        let (line, count, width) = (row.line, row.cells.len(), header.row.cells.len());
+        let cells = if !self.query.has_header && count > 1 {
+            Err(format!("{count} values, but a list without a header has one in each row"))
+        } else if self.query.has_header
+            && self.is_csv
+            && row.cells.iter().skip(width).any(|cell| *cell != Cell::Empty)
+        {
+            Err(format!(
+                "{count} cells, but the header has {width}; put a value that contains the separator in double quotes"
+            ))
+        } else {
+            let is_unnamed = |at: &usize| {
+                row.cells[*at] != Cell::Empty
+                    && header.row.cells.get(*at).is_none_or(|cell| *cell == Cell::Empty)
+            };
+            self.unnamed_columns.extend((0..count).filter(is_unnamed));
+            let key = row.label_at(header.positions[self.query.kind.key]);
+            self.odd_rows.add(&row, key, self.is_csv && count < width);
+            Ok(header
+                .positions
+                .map(|position| position.and_then(|at| row.cells.get(at).cloned()).unwrap_or_default()))
+        };
+        Ok(Some(TableRow { line, cells }))
+    }
+
+    fn find_reason_to_skip(
+        &mut self,
+        header: &Header<N>,
+        row: &RawRow,
+    ) -> Result<Option<&'static str>, TableError> {
+        if row.line < header.row.line {
+            return Ok(Some("lines above the header, which are not read"));
+        }
+        let reads_all_rows = self.query.options.reads_all_rows;
+        if row.cells == header.row.cells || (!reads_all_rows && self.repeats_header(header, row)?) {
+            return Ok(Some("lines that repeat the header, and are not read"));
+        }
+        if reads_all_rows {
+            return Ok(None);
+        }
+        let columns = self.query.kind.columns.iter().zip(header.positions);
+        let required: Vec<usize> =
+            columns.filter_map(|(column, at)| at.filter(|_| column.is_required)).collect();
+        if !is_ruled_line(row) && !is_total(row, &required) {
+            // In a list with one required column, a row without that value is the caller's to report.
+            let lacks_key =
+                matches!(required[..], [at] if row.cells.get(at).is_none_or(|cell| *cell == Cell::Empty));
+            if header.has_spaced_keys || lacks_key || !is_note(row) {
+                return Ok(None);
+            }
+            self.first_note_line.get_or_insert(row.line);
+        }
+        self.has_summary_rows = true;
+        Ok(Some("lines that look like totals or notes, and are not read"))
+    }
+
+    /// Joined exports repeat the header, perhaps in other words. One with other columns is an error, because the rows below it
+    /// would be read from the wrong columns.
+    fn repeats_header(&self, header: &Header<N>, row: &RawRow) -> Result<bool, TableError> {
+        if !self.query.has_header || header.positions.iter().any(|at| has_digit(row.label_at(*at))) {
+            return Ok(false);
+        }
+        let positions = self.query.locate(&row.cells);
+        if positions != header.positions && self.query.find_missing(&positions).is_none() {
+            let (known, keys) = (heading_keys(&header.row.cells), heading_keys(&row.cells));
+            let is_heading = |at: &usize| {
+                positions.contains(&Some(*at)) || (!keys[*at].is_empty() && known.contains(&keys[*at]))
+            };
+            if (0..keys.len()).filter(is_heading).count() > 1 {
+                let cause = format!(
+                    "another table starts here, with other columns than line {}; put it into a file of its own",
+                    header.row.line
+                );
+                return Err(TableError::at_line(row.line, cause));
+            }
+        }
+        Ok(positions == header.positions)
+    }
+
+    /// The notes on the columns, and then those on the rows.
+    pub(crate) fn into_notes(mut self, header: &Header<N>) -> Vec<String> {
+        let mut columns = Notes::default();
+        let named = (0..header.row.cells.len()).filter(|at| header.row.cells[*at] != Cell::Empty);
+        self.unnamed_columns.extend(named);
+        for position in self.unnamed_columns.into_iter().filter(|at| !header.positions.contains(&Some(*at))) {
+            columns.add("columns that are not read", || match header.row.label_at(Some(position)) {
+                "" => format!("column {}", name_column(position)),
+                heading => format!("{heading:?}"),
+            });
+        }
+        for quotation in self.odd_rows.list() {
+            self.notes.add("lines that are unlike the others, but are read", || quotation);
+        }
+        [columns.into_lines(), self.notes.into_lines()].concat()
+    }
+}
+
+/// The letters by which a spreadsheet names a column.
+fn name_column(position: usize) -> String {
+    let before = if position < 26 { String::new() } else { name_column(position / 26 - 1) };
+    format!("{before}{}", char::from(b'A' + (position % 26) as u8))
+}
