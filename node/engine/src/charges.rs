@@ -6,9 +6,9 @@ use earlybird_text::names::find_name;
 use smallvec::SmallVec;
 
 use crate::commands::shape::check_distinct;
+use crate::state::orders::Order;
 use crate::{
-    CategoryIndex, CouponUse, HoldId, Layout, OrderView, Rejection, SeatCharge, SeatIndex, SeatList, State,
-    Ticket,
+    CategoryIndex, CouponUse, HoldId, Layout, Rejection, SeatCharge, SeatIndex, SeatList, State, Ticket,
 };
 
 /// A coupon that is reserved for a payment.
@@ -142,21 +142,16 @@ impl State {
         self.holds.find(hold).is_some_and(|hold| hold.is_box_office())
     }
 
-    /// What each seat of an order was sold for, in their order. An order of form 2 does not say it: its discount is spread over all
-    /// seats, as its refunds do.
-    #[must_use]
-    pub fn charges_of(&self, order: &OrderView<'_>) -> Box<[SeatCharge]> {
-        if !order.charges.is_empty() {
-            return order.charges.into();
-        }
+    /// What each seat of an order of format 2 was sold for. Its discount is spread over all seats, as its refunds do.
+    pub(crate) fn derive_charges(&self, order: &Order) -> Vec<SeatCharge> {
         let charge = |&seat: &SeatIndex| SeatCharge {
             ticket_type: Box::default(),
             price_minor: self.price_of(order.hold, &[seat]).unwrap_or(0),
             fee_minor: 0,
             discount_minor: 0,
         };
-        let mut charges: Box<[SeatCharge]> = order.seats.iter().map(charge).collect();
-        let discount_minor = order.coupon.map_or(0, |coupon| coupon.discount_minor);
+        let mut charges: Vec<SeatCharge> = order.seats.iter().map(charge).collect();
+        let discount_minor = order.coupon.as_ref().map_or(0, |coupon| coupon.discount_minor);
         discount_seats(&mut charges, discount_minor, &vec![true; order.seats.len()]);
         charges
     }

@@ -114,6 +114,37 @@ pub struct Scan {
     pub extension: Option<ScanExtension>,
 }
 
+impl Scan {
+    /// The ticket that was read, valid or void. None for a foreign text, and for a seat without a ticket.
+    pub(crate) fn ticket_id(&self) -> Option<TicketId> {
+        match self.reading {
+            Reading::Code { seat, issued_at } => Some(TicketId { seat, issued_at }),
+            Reading::ByHand { seat } => Some(TicketId { seat, issued_at: self.ticket?.issued_at }),
+            Reading::OtherPerformance | Reading::NotATicket => None,
+        }
+    }
+
+    /// Whether an offline scanner let a person pass, and the scan did not change the presence of a ticket.
+    pub(crate) fn has_passed_only_offline(&self) -> bool {
+        !self.has_passed && self.offline_verdict == Some(Verdict::Valid)
+    }
+
+    /// Whether the scan makes the line of its ticket used. A revoked scanner cannot do that.
+    pub(crate) fn is_entry_of_line(&self) -> bool {
+        let is_trusted = self.conflict != Some(Conflict::RevokedScanner);
+        self.direction == Direction::Entry
+            && !self.is_undone
+            && (self.has_passed || (self.has_passed_only_offline() && is_trusted))
+    }
+}
+
+/// What a code says. No two tickets of a performance have the same (I18).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct TicketId {
+    pub(crate) seat: SeatIndex,
+    pub(crate) issued_at: Timestamp,
+}
+
 /// The ticket that a seat had at the time of a scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScannedTicket {

@@ -1,10 +1,11 @@
 //! Reading tickets, scans and scanners. A ticket is not stored: it is a sold seat with an issue time.
 
+use crate::door::TicketId;
 use crate::state::orders::Order;
 use crate::state::seats::Claim;
 use crate::{
-    BuyerId, OrderId, OrderStateName, Presence, RefundState, Rejection, RequestId, Scan, Scanner, ScannerId,
-    SeatIndex, SeatList, State, Timestamp, last_exchange_time,
+    BuyerId, Form, OrderId, OrderStateName, Presence, RefundState, Rejection, RequestId, Scan, Scanner,
+    ScannerId, SeatIndex, SeatList, State, Timestamp, last_exchange_time,
 };
 
 /// A valid ticket.
@@ -76,10 +77,19 @@ impl State {
         self.door.earliest_issue_ms.get(&seat.0).map_or(sold_at, |&earliest| sold_at.max(Timestamp(earliest)))
     }
 
-    /// Rejects a buyer's refund or exchange of valid tickets that have entered.
-    pub(crate) fn require_unused_tickets(&self, seats: &[SeatIndex]) -> Result<(), Rejection> {
-        let is_used = |seat: &SeatIndex| {
-            self.door.presence(*seat) != Presence::NotEntered && self.ticket(*seat).is_some()
+    /// Whether the line that has this sold seat has entered.
+    pub(crate) fn has_entered(&self, order: &Order, seat: SeatIndex) -> bool {
+        self.door.count_scans() > 0
+            && self.door.lines.has_entered(TicketId { seat, issued_at: self.issue_time_in(order, seat) })
+    }
+
+    /// Rejects a buyer's refund or exchange of valid tickets whose lines have entered. Format 9 looks only at the present ticket.
+    pub(crate) fn require_unused_tickets(&self, order: &Order, seats: &[SeatIndex]) -> Result<(), Rejection> {
+        let is_used = |&seat: &SeatIndex| {
+            self.ticket(seat).is_some_and(|ticket| {
+                ticket.presence != Presence::NotEntered
+                    || (self.next_form() >= Form::V10 && self.has_entered(order, seat))
+            })
         };
         let used: SeatList = seats.iter().copied().filter(is_used).collect();
         if used.is_empty() { Ok(()) } else { Err(Rejection::TicketUsed(used)) }

@@ -61,7 +61,7 @@ impl State {
         }
         let seats = if seats.is_empty() { order.seats_left.clone() } else { Seats::from_slice(seats) };
         if let RefundBy::Buyer(_) = by {
-            self.require_unused_tickets(&seats)?;
+            self.require_unused_tickets(order, &seats)?;
         }
         let paid_minor = self.paid_for(order, &seats)?;
         let (fee_minor, reason) = self.fee_and_reason(now, by, (id, order), &seats, paid_minor)?;
@@ -120,8 +120,8 @@ impl State {
         paid_minor: i64,
     ) -> Result<i64, Rejection> {
         let order = self.order(id).ok_or(Rejection::OrderNotFound)?;
-        let charges = order.seats.iter().zip(self.charges_of(&order));
-        let charges = charges.filter(|(seat, _)| seats.contains(seat)).map(|(_, charge)| charge).collect();
+        let lines = order.lines.iter().filter(|line| seats.contains(&line.seat));
+        let charges = lines.map(|line| line.charge.into_owned()).collect();
         let paid_at = order.paid_at.unwrap_or(order.began_at);
         let returned = ReturnedSeats { charges, paid_minor, paid_at };
         let fee_by = |policy: &RefundPolicy| policy.fee_of(now, &returned);

@@ -7,6 +7,7 @@ mod door;
 pub(crate) mod free_map;
 pub(crate) mod holds;
 mod key_index;
+mod line_entries;
 pub(crate) mod orders;
 mod paged_list;
 pub(crate) mod requests;

@@ -143,7 +143,7 @@ mod tests {
         stage.must(pay(earlier, (1, "guest"), None, 7));
         stage.must(pay(later, (2, "guest"), None, 107));
         let order = stage.state.order(OrderId(2)).expect("it was made");
-        assert_eq!(order.charges.iter().map(|charge| charge.fee_minor).collect::<Vec<_>>(), [0, 7]);
+        assert_eq!(order.lines.iter().map(|line| line.charge.fee_minor).collect::<Vec<_>>(), [0, 7]);
     }
 
     #[test]

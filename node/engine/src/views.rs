@@ -5,12 +5,12 @@ use crate::state::orders::{Order, Refund};
 use crate::state::seats::Claim;
 use crate::state::slots::HoldSlot;
 use crate::{
-    BuyerId, CouponUse, Exchange, HoldId, Layout, OrderId, OrderOrigin, OrderStateName, Receipt, RefundId,
-    RefundReason, RefundState,
+    BuyerId, CouponUse, Exchange, HoldId, Layout, OrderId, OrderLines, OrderOrigin, OrderStateName, Receipt,
+    RefundId, RefundReason, RefundState,
 };
 use crate::{
-    Counts, Rejection, RequestId, SalePause, SeatCharge, SeatIndex, SeatStatus, Sequence, Settings, State,
-    Terms, TermsInForce, Timestamp,
+    Counts, Rejection, RequestId, SalePause, SeatIndex, SeatStatus, Sequence, Settings, State, Terms,
+    TermsInForce, Timestamp,
 };
 
 /// A hold or an offer.
@@ -37,10 +37,8 @@ pub struct OrderView<'s> {
     pub order: OrderId,
     /// Who pays.
     pub buyer: &'s BuyerId,
-    /// All seats that it was made for, or those that exchanges have put in their positions.
-    pub seats: &'s [SeatIndex],
-    /// The seats that are sold to it now: none until it is paid, and none that were refunded.
-    pub seats_left: &'s [SeatIndex],
+    /// Its tickets.
+    pub lines: OrderLines<'s>,
     /// What was charged, in minor units: the price of the seats less the discount.
     pub amount_minor: i64,
     /// What was paid back, in minor units.
@@ -49,8 +47,6 @@ pub struct OrderView<'s> {
     pub fees_minor: i64,
     /// Where it stands.
     pub state: OrderStateName,
-    /// What each of its seats is sold for, in their order; none in an order from an entry of form 2.
-    pub charges: &'s [SeatCharge],
     /// The provider's key for the payment.
     pub payment_key: &'s str,
     /// The shop's own reference, if it gave one.
@@ -440,13 +436,11 @@ impl State {
         OrderView {
             order: id,
             buyer: &self.buyers.get(order.buyer).name,
-            seats: &order.seats,
-            seats_left: &order.seats_left,
+            lines: OrderLines::new(self, order),
             amount_minor: order.amount_minor,
             refunded_minor: order.refunded_minor,
             fees_minor: order.fees_minor,
             state: order.state,
-            charges: &order.charges,
             payment_key: &order.payment_key,
             reference: order.reference.as_deref(),
             origin: order.origin(),

@@ -1,6 +1,6 @@
 //! Compares the ledger with the engine (I12).
 
-use earlybird_engine::{HoldView, OrderView, RefundState, SeatClaim, SeatStatus, State};
+use earlybird_engine::{HoldView, OrderView, RefundState, SeatCharge, SeatClaim, SeatStatus, State};
 
 use super::findings::Findings;
 use super::ledger::{HoldRecord, Ledger, OrderRecord, RefundProgress, RefundRecord, SeatOwner};
@@ -115,22 +115,28 @@ fn compare_orders(ledger: &Ledger, engine: &State, findings: &mut Findings) {
         format!("there are {known} orders by the ledger, {live} by the engine")
     });
     for (record, view) in remembered().zip(engine.orders()) {
-        findings.require(Rule::Agreement, order_record(&view) == record, || {
-            format!("order {} is {record:?} by the ledger, {view:?} by the engine", view.order)
-        });
+        let recorded = view.lines.iter().filter(|_| view.lines.has_recorded_charges());
+        let charges: Vec<_> = recorded.map(|line| line.charge.into_owned()).collect();
+        let has_same_entries =
+            view.lines.iter().all(|line| line.has_entered == (line.is_sold && ledger.has_entered(line.seat)));
+        findings.require(
+            Rule::Agreement,
+            order_record(&view, &charges) == record && has_same_entries,
+            || format!("order {} is {record:?} by the ledger, {view:?} by the engine", view.order),
+        );
     }
 }
 
-fn order_record<'s>(view: &OrderView<'s>) -> OrderRecord<'s> {
+fn order_record<'s>(view: &OrderView<'s>, charges: &'s [SeatCharge]) -> OrderRecord<'s> {
     OrderRecord {
         order: view.order,
         buyer: view.buyer,
         hold: view.hold,
         state: view.state,
-        seats: view.seats,
-        seats_left: view.seats_left,
+        seats: view.lines.seats(),
+        seats_left: view.lines.sold_seats(),
         amount_minor: view.amount_minor,
-        charges: view.charges,
+        charges,
         refunded_minor: view.refunded_minor,
         fees_minor: view.fees_minor,
         payment_key: view.payment_key,

@@ -1,8 +1,8 @@
 //! I18 and I19.
 
 use earlybird_engine::{
-    Conflict, Direction, Event, OrderId, Reading, RequestId, Scan, ScannedTicket, SeatIndex, Timestamp,
-    Verdict,
+    Conflict, Direction, Event, OrderId, Reading, RefundReason, RequestId, Scan, ScannedTicket, SeatIndex,
+    Timestamp, Verdict,
 };
 
 use super::script_for_tests::*;
@@ -89,4 +89,27 @@ fn only_the_last_passage_is_undone() {
     let exit = Scan { direction: Direction::Exit, ..entry(2) };
     let undone = Event::ScanUndone { scan: Box::new(Scan { is_undone: true, ..entry(1) }) };
     assert_ledger_finds([scanned(entry(1)), scanned(exit), undone], Rule::CheckIns, "not the last passage");
+}
+
+#[test]
+fn buyer_cannot_refund_a_line_that_entered_with_an_earlier_code() {
+    let moved = Event::SeatsExchanged {
+        order: OrderId(1),
+        old_seats: [SeatIndex(1)][..].into(),
+        new_seats: [SeatIndex(2)][..].into(),
+        is_box_office: true,
+    };
+    let uploaded = Scan {
+        ticket: None,
+        verdict: Verdict::Void,
+        offline_verdict: Some(Verdict::Valid),
+        conflict: Some(Conflict::WronglyAdmitted),
+        has_passed: false,
+        ..entry(1)
+    };
+    for (change, seat) in [(moved, 2), (reissued(Timestamp(BEGINNING + 1)), 1)] {
+        let refund = || refund_of(1, 1, &[seat], (90, 10), RefundReason::Buyer);
+        assert_ledger_finds([scanned(entry(1)), change.clone(), refund()], Rule::CheckIns, "has entered");
+        assert_ledger_finds([change, scanned(uploaded), refund()], Rule::CheckIns, "has entered");
+    }
 }

@@ -103,7 +103,8 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
         57..60 => Action::DeclinePayment { order: paying, reason: "no money".into() },
         60..66 => {
             let paid = state.orders().filter(|order| order.state == OrderStateName::Paid).choose(random);
-            let seats = paid.map(|order| order.seats_left.choose(random).copied().into_iter().collect());
+            let seats =
+                paid.map(|order| order.lines.sold_seats().choose(random).copied().into_iter().collect());
             let order = paid.map_or(OrderId(0), |order| order.order);
             let by = match paid.filter(|_| random.random_bool(0.5)) {
                 Some(order) => RefundBy::Buyer(order.buyer.clone()),
@@ -160,7 +161,7 @@ fn box_office_wish(random: &mut StdRng, state: &State, guest: BuyerId) -> Action
             }))
         }
         (1 | 2, _, Some(order)) => {
-            let pairs = order.seats_left.iter().copied().zip(free).collect();
+            let pairs = order.lines.sold_seats().iter().copied().zip(free).collect();
             Action::ExchangeSeats(Box::new(SeatSwap { buyer: None, grade: None, order: order.order, pairs }))
         }
         _ => {

@@ -84,14 +84,14 @@ impl Sale {
             amount_minor: order.amount_minor,
             refunded_minor: order.refunded_minor,
             currency: "KRW".into(),
-            seats: order.seats.iter().map(|seat| Seat(seat.0)).collect(),
+            seats: order.lines.seats().iter().map(|seat| Seat(seat.0)).collect(),
             payment_key: Some(order.payment_key.into()),
             reference: order.reference.map(Into::into),
             created_at: UnixMillis(order.began_at.0),
             updated_at: UnixMillis(order.changed_at.0),
             sequence: store::Sequence(order.last_sequence.0),
             hold: store::HoldId(order.hold.0),
-            seats_left: order.seats_left.iter().map(|seat| Seat(seat.0)).collect(),
+            seats_left: order.lines.sold_seats().iter().map(|seat| Seat(seat.0)).collect(),
             decline_reason: order.decline_reason.map(Into::into),
             details: order_details(&self.state, &order),
         })
@@ -151,7 +151,7 @@ fn a_random_sale_with_draws_is_clean() {
     assert!(violations.is_empty(), "{violations:?}");
 }
 
-/// A command of the door. Some scans repeat an id, and some read the code that the seat had before.
+/// A command of the door. Some scans repeat an id, and some read an earlier code again.
 fn door_wish(random: &mut StdRng, state: &State) -> Action {
     let seat = SeatIndex(random.random_range(0..state.capacity()));
     let recent = state.count_scans().saturating_sub(random.random_range(0..5));
@@ -169,11 +169,12 @@ fn door_wish(random: &mut StdRng, state: &State) -> Action {
         3..10 => Action::ReissueTicket { seat },
         10..30 => Action::UndoCheckIn { scanner: None, scan: id },
         _ => {
-            let issued_at =
-                state.ticket(seat).filter(|_| random.random_bool(0.9)).map(|ticket| ticket.issued_at);
+            let issued_at = state.ticket(seat).map(|ticket| ticket.issued_at).unwrap_or_default();
+            let earlier = state.scans_before(u32::MAX).nth(random.random_range(0..200));
+            let earlier = earlier.filter(|_| random.random_bool(0.3)).map(|(_, scan)| scan.reading);
             let scan = ScanInput {
                 id,
-                reading: Reading::Code { seat, issued_at: issued_at.unwrap_or_default() },
+                reading: earlier.unwrap_or(Reading::Code { seat, issued_at }),
                 direction: if random.random_bool(0.7) { Direction::Entry } else { Direction::Exit },
                 scanned_at: None,
                 offline_verdict: [None, None, Some(Verdict::Valid), Some(Verdict::Void)]

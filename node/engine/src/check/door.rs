@@ -17,7 +17,8 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
         if !scan.has_passed || scan.is_undone {
             continue;
         }
-        let ticket = scan.reading.seat().zip(scan.ticket).map(|(seat, ticket)| (seat, ticket.issued_at));
+        let ticket = scan.ticket.and(scan.ticket_id()).map(|ticket| door.lines.follow_exchanges(ticket));
+        let ticket = ticket.map(|ticket| (ticket.seat, ticket.issued_at));
         let is_in_turn = ticket.is_some_and(|ticket| {
             let before = presences.insert(ticket, Presence::after(scan.direction));
             (before == Some(Presence::Inside)) == (scan.direction == Direction::Exit)

@@ -155,7 +155,10 @@ mod tests {
         stage.must(pay("ann", hold, 200));
         let order = stage.state.order(OrderId(1)).expect("it was made");
         assert_eq!((order.amount_minor, order.state, order.hold), (200, OrderStateName::Paying, hold));
-        assert_eq!((order.seats, order.seats_left), (&[SeatIndex(1), SeatIndex(2)][..], &[][..]));
+        assert_eq!(
+            (order.lines.seats(), order.lines.sold_seats()),
+            (&[SeatIndex(1), SeatIndex(2)][..], &[][..])
+        );
         assert_eq!(stage.state.seat_status(SeatIndex(2)), Some(SeatStatus::Paying));
         assert_eq!(stage.act(pay("ann", hold, 200)), Err(Rejection::PaymentInProgress(OrderId(1))));
     }
@@ -345,7 +348,8 @@ mod tests {
             fee_minor: 7,
             discount_minor,
         };
-        assert_eq!(order.charges, [charge("", 100, 20), charge("child", 50, 10)]);
+        let charges: Vec<_> = order.lines.iter().map(|line| line.charge.into_owned()).collect();
+        assert_eq!(charges, [charge("", 100, 20), charge("child", 50, 10)]);
     }
 
     /// Seat 2 costs 300, and the others 100. Each has a fee of 7.
@@ -366,7 +370,7 @@ mod tests {
         assert_eq!(stage.act(pay(106, 401)), Err(too_much));
         stage.must(pay(467, 40));
         let order = stage.state.order(OrderId(1)).expect("it was made");
-        let parts = order.charges.iter().map(|charge| (charge.discount_minor, charge.fee_minor));
+        let parts = order.lines.iter().map(|line| (line.charge.discount_minor, line.charge.fee_minor));
         assert_eq!(parts.collect::<Vec<_>>(), [(10, 0), (30, 0), (0, 7)]);
     }
 

@@ -153,7 +153,7 @@ mod tests {
     fn assert_sold(stage: &Stage) {
         let order = stage.state.order(OrderId(1)).expect("it is kept");
         assert_eq!(
-            (order.state, order.captured_late, order.seats_left.len()),
+            (order.state, order.captured_late, order.lines.sold_seats().len()),
             (OrderStateName::Paid, true, 2)
         );
         assert_eq!(stage.state.seat_claim(SeatIndex(2)), Some(SeatClaim::Order(OrderId(1))));

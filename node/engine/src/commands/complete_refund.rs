@@ -147,7 +147,7 @@ mod tests {
         assert_eq!(offers(&stage.must(complete(1))), [("ben", 1)]);
         let view = stage.state.order(order).expect("it is kept");
         assert_eq!(
-            (view.state, view.refunded_minor, view.seats_left),
+            (view.state, view.refunded_minor, view.lines.sold_seats()),
             (OrderStateName::Paid, 100, &*seats(&[2]))
         );
         stage.must(refund_all(by, 1));

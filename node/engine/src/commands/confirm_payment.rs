@@ -63,7 +63,7 @@ mod tests {
         assert_eq!(stage.state.hold(HoldId(1)), None);
         let view = stage.state.order(order).expect("it was paid");
         assert_eq!(
-            (view.state, view.paid_at, view.seats_left.len()),
+            (view.state, view.paid_at, view.lines.sold_seats().len()),
             (OrderStateName::Paid, Some(stage.now), 2)
         );
         assert_eq!(stage.state.claims_of(&"ann".into()), 2);

@@ -205,6 +205,97 @@ fn buyer_cannot_give_back_a_used_ticket_until_its_entry_is_undone() {
     stage.must(refund_all(ann, 1));
 }
 
+impl Stage {
+    /// The seats for which Ann's refund of order 1 is refused, which must be those of its entered lines. It restarts first.
+    fn used_seats(&mut self) -> Vec<u32> {
+        self.reload();
+        let lines = self.state.order(OrderId(1)).expect("an order").lines;
+        let entered: Vec<_> = lines.iter().filter(|line| line.has_entered).map(|line| line.seat).collect();
+        let refusal =
+            self.state.quote_refund(self.now, &RefundBy::Buyer("ann".into()), OrderId(1), &[]).err();
+        let used = Rejection::TicketUsed(entered.iter().copied().collect());
+        assert_eq!(refusal, (!entered.is_empty()).then_some(used));
+        entered.iter().map(|seat| seat.0).collect()
+    }
+}
+
+fn reissue(seat: u32) -> Action {
+    Action::ReissueTicket { seat: SeatIndex(seat) }
+}
+
+#[test]
+fn moved_buyer_stays_inside_until_her_entry_is_undone() {
+    let mut stage = stage();
+    let order = stage.buy("ann", &[1, 2]);
+    stage.outcomes(None, &[input(1, stage.code(1), In)]);
+    stage.must(swap(None, order, 1, 3));
+    stage.must(swap(None, order, 2, 1));
+    stage.must(swap(None, order, 3, 4));
+    assert_eq!(stage.used_seats(), [4]);
+    assert_eq!([4, 1].map(|seat| stage.presence(seat)), [Presence::Inside, Presence::NotEntered].map(Some));
+    assert_eq!(stage.enter(stage.code(4)), AlreadyInside);
+
+    assert_eq!(stage.outcomes(None, &[input(2, stage.code(4), Out)]), [(Valid, None)]);
+    stage.must(swap(None, order, 4, 5));
+    assert_eq!((stage.used_seats(), stage.presence(5)), (vec![5], Some(Presence::Exited)));
+    assert!(matches!(stage.act(swap(Some("ann"), order, 5, 6)), Err(Rejection::TicketUsed(_))));
+
+    assert_eq!([1, 2].map(|number| stage.undo(None, number)), [Err(Rejection::ScanNotUndoable), Ok(())]);
+    assert_eq!((stage.used_seats(), stage.presence(5)), (vec![5], Some(Presence::Inside)));
+    assert_eq!((stage.undo(None, 1), stage.used_seats()), (Ok(()), vec![]));
+}
+
+#[test]
+fn reissued_code_enters_but_its_line_stays_used() {
+    let mut stage = stage();
+    let order = stage.buy("ann", &[1]);
+    stage.enter(stage.code(1));
+    for action in [reissue(1), swap(None, order, 1, 2), reissue(2)] {
+        stage.must(action);
+    }
+    assert_eq!((stage.used_seats(), stage.presence(2)), (vec![2], Some(Presence::NotEntered)));
+    assert_eq!(stage.outcomes(None, &[input(1, stage.code(2), In)]), [(Valid, None)]);
+    assert_eq!((stage.undo(None, 1), stage.used_seats()), (Ok(()), vec![2]));
+
+    stage.must(refund_all(ADMIN, 1));
+    stage.must(Action::CompleteRefund { refund: RefundId(1) });
+    stage.buy("ben", &[1, 2]);
+    stage.must(refund_all(RefundBy::Buyer("ben".into()), 2));
+}
+
+#[test]
+fn offline_entry_with_an_old_code_uses_its_line_unless_the_scanner_is_revoked() {
+    let mut stage = stage();
+    let order = stage.buy("ann", &[1, 2]);
+    let (old, lost) = (stage.code(1), stage.add_scanner(&[], 1_000).ok());
+    for action in [swap(None, order, 1, 3), reissue(3), Action::RevokeScanner { number: 1 }] {
+        stage.must(action);
+    }
+    stage.buy("ben", &[1]);
+    stage.outcomes(lost, &[offline(input(1, old, In), Valid)]);
+    stage.outcomes(None, &[input(2, old, In)]);
+    assert_eq!(stage.used_seats(), [0; 0]);
+    // The first upload is a new scan, and the second is one whose answer was late.
+    for number in [3, 2] {
+        let outcomes = stage.outcomes(None, &[offline(input(number, old, In), Valid)]);
+        assert_eq!((outcomes, stage.used_seats()), (vec![(Void, Some(Conflict::WronglyAdmitted))], vec![3]));
+        assert!(stage.state.quote_refund(stage.now, &RefundBy::Buyer("ben".into()), OrderId(2), &[]).is_ok());
+        assert_eq!((stage.undo(None, number), stage.used_seats()), (Ok(()), vec![]));
+    }
+}
+
+#[test]
+fn entry_follows_its_line_from_format_10_on() {
+    let mut stage = stage();
+    stage.state.write_in_form(Form::V9);
+    let order = stage.buy("ann", &[1, 2]);
+    assert_eq!([1, 2].map(|seat| stage.enter(stage.code(seat))), [Valid; 2]);
+    stage.must(swap(None, order, 1, 3));
+    stage.state.write_in_form(Form::V10);
+    stage.must(swap(None, order, 2, 4));
+    assert_eq!((stage.used_seats(), stage.presence(3)), (vec![4], Some(Presence::NotEntered)));
+}
+
 #[test]
 fn uploaded_scans_that_disagree_are_conflicts_and_move_no_ticket() {
     let mut stage = stage();
@@ -318,7 +409,7 @@ struct DoorModel {
     /// By seat, the oldest first.
     codes: BTreeMap<SeatIndex, Vec<Timestamp>>,
     scans: BTreeMap<RequestId, Verdict>,
-    /// The scans that let a code pass and were not undone.
+    /// The scans that let a code pass and were not undone. An exchange passes them on to the new code.
     passages: BTreeMap<(SeatIndex, Timestamp), Vec<RequestId>>,
 }
 
@@ -379,8 +470,13 @@ impl DoorModel {
             (None, 1) => (swap(None, order, seat.0, other.0), Some(other)),
             (None, _) => (Action::ReissueTicket { seat }, Some(seat)),
         };
-        if let (Ok(()), Some(seat)) = (stage.repeat(action), issued) {
-            self.issue(seat, stage.now);
+        if let (Ok(()), Some(new)) = (stage.repeat(action), issued) {
+            let latest = |model: &Self, seat| (seat, *model.codes[&seat].last().unwrap());
+            self.issue(new, stage.now);
+            if new != seat {
+                let passages = self.passages.remove(&latest(self, seat)).unwrap_or_default();
+                self.passages.insert(latest(self, new), passages);
+            }
         }
     }
 

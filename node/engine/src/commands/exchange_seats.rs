@@ -10,8 +10,8 @@ use crate::promote::give_back_in_exchange;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
-    AllotmentRefusal, BuyerId, Chance, Event, ExchangeRefusal, Form, Grade, OrderId, OrderStateName,
-    Rejection, SeatIndex, SeatList, Seats, State, Timestamp,
+    AllotmentRefusal, BuyerId, Chance, Event, ExchangeRefusal, Form, Grade, OrderId, OrderLines,
+    OrderStateName, Rejection, SeatIndex, SeatList, Seats, State, Timestamp,
 };
 
 /// A request for an exchange.
@@ -40,7 +40,7 @@ pub(super) fn decide(
     let order = find_paid_order(state, swap, &old_seats)?;
     let owner = state.buyers.get(order.buyer);
     if swap.buyer.is_some() {
-        state.require_unused_tickets(&old_seats)?;
+        state.require_unused_tickets(order, &old_seats)?;
         require_exchange_left(state, order)?;
         require_open_sale(state, true_time, swap)?;
         require_available(state, &new_seats, |seat| may_buyer_have(state, swap, seat))?;
@@ -136,10 +136,10 @@ fn may_buyer_have(state: &State, swap: &SeatSwap, seat: SeatIndex) -> bool {
 /// Compares present prices, so that a change of all prices does not end exchanges. The ordinary price counts besides that of the ticket's
 /// type: otherwise a type with one price for the whole house would be a free upgrade.
 fn require_same_prices(state: &State, order: &Order, swap: &SeatSwap) -> Result<(), Rejection> {
-    for (seat, charge) in order.seats.iter().zip(&order.charges) {
-        let Some(&(old, new)) = swap.pairs.iter().find(|(old, _)| old == seat) else { continue };
+    for line in OrderLines::new(state, order).iter() {
+        let Some(&(old, new)) = swap.pairs.iter().find(|(old, _)| *old == line.seat) else { continue };
         let prices = |seat| {
-            ["", &*charge.ticket_type]
+            ["", line.ticket_type()]
                 .map(|name| state.settings().seat_price(seat, state.layout.category_of(seat), name))
         };
         if prices(old) != prices(new) {

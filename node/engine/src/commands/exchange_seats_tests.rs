@@ -51,9 +51,9 @@ fn charge_moves_with_the_seat_and_the_pay_time_stays() {
     stage.pass(Millis(5));
     stage.must(swap(None, &[(3, 9)]));
     let order = stage.state.order(OrderId(1)).unwrap();
-    assert_eq!((order.seats, order.seats_left), (&*seats(&[9, 1]), &*seats(&[9, 1])));
+    assert_eq!((order.lines.seats(), order.lines.sold_seats()), (&*seats(&[9, 1]), &*seats(&[9, 1])));
     assert_eq!((order.amount_minor, order.paid_at), (200, Some(OPENS)));
-    assert_eq!(seats_before_exchanges(order.seats, order.exchanges), seats(&[0, 1]));
+    assert_eq!(seats_before_exchanges(order.lines.seats(), order.exchanges), seats(&[0, 1]));
     let times = [9, 1].map(|seat| last_exchange_time(SeatIndex(seat), order.exchanges));
     assert_eq!(times, [Some(stage.now), None]);
     let quote = stage.state.quote_refund(stage.now, &ADMIN, OrderId(1), &seats(&[9])).unwrap();

@@ -58,7 +58,10 @@ mod tests {
         stage.now = Timestamp(1);
         stage.must(give(best(5), ""));
         let order = stage.state.order(OrderId(1)).unwrap();
-        assert_eq!((order.state, order.amount_minor, order.seats_left.len()), (OrderStateName::Paid, 0, 5));
+        assert_eq!(
+            (order.state, order.amount_minor, order.lines.sold_seats().len()),
+            (OrderStateName::Paid, 0, 5)
+        );
         let origin = order.origin.unwrap();
         assert_eq!((origin.channel(), &*origin.note), (SalesChannel::Complimentary, "press"));
         assert_eq!(stage.act(give(best(6), "")), Err(Rejection::NotEnoughSeats { free: 5 }));

@@ -1,4 +1,5 @@
-//! Undo the last entry or exit of a ticket. The scan stays recorded.
+//! Undo the last entry or exit of a ticket. From format 10 on, a conflict that let a person pass can be undone too. The scan stays
+//! recorded.
 
 use smallvec::smallvec;
 
@@ -19,8 +20,9 @@ pub(super) fn decide(
     if scan.is_undone {
         return Ok(Events::new());
     }
-    let last = scan.reading.seat().and_then(|seat| state.door.last_passage(seat));
-    if last.is_none_or(|last| last.id != id) {
+    let last = state.door.present_seat(scan).and_then(|seat| state.door.last_passage(seat));
+    let is_undoable_conflict = scan.has_passed_only_offline() && state.next_form() >= Form::V10;
+    if last.is_none_or(|last| last.id != id) && !is_undoable_conflict {
         return Err(Rejection::ScanNotUndoable);
     }
     Ok(smallvec![Event::ScanUndone { scan: Box::new(Scan { is_undone: true, ..*scan }) }])

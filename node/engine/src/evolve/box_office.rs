@@ -30,6 +30,7 @@ impl Application<'_> {
         is_box_office: bool,
     ) -> Answer {
         assert_eq!(old_seats.len(), new_seats.len(), "I17: each old seat has a new one");
+        let old_tickets: Vec<_> = old_seats.iter().map(|&seat| self.read_outgoing_ticket(seat)).collect();
         self.end_tickets(old_seats);
         self.claim_all(new_seats, Claim::Free, Claim::Sold(id.into()));
         self.claim_all(old_seats, Claim::Sold(id.into()), Claim::Free);
@@ -43,6 +44,9 @@ impl Application<'_> {
         extras.exchanges.push(Exchange { old_seats: old, new_seats: new, at_ms: at.0, is_box_office });
         extras.remember_request(request);
         let buyer = order.buyer;
+        for (old, &seat) in old_tickets.into_iter().zip(new_seats) {
+            self.continue_line(old, seat);
+        }
         if !is_box_office {
             self.bar_seats(buyer, old_seats);
         }

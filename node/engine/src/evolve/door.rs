@@ -1,7 +1,15 @@
 //! Scans, scanners and the end of tickets into state.
 
 use super::Application;
+use crate::door::TicketId;
 use crate::{Answer, Form, Scan, Scanner, SeatIndex, Timestamp};
+
+/// A ticket that is about to be replaced within its line.
+#[derive(Clone, Copy)]
+pub(super) struct OutgoingTicket {
+    id: TicketId,
+    last_passage: Option<u32>,
+}
 
 impl Application<'_> {
     pub(super) fn record_scan(&mut self, scan: &Scan) -> Answer {
@@ -20,15 +28,35 @@ impl Application<'_> {
     }
 
     pub(super) fn undo_scan(&mut self, scan: &Scan) -> Answer {
-        let previous = self.state.door.replace_scan(*scan);
-        self.state.door.set_last_passage(scan.reading.seat().expect("only a ticket passes"), previous);
+        let door = &mut self.state.door;
+        let previous = door.replace_scan(*scan);
+        if scan.has_passed {
+            door.set_last_passage(door.present_seat(scan).expect("only a ticket passes"), previous);
+        }
         Answer::Done
     }
 
     pub(super) fn reissue_ticket(&mut self, seat: SeatIndex, issued_at: Timestamp) -> Answer {
+        let old = self.read_outgoing_ticket(seat);
         self.state.door.earliest_issue_ms.get_mut().insert(seat.0, issued_at.0);
         self.state.door.set_last_passage(seat, None);
+        // The new code may enter, because the person inside may have stolen the old one.
+        self.continue_line(old.map(|old| OutgoingTicket { last_passage: None, ..old }), seat);
         Answer::TicketReissued { seat }
+    }
+
+    /// None before format 10, where a new ticket inherits nothing.
+    pub(super) fn read_outgoing_ticket(&self, seat: SeatIndex) -> Option<OutgoingTicket> {
+        let issued_at = self.state.issue_time(seat).filter(|_| self.state.form >= Form::V10)?;
+        let last_passage = self.state.door.position_of_last_passage(seat);
+        Some(OutgoingTicket { id: TicketId { seat, issued_at }, last_passage })
+    }
+
+    /// Makes the new ticket of a seat the successor of an old one.
+    pub(super) fn continue_line(&mut self, old: Option<OutgoingTicket>, seat: SeatIndex) {
+        let Some((old, issued_at)) = old.zip(self.state.issue_time(seat)) else { return };
+        self.state.door.lines.replace_ticket(old.id, TicketId { seat, issued_at });
+        self.state.door.set_last_passage(seat, old.last_passage);
     }
 
     /// Ends the tickets of seats that are about to leave their order. If the clock has not passed a ticket's issue time, the

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::key_index::KeyIndex;
+use super::line_entries::LineEntries;
 use super::paged_list::PagedList;
 use super::shareable::Shareable;
 use crate::{Presence, RequestId, Scan, Scanner, SeatIndex};
@@ -14,6 +15,7 @@ pub(crate) struct Door {
     by_id: KeyIndex,
     /// By seat, as far as needed: the position of the last scan that let its present ticket pass and was not undone.
     last_passages: PagedList<Option<u32>>,
+    pub(crate) lines: LineEntries,
     /// By number, from 1.
     pub(crate) scanners: Shareable<Vec<Scanner>>,
     /// By seat, in milliseconds: a lower bound for the issue time of its ticket. Only two kinds of seats have one: those that were
@@ -38,6 +40,7 @@ impl Door {
             scans: PagedList::new(),
             by_id: KeyIndex::new(seed),
             last_passages: PagedList::new(),
+            lines: LineEntries::new(seed),
             scanners: Shareable::default(),
             earliest_issue_ms: Shareable::default(),
             inside: 0,
@@ -51,6 +54,7 @@ impl Door {
         self.scans.share();
         self.by_id.share();
         self.last_passages.share();
+        self.lines.share();
         self.scanners.share();
         self.earliest_issue_ms.share();
     }
@@ -76,7 +80,16 @@ impl Door {
     }
 
     pub(crate) fn last_passage(&self, seat: SeatIndex) -> Option<&Scan> {
-        self.scan_at((*self.last_passages.get(seat.as_usize())?)?)
+        self.scan_at(self.position_of_last_passage(seat)?)
+    }
+
+    pub(crate) fn position_of_last_passage(&self, seat: SeatIndex) -> Option<u32> {
+        *self.last_passages.get(seat.as_usize())?
+    }
+
+    /// The seat to which exchanges have moved the ticket of a scan.
+    pub(crate) fn present_seat(&self, scan: &Scan) -> Option<SeatIndex> {
+        Some(self.lines.follow_exchanges(scan.ticket_id()?).seat)
     }
 
     pub(crate) fn presence(&self, seat: SeatIndex) -> Presence {
@@ -86,9 +99,10 @@ impl Door {
     /// Records a scan with a new id. With `passes`, it becomes the last passage of that seat.
     pub(crate) fn push_scan(&mut self, scan: Scan, passes: Option<SeatIndex>) {
         let position = self.scans.len() as u32;
-        let previous_passage = passes.and_then(|seat| *self.last_passages.get(seat.as_usize())?);
+        let previous_passage = passes.and_then(|seat| self.position_of_last_passage(seat));
         self.scans.push(LinkedScan { scan, previous_passage });
         self.by_id.insert(&scan.id, position);
+        self.lines.add_scan(&scan);
         self.conflicts += u32::from(scan.conflict.is_some());
         if let Some(seat) = passes {
             self.set_last_passage(seat, Some(position));
@@ -101,6 +115,8 @@ impl Door {
         let linked = linked.expect("events name scans that were recorded");
         self.conflicts += u32::from(scan.conflict.is_some());
         self.conflicts -= u32::from(linked.scan.conflict.is_some());
+        self.lines.remove_scan(&linked.scan);
+        self.lines.add_scan(&scan);
         linked.scan = scan;
         linked.previous_passage
     }

@@ -75,7 +75,7 @@ pub(crate) fn assert_same_orders(state: &State, model: &Model) {
     for (view, order) in state.orders().zip(&model.orders) {
         assert_eq!((view.buyer, view.hold, view.state), (&order.buyer, order.hold, order.state));
         assert_eq!(
-            (view.seats, view.seats_left),
+            (view.lines.seats(), view.lines.sold_seats()),
             (&*order.seats, &*order.seats_left),
             "order {}",
             view.order

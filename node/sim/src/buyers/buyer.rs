@@ -316,11 +316,12 @@ impl Buyer {
         self.caller.insist(Request::RefundOrder(refund)).await
     }
 
+    /// The box office makes half of the exchanges, and may also move a buyer who has entered.
     async fn exchange(&mut self, order: &v1::Order, seat: u32) -> Result<Outcome, Gone> {
         let capacity = self.performance().capacity;
         let exchange = v1::ExchangeSeatsRequest {
             name: order.name.clone(),
-            buyer_id: self.id(),
+            buyer_id: if self.rng.random_bool(0.5) { self.id() } else { String::new() },
             old_seats: vec![seat],
             new_seats: vec![(seat + self.rng.random_range(1..capacity)) % capacity],
             request_id: self.draw_id(),

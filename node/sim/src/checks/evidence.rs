@@ -153,7 +153,7 @@ pub(super) fn has_order(state: &State, told: &v1::Order) -> bool {
             && told.update_time == Some(time::timestamp(order.changed_at.0))
             && (order.buyer.0.as_str(), order.hold.0) == (told.buyer_id.as_str(), parse_number(&told.hold))
             && (order.amount_minor, order.refunded_minor) == (told.amount_minor, told.refunded_minor)
-            && are_same_seats(order.seats, &told.seats)
-            && are_same_seats(order.seats_left, &told.seats_left)
+            && are_same_seats(order.lines.seats(), &told.seats)
+            && are_same_seats(order.lines.sold_seats(), &told.seats_left)
     })
 }

@@ -85,7 +85,7 @@ fn has_tickets(state: &State, order: OrderId, told: &[v1::IssuedTicket]) -> bool
                 && told.issue_time == Some(time::timestamp(ticket.issued_at.0))
         })
     };
-    view.seats_left.iter().filter_map(|seat| state.ticket(*seat)).count() == told.len()
+    view.lines.sold_seats().iter().filter_map(|seat| state.ticket(*seat)).count() == told.len()
         && told.iter().all(is_true)
 }
 

@@ -124,7 +124,7 @@ fn is_contested(evidence: &Evidence<'_>, refused: &Attempt, seat: u32, state: &S
     };
     let mut orders = evidence.journal.last_state().orders();
     evidence.calls.iter().any(|call| may_take_seat(call))
-        || orders.any(|order| order.captured_late && order.seats.contains(&SeatIndex(seat)))
+        || orders.any(|order| order.captured_late && order.lines.seats().contains(&SeatIndex(seat)))
 }
 
 #[cfg(test)]

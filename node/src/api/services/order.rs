@@ -94,7 +94,7 @@ fn from_view(shard: &Shard, state: &State, order: &OrderView<'_>) -> v1::Order {
     v1::Order {
         name: names::of_order(&info.name, order.order),
         buyer_id: order.buyer.0.to_string(),
-        seats: seat_numbers(order.seats),
+        seats: seat_numbers(order.lines.seats()),
         state: state_number(order_state_name(order)),
         amount_minor: order.amount_minor,
         refunded_minor: order.refunded_minor,
@@ -102,11 +102,11 @@ fn from_view(shard: &Shard, state: &State, order: &OrderView<'_>) -> v1::Order {
         create_time: Some(wire_time(order.began_at)),
         update_time: Some(wire_time(order.changed_at)),
         hold: names::of_hold(&info.name, order.hold),
-        seats_left: seat_numbers(order.seats_left),
+        seats_left: seat_numbers(order.lines.sold_seats()),
         decline_reason: order.decline_reason.unwrap_or_default().to_owned(),
         payment_key: order.payment_key.to_owned(),
         reference: order.reference.unwrap_or_default().to_owned(),
-        ..from_details(&order_details(state, order), order.seats.iter().map(|seat| seat.0))
+        ..from_details(&order_details(state, order), order.lines.seats().iter().map(|seat| seat.0))
     }
 }
 

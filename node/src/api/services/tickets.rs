@@ -141,10 +141,14 @@ impl TicketFilter {
     /// The seats of the order or the buyer; none without a filter.
     fn find_seats(&self, state: &State) -> Option<Vec<SeatIndex>> {
         Some(match self.order {
-            Some(order) => state.order(order).map(|order| order.seats_left.to_vec()).unwrap_or_default(),
-            None => {
-                state.orders_of(self.buyer.as_ref()?).flat_map(|order| order.seats_left).copied().collect()
+            Some(order) => {
+                state.order(order).map(|order| order.lines.sold_seats().to_vec()).unwrap_or_default()
             }
+            None => state
+                .orders_of(self.buyer.as_ref()?)
+                .flat_map(|order| order.lines.sold_seats())
+                .copied()
+                .collect(),
         })
     }
 }

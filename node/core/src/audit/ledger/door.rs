@@ -18,6 +18,19 @@ pub(super) struct DoorBook {
     ended: HashMap<SeatIndex, Timestamp>,
     scans: HashMap<RequestId, Scan>,
     scanners: Vec<Scanner>,
+    /// For a code that an exchange or a reissue has issued from format 10 on: the first code of its line.
+    first_codes: HashMap<ScannedCode, ScannedCode>,
+    /// By the first code of a line, in the order of the journal. Scans that name no ticket are under none.
+    scans_of_lines: HashMap<Option<ScannedCode>, Vec<RequestId>>,
+}
+
+/// A seat and an issue time.
+type ScannedCode = (SeatIndex, Timestamp);
+
+impl DoorBook {
+    fn first_code(&self, code: ScannedCode) -> ScannedCode {
+        self.first_codes.get(&code).copied().unwrap_or(code)
+    }
 }
 
 #[derive(Debug)]
@@ -51,8 +64,13 @@ impl Ledger {
                 if !is_box_office {
                     self.require_unused(old_seats, findings);
                 }
-                self.end_tickets(old_seats);
+                let old_tickets = self.end_tickets(old_seats);
                 self.issue_tickets(*order, new_seats, findings);
+                for ((&old_seat, old), &seat) in old_seats.iter().zip(old_tickets).zip(new_seats) {
+                    if let Some(old) = old {
+                        self.continue_line((old_seat, old.issued_at), seat, old.passages);
+                    }
+                }
             }
             Event::RefundBegun { refund, seats, reason, .. } => {
                 if *reason == RefundReason::Buyer {
@@ -82,12 +100,36 @@ impl Ledger {
         }
     }
 
-    fn end_tickets(&mut self, seats: &[SeatIndex]) {
-        for seat in seats {
-            if let Some(ticket) = self.door.tickets.remove(seat).filter(|_| self.form >= Form::V9) {
+    /// Returns the ticket that each seat had.
+    fn end_tickets(&mut self, seats: &[SeatIndex]) -> Vec<Option<SoldTicket>> {
+        let end_ticket = |seat: &SeatIndex| {
+            let ticket = self.door.tickets.remove(seat)?;
+            if self.form >= Form::V9 {
                 self.door.ended.insert(*seat, ticket.issued_at);
             }
+            Some(ticket)
+        };
+        seats.iter().map(end_ticket).collect()
+    }
+
+    /// From format 10 on, the new ticket of a seat belongs to the line of the code that it replaces.
+    fn continue_line(&mut self, old: ScannedCode, seat: SeatIndex, passages: Vec<RequestId>) {
+        let first = self.door.first_code(old);
+        if let Some(ticket) = self.door.tickets.get_mut(&seat).filter(|_| self.form >= Form::V10) {
+            ticket.passages = passages;
+            self.door.first_codes.insert((seat, ticket.issued_at), first);
         }
+    }
+
+    /// Whether any code of a sold seat's line has let a person in, by the node's verdict or by that of an offline scanner.
+    pub(in crate::audit) fn has_entered(&self, seat: SeatIndex) -> bool {
+        let Some(ticket) = self.door.tickets.get(&seat) else { return false };
+        let ids = self.door.scans_of_lines.get(&Some(self.door.first_code((seat, ticket.issued_at))));
+        ids.into_iter().flatten().filter_map(|id| self.door.scans.get(id)).any(|scan| {
+            let is_admitted_offline = scan.offline_verdict == Some(Verdict::Valid)
+                && scan.conflict != Some(Conflict::RevokedScanner);
+            scan.direction == Direction::Entry && !scan.is_undone && (scan.has_passed || is_admitted_offline)
+        })
     }
 
     fn mark_refund(&mut self, refund: RefundId, is_refunding: bool) {
@@ -97,8 +139,10 @@ impl Ledger {
     }
 
     fn require_unused(&self, seats: &[SeatIndex], findings: &mut Findings) {
-        let is_unused =
-            |seat: &SeatIndex| self.door.tickets.get(seat).is_none_or(|ticket| ticket.passages.is_empty());
+        let is_unused = |seat: &SeatIndex| {
+            self.door.tickets.get(seat).is_none_or(|ticket| ticket.passages.is_empty())
+                && (self.form < Form::V10 || !self.has_entered(*seat))
+        };
         findings.require(Rule::CheckIns, seats.iter().all(is_unused), || {
             format!("a buyer gives back {seats:?}, with a ticket that has entered")
         });
@@ -116,7 +160,9 @@ impl Ledger {
             format!("seat {seat} is reissued, and has no earlier valid ticket of order {order}")
         }) {
             let ticket = SoldTicket { order, issued_at, is_refunding: false, passages: Vec::new() };
-            self.door.tickets.insert(seat, ticket);
+            if let Some(old) = self.door.tickets.insert(seat, ticket) {
+                self.continue_line((seat, old.issued_at), seat, Vec::new());
+            }
         }
     }
 
@@ -143,6 +189,13 @@ impl Ledger {
         if let Some(scanner) = self.door.scanners.iter_mut().find(|scanner| scanner.number == scan.scanner) {
             scanner.scans = scanner.scans.saturating_add(1);
         }
+        let code = match scan.reading {
+            Reading::Code { seat, issued_at } => Some((seat, issued_at)),
+            Reading::ByHand { seat } => self.valid_ticket(seat).map(|ticket| (seat, ticket.issued_at)),
+            Reading::OtherPerformance | Reading::NotATicket => None,
+        };
+        let line = code.map(|code| self.door.first_code(code));
+        self.door.scans_of_lines.entry(line).or_default().push(scan.id);
         if let Some(seat) = scan.reading.seat().filter(|_| has_passed) {
             self.door.tickets.entry(seat).and_modify(|ticket| ticket.passages.push(scan.id));
         }
@@ -179,9 +232,14 @@ impl Ledger {
 
     pub(super) fn undo_scan(&mut self, scan: &Scan, findings: &mut Findings) {
         let before = self.door.scans.insert(scan.id, *scan);
-        let ticket = scan.reading.seat().and_then(|seat| self.door.tickets.get_mut(&seat));
-        let was_last = ticket.and_then(|ticket| ticket.passages.pop_if(|last| *last == scan.id)).is_some();
-        let is_right = was_last && scan.is_undone && before == Some(Scan { is_undone: false, ..*scan });
+        // An exchange may have moved the ticket to any seat.
+        let mut tickets = self.door.tickets.values_mut();
+        let was_last = tickets.any(|ticket| ticket.passages.pop_if(|last| *last == scan.id).is_some());
+        let is_passed_conflict =
+            self.form >= Form::V10 && !scan.has_passed && scan.offline_verdict == Some(Verdict::Valid);
+        let is_right = (was_last || is_passed_conflict)
+            && scan.is_undone
+            && before == Some(Scan { is_undone: false, ..*scan });
         findings.require(Rule::CheckIns, is_right, || {
             format!("{scan:?} is undone, and is not the last passage of its ticket")
         });

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use earlybird_engine::{Exchange, OrderOrigin, SalesChannel, last_exchange_time, seats_before_exchanges};
-use earlybird_engine::{OrderView, RefundReason, RefundState, RefundView, SeatIndex, State};
+use earlybird_engine::{OrderLine, OrderView, RefundReason, RefundState, RefundView, SeatIndex, State};
 use earlybird_persistence::{ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails};
 
 /// The details of an order that have no column of their own.
@@ -50,16 +50,15 @@ fn charge_details(state: &State, order: &OrderView<'_>) -> Vec<ChargeDetails> {
         let place = layout.seats.get(seat.as_usize())?;
         layout.categories.get(usize::from(place.category.0)).cloned()
     };
-    let charges =
-        state.charges_of(order).into_iter().zip(seats_before_exchanges(order.seats, order.exchanges));
-    let charges = order.seats.iter().zip(charges).map(|(seat, (charge, sold))| ChargeDetails {
-        category: category(seat).unwrap_or_default(),
-        entry_number: layout.entry_number(*seat),
-        ticket_type: charge.ticket_type,
+    let lines = order.lines.iter().zip(seats_before_exchanges(order.lines.seats(), order.exchanges));
+    let charges = lines.map(|(OrderLine { seat, charge, .. }, sold)| ChargeDetails {
+        category: category(&seat).unwrap_or_default(),
+        entry_number: layout.entry_number(seat),
+        ticket_type: charge.ticket_type.clone(),
         price_minor: charge.price_minor,
         fee_minor: charge.fee_minor,
         discount_minor: charge.discount_minor,
-        exchanged: last_exchange_time(*seat, order.exchanges).map(|at| ExchangedSeat {
+        exchanged: last_exchange_time(seat, order.exchanges).map(|at| ExchangedSeat {
             sold_seat: sold.0,
             sold_category: category(&sold).unwrap_or_default(),
             at_ms: at.0,

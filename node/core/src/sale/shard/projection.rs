@@ -75,7 +75,7 @@ pub(crate) fn project_entry(
         projection.coupon_changes.extend(coupon_changes(&performance.id, state, &view, entry.at, event));
         let (guard, seats) = match seats {
             ChangedSeats::None => continue,
-            ChangedSeats::Order(guard) => (guard, view.seats),
+            ChangedSeats::Order(guard) => (guard, view.lines.seats()),
             ChangedSeats::Refund(refund) => {
                 (SeatGuard::Free, state.refund(refund).map_or(&[][..], |refund| refund.seats))
             }
@@ -154,14 +154,14 @@ fn order_row(performance: &PerformanceInfo, state: &State, order: &OrderView<'_>
         amount_minor: order.amount_minor,
         refunded_minor: order.refunded_minor,
         currency: Cow::Owned(performance.settings.currency.to_string()),
-        seats: order.seats.iter().map(|seat| store::Seat(seat.0)).collect(),
+        seats: order.lines.seats().iter().map(|seat| store::Seat(seat.0)).collect(),
         payment_key: Some(order.payment_key.into()),
         reference: order.reference.map(storable_text),
         created_at: to_store(order.began_at),
         updated_at: to_store(entry.at),
         sequence: store::Sequence(entry.sequence.0),
         hold: store::HoldId(order.hold.0),
-        seats_left: order.seats_left.iter().map(|seat| store::Seat(seat.0)).collect(),
+        seats_left: order.lines.sold_seats().iter().map(|seat| store::Seat(seat.0)).collect(),
         decline_reason: order.decline_reason.map(storable_text),
         details: order_details(state, order),
     }
@@ -173,7 +173,9 @@ pub fn order_state_name(order: &OrderView<'_>) -> &'static str {
     match order.state {
         OrderStateName::Paying if order.deposit_deadline.is_some() => "AWAITING_DEPOSIT",
         OrderStateName::Paying => "PAYING",
-        OrderStateName::Paid if order.seats_left.len() < order.seats.len() => "PARTIALLY_REFUNDED",
+        OrderStateName::Paid if order.lines.sold_seats().len() < order.lines.seats().len() => {
+            "PARTIALLY_REFUNDED"
+        }
         OrderStateName::Paid => "PAID",
         OrderStateName::Declined => "DECLINED",
         OrderStateName::Refunding => "REFUNDING",
