@@ -53,6 +53,8 @@ pub enum Answer {
     ExtendedUntil { hold: HoldId, seats: Seats, expires_at: Timestamp, is_offer: bool },
     /// A scanner was added.
     ScannerCreated { number: u32 },
-    /// The ticket of a seat has a new code.
+    /// [`Answer::TicketIssued`] as format 9 stores it. No caller gets it.
     TicketReissued { seat: SeatIndex },
+    /// The ticket of a seat has a new code.
+    TicketIssued { seat: SeatIndex, issued_at: Timestamp },
 }

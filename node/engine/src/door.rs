@@ -96,7 +96,7 @@ pub struct Scan {
     pub scanner: u32,
     /// The time of its entry in the journal.
     pub recorded_at: Timestamp,
-    /// By the scanner's clock. It decides nothing.
+    /// By the scanner's clock. It decides no verdict.
     pub scanned_at: Option<Timestamp>,
     /// The valid ticket that was read, if any.
     pub ticket: Option<ScannedTicket>,
@@ -122,6 +122,18 @@ impl Scan {
             Reading::ByHand { seat } => Some(TicketId { seat, issued_at: self.ticket?.issued_at }),
             Reading::OtherPerformance | Reading::NotATicket => None,
         }
+    }
+
+    /// When the person was at the door. An offline scan is recorded at its upload, so only the scanner's clock can tell.
+    pub(crate) fn made_at(&self) -> Timestamp {
+        let scanned_at = self.scanned_at.filter(|_| self.offline_verdict.is_some());
+        scanned_at.map_or(self.recorded_at, |at| at.min(self.recorded_at))
+    }
+
+    /// Whether a person went through the door. An entry needs the verdict that was shown, but a person leaves with any verdict.
+    pub(crate) fn has_moved_person(&self) -> bool {
+        let shown = self.offline_verdict.unwrap_or(self.verdict);
+        !self.is_undone && (self.direction == Direction::Exit || shown == Verdict::Valid)
     }
 
     /// Whether an offline scanner let a person pass, and the scan did not change the presence of a ticket.

@@ -4,8 +4,8 @@ use crate::door::TicketId;
 use crate::state::orders::Order;
 use crate::state::seats::Claim;
 use crate::{
-    BuyerId, Form, OrderId, OrderStateName, Presence, RefundState, Rejection, RequestId, Scan, Scanner,
-    ScannerId, SeatIndex, SeatList, State, Timestamp, last_exchange_time,
+    BuyerId, Form, OrderId, OrderLine, OrderStateName, Presence, RefundState, Rejection, RequestId, Scan,
+    Scanner, ScannerId, SeatIndex, SeatList, State, Timestamp, last_exchange_time, seats_before_exchanges,
 };
 
 /// A valid ticket.
@@ -34,6 +34,8 @@ pub struct DoorCounts {
     pub exited: u32,
     pub scans: u32,
     pub conflicts: u32,
+    /// People who were let in and not scanned out, whatever has become of their tickets.
+    pub people_inside: u32,
 }
 
 impl State {
@@ -60,6 +62,20 @@ impl State {
             presence: self.door.presence(seat),
             reference: order.reference.as_deref(),
         })
+    }
+
+    /// The line of the valid ticket that a scan has read, also after its exchange or refund.
+    #[must_use]
+    pub fn scanned_line(&self, scan: &Scan) -> Option<OrderLine<'_>> {
+        let (ticket, seat) = scan.ticket.zip(scan.reading.seat())?;
+        let order = self.order(ticket.order)?;
+        let earlier = order.exchanges.partition_point(|exchange| exchange.at_ms <= ticket.issued_at.0);
+        // An exchange in the millisecond of the issue may have come before the ticket or after it.
+        let position = (0..=earlier).rev().find_map(|made| {
+            let seats = seats_before_exchanges(order.lines.seats(), &order.exchanges[made..]);
+            seats.iter().position(|other| *other == seat)
+        })?;
+        order.lines.iter().nth(position)
     }
 
     /// The issue time of a sold seat, also if its ticket is void.
@@ -141,8 +157,12 @@ impl State {
     #[must_use]
     pub fn door_counts(&self) -> DoorCounts {
         let door = &self.door;
-        let scans =
-            DoorCounts { scans: self.count_scans(), conflicts: door.conflicts, ..DoorCounts::default() };
+        let scans = DoorCounts {
+            scans: self.count_scans(),
+            conflicts: door.conflicts,
+            people_inside: door.lines.people_inside(),
+            ..DoorCounts::default()
+        };
         if self.cancelled_at.is_some() {
             return scans;
         }

@@ -7,9 +7,11 @@ use prost::Message;
 use serde::Serialize;
 
 use crate::state::orders::Order;
-use crate::{Layout, OrderId, Rejection, ReservedCoupon, SeatCharge, SeatIndex, SeatList, State, Timestamp};
+use crate::{
+    Layout, OrderId, OrderLines, Rejection, ReservedCoupon, SeatCharge, SeatIndex, SeatList, State, Timestamp,
+};
 
-/// The minimum spend of an order's coupon. Positions are those of the order's charges, which an exchange keeps.
+/// The minimum spend of an order's coupon. Positions are those of the order's lines, which an exchange keeps.
 #[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct CouponMinimum {
     /// In minor units, without booking fees.
@@ -59,7 +61,7 @@ impl State {
             return Ok(());
         }
         let mut unqualified = self.find_lone_companions(now, order, given_back);
-        unqualified.extend(find_unearned_discounts(order, given_back));
+        unqualified.extend(find_unearned_discounts(self, order, given_back));
         unqualified.sort_unstable();
         unqualified.dedup();
         if unqualified.is_empty() { Ok(()) } else { Err(Rejection::RemainingSeatsUnqualified(unqualified)) }
@@ -101,13 +103,14 @@ impl State {
 }
 
 /// The discounted seats that would stay, if the seats that stay cost less than the coupon's minimum spend.
-fn find_unearned_discounts(order: &Order, given_back: &[SeatIndex]) -> SeatList {
+fn find_unearned_discounts(state: &State, order: &Order, given_back: &[SeatIndex]) -> SeatList {
     let Some(minimum) = order.extras.as_ref().and_then(|extras| extras.coupon_minimum.as_ref()) else {
         return SeatList::new();
     };
+    let lines: Vec<_> = OrderLines::new(state, order).iter().collect();
     let find_kept = |position: &u32| {
-        let (seat, charge) = order.seats.iter().zip(&order.charges).nth(*position as usize)?;
-        (order.seats_left.contains(seat) && !given_back.contains(seat)).then_some((*seat, charge.price_minor))
+        let line = lines.get(*position as usize)?;
+        (line.is_sold && !given_back.contains(&line.seat)).then_some((line.seat, line.charge.price_minor))
     };
     let spent_minor: i64 =
         minimum.counted.iter().filter_map(find_kept).map(|(_, price_minor)| price_minor).sum();

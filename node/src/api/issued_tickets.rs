@@ -96,16 +96,24 @@ impl Api {
             .map_err(|_| Problem::new(Reason::Internal, "cannot sign the tickets"))
     }
 
-    /// The valid ticket of a seat, with its code.
-    pub(super) async fn read_issued_ticket(
+    /// A ticket as its reissue made it, with its code. Once it is void, the seat's ticket may be that of another buyer.
+    pub(super) async fn read_reissued_ticket(
         &self,
         shard: &Shard,
         seat: SeatIndex,
+        issued_at: Timestamp,
     ) -> Result<v1::IssuedTicket, Problem> {
-        let ticket =
-            shard.read_state(|state| Some(UnsignedTicket::new(shard.performance(), &state.ticket(seat)?)));
+        let ticket = shard.read_state(|state| {
+            let ticket = state.ticket(seat).filter(|ticket| ticket.issued_at == issued_at)?;
+            let ticket = TicketView { presence: Presence::NotEntered, ..ticket };
+            Some(UnsignedTicket::new(shard.performance(), &ticket))
+        });
         let signed = self.sign_tickets(shard, Vec::from_iter(ticket), CodeRelease::AtOnce).await?.pop();
-        signed.ok_or_else(|| Problem::new(Reason::TicketNotFound, format!("seat {seat} has no valid ticket")))
+        signed.ok_or_else(|| {
+            let message =
+                format!("this request has reissued the ticket of seat {seat}, but that ticket is now void");
+            Problem::new(Reason::TicketNotFound, message)
+        })
     }
 
     pub(super) async fn find_venue_of(&self, info: &PerformanceInfo) -> Result<Arc<StoredVenue>, Problem> {

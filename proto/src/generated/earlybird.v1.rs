@@ -7923,7 +7923,8 @@ pub mod tickets_client {
             self.inner.unary(req, path, codec).await
         }
         /// Voids the code of a ticket, such as a lost or leaked one, and issues a new one. The new ticket is outside, even if the old code has
-        /// entered.
+        /// entered, but its buyer can then still not refund or exchange it. A retry gets the first answer, or `TICKET_NOT_FOUND` if that ticket
+        /// has become void.
         ///
         /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn reissue_ticket(
@@ -8126,7 +8127,7 @@ pub mod scan {
     /// The ticket.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
     pub enum Ticket {
-        /// The text that was read; at most 4,096 bytes.
+        /// The text that was read; at most 4,096 bytes. A symbology identifier such as `]Q1`, and punctuation before the code, are ignored.
         #[prost(string, tag = "2")]
         Code(::prost::alloc::string::String),
         /// The seat whose valid ticket passes without its code. Not for scanners.
@@ -8179,7 +8180,7 @@ pub struct RecordedScan {
     /// Whether it named a seat instead of a code.
     #[prost(bool, tag = "14")]
     pub by_hand: bool,
-    /// For `ALREADY_INSIDE`: when the ticket's entry was recorded.
+    /// For `ALREADY_INSIDE`: when the ticket entered. For an offline entry, this is its `scan_time`, but no later than its `record_time`.
     #[prost(message, optional, tag = "15")]
     pub entry_time: ::core::option::Option<::prost_types::Timestamp>,
     /// For `ALREADY_INSIDE`: the `number` of the scanner at which the ticket entered.
@@ -8363,6 +8364,10 @@ pub struct DoorStatus {
     /// The server's time.
     #[prost(message, optional, tag = "7")]
     pub server_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The number of people who were let in and have not been scanned out, with or without a valid ticket. Unlike `inside`, it includes
+    /// refunded tickets and offline conflicts, and stays when the performance is cancelled.
+    #[prost(uint32, tag = "8")]
+    pub people_inside: u32,
 }
 /// Request of `CreateScanner`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8446,6 +8451,12 @@ pub struct ScannerTable {
     /// The labels of all seats, if they were asked for.
     #[prost(message, repeated, tag = "13")]
     pub rows: ::prost::alloc::vec::Vec<ScannerRow>,
+    /// When the performance starts; not set if it has no start time.
+    #[prost(message, optional, tag = "14")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The time zone of the venue, as in `Venue`. It is sent only with `rows`.
+    #[prost(string, tag = "15")]
+    pub time_zone: ::prost::alloc::string::String,
 }
 /// Seats of one row with consecutive indexes, or a standing area.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8565,6 +8576,7 @@ pub mod check_ins_client {
         /// verdict, however late it is repeated.
         ///
         /// A scan with an `offline_verdict` is never refused, not even from a revoked scanner. If the node decides otherwise, it is a conflict.
+        /// It does not change a scan that another caller has recorded, unless an active caller uploads for a scanner that is no longer active.
         ///
         /// Errors: `PERMISSION_DENIED` (`SCANNER_REVOKED`) for a request with a scan that has no `offline_verdict`; `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`) when the performance has the most scans that it may have.
@@ -8592,7 +8604,8 @@ pub mod check_ins_client {
                 .insert(GrpcMethod::new("earlybird.v1.CheckIns", "CheckIn"));
             self.inner.unary(req, path, codec).await
         }
-        /// Undoes the last entry or exit of a ticket. A scanner may undo only its own scans. Repeating it changes nothing.
+        /// Undoes the last entry or exit of a ticket, or a conflict in which an offline scanner let a person pass. A scanner may undo only its
+        /// own scans. Repeating it changes nothing.
         ///
         /// Errors: `NOT_FOUND` (`SCAN_NOT_FOUND`); `FAILED_PRECONDITION` (`SCAN_NOT_UNDOABLE`); `PERMISSION_DENIED` (`SCANNER_REVOKED`).
         pub async fn undo_check_in(
@@ -8663,7 +8676,7 @@ pub mod check_ins_client {
                 .insert(GrpcMethod::new("earlybird.v1.CheckIns", "GetDoorStatus"));
             self.inner.unary(req, path, codec).await
         }
-        /// Adds a scanner, and returns it with its token. A performance may have 1,000.
+        /// Adds a scanner, and returns it with its token. A performance may have 1,000. A retry gets the scanner as it was created.
         pub async fn create_scanner(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateScannerRequest>,

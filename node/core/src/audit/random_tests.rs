@@ -176,7 +176,7 @@ fn door_wish(random: &mut StdRng, state: &State) -> Action {
                 id,
                 reading: earlier.unwrap_or(Reading::Code { seat, issued_at }),
                 direction: if random.random_bool(0.7) { Direction::Entry } else { Direction::Exit },
-                scanned_at: None,
+                scanned_at: Some(Timestamp(BEGINNING + random.random_range(0..100_000))),
                 offline_verdict: [None, None, Some(Verdict::Valid), Some(Verdict::Void)]
                     [random.random_range(0..4)],
             };

@@ -40,7 +40,9 @@ pub(super) fn decide(state: &State, now: Timestamp, batch: &ScanBatch) -> Result
     let mut events = Events::new();
     for input in &batch.scans {
         if let Some(known) = judge.find_scan(input.id) {
-            if let (None, Some(shown)) = (known.offline_verdict, input.offline_verdict) {
+            if let (None, Some(shown)) = (known.offline_verdict, input.offline_verdict)
+                && judge.may_amend(known, is_active)
+            {
                 let conflict = find_conflict(known.verdict, shown);
                 let scan = Box::new(Scan { offline_verdict: Some(shown), conflict, ..*known });
                 // A batch may name one scan several times, and only its first offline verdict counts.
@@ -101,6 +103,13 @@ impl Judge<'_> {
         self.recorded.iter().find(|scan| scan.id == id).or_else(|| self.state.scan(id))
     }
 
+    /// Only the device that made a scan knows what it showed. After a new pairing it uploads for its revoked or expired scanner.
+    fn may_amend(&self, scan: &Scan, is_active: bool) -> bool {
+        let is_own = self.scanner.map_or(is_active && scan.scanner == 0, |own| own.number == scan.scanner);
+        let has_ended = self.state.scanner(scan.scanner).is_some_and(|maker| !maker.is_active(self.now));
+        is_own || (is_active && has_ended) || self.state.next_form() < Form::V10
+    }
+
     fn decide_scan(&self, input: &ScanInput) -> Scan {
         let ScanInput { id, reading, direction, scanned_at, offline_verdict } = *input;
         let ticket = reading.seat().and_then(|seat| self.state.ticket(seat)).filter(|ticket| match reading {
@@ -145,8 +154,8 @@ impl Judge<'_> {
         let in_batch =
             self.recorded.iter().rfind(|scan| scan.has_passed && scan.reading.seat() == Some(seat));
         let last = in_batch.or_else(|| self.state.door.last_passage(seat))?;
-        (last.direction == Direction::Entry)
-            .then_some(Admission { at: last.recorded_at, scanner: last.scanner })
+        let at = if self.state.next_form() >= Form::V10 { last.made_at() } else { last.recorded_at };
+        (last.direction == Direction::Entry).then_some(Admission { at, scanner: last.scanner })
     }
 
     fn serves(&self, seat: SeatIndex) -> bool {

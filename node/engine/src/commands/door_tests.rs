@@ -122,7 +122,7 @@ fn ticket_enters_once_and_again_after_an_exit_within_one_batch() {
     assert_eq!(stage.state.sequence().0, before + 1, "one entry for the batch, and none for its retry");
     assert_eq!(
         stage.state.door_counts(),
-        DoorCounts { tickets: 1, inside: 1, exited: 0, scans: 6, conflicts: 0 }
+        DoorCounts { tickets: 1, inside: 1, exited: 0, scans: 6, conflicts: 0, people_inside: 1 }
     );
 }
 
@@ -335,6 +335,125 @@ fn scan_that_timed_out_gains_its_offline_verdict_once() {
 }
 
 #[test]
+fn only_the_device_that_made_a_scan_adds_its_offline_verdict() {
+    let mut stage = stage();
+    stage.buy("ann", &[1, 2]);
+    let [maker, revoked, expired, other] = [9, 9, 1, 99].map(|ttl_ms| stage.add_scanner(&[], ttl_ms).ok());
+    let unknown = other.map(|id| ScannerId { created_at: Timestamp(7), ..id });
+    stage.must(Action::RevokeScanner { number: 2 });
+    let [scanned, by_staff] = [1, 2].map(|seat| input(seat.into(), stage.code(seat), In));
+    let recorded = [stage.scan(maker, &[scanned]), stage.scan(None, &[by_staff])];
+    stage.pass(Millis(1));
+    for uploader in [revoked, expired, unknown, other] {
+        assert_eq!([scanned, by_staff].map(|scan| stage.scan(uploader, &[offline(scan, Void)])), recorded);
+    }
+    stage.pass(Millis(9));
+    let upload = [offline(scanned, Void)];
+    assert_eq!(stage.outcomes(revoked, &upload), [(Valid, None)]);
+    assert_eq!(stage.outcomes(other, &upload), [(Valid, Some(Conflict::WronglyRefused))], "paired again");
+}
+
+#[test]
+fn entry_time_of_an_offline_scan_is_that_of_its_scanner() {
+    let (earlier, later) = (Timestamp(5), OPENS.plus(Millis(5)));
+    for (form, shown, scanned_at, expected) in [
+        (Form::V10, Some(Valid), Some(earlier), earlier),
+        (Form::V10, Some(Valid), Some(later), OPENS),
+        (Form::V10, Some(Valid), None, OPENS),
+        (Form::V10, None, Some(earlier), OPENS),
+        (Form::V9, Some(Valid), Some(earlier), OPENS),
+    ] {
+        let mut stage = stage();
+        stage.state.write_in_form(form);
+        stage.buy("ann", &[1]);
+        let [first, second] = [1, 2].map(|number| input(number, stage.code(1), In));
+        let scans = stage.scan(None, &[ScanInput { scanned_at, offline_verdict: shown, ..first }, second]);
+        assert_eq!(scans.unwrap()[1].admission.map(|admission| admission.at), Some(expected));
+    }
+}
+
+#[test]
+fn people_are_counted_in_and_out_whatever_their_tickets_are() {
+    let mut stage = stage();
+    stage.buy("ann", &[1]);
+    let order = stage.buy("ben", &[2, 3]);
+    let lost = stage.add_scanner(&[], 1_000).ok();
+    stage.must(Action::RevokeScanner { number: 1 });
+    let [refunded, copied, third] = [1, 2, 3].map(|seat| stage.code(seat));
+    assert_eq!([refunded, copied, copied].map(|code| stage.enter(code)), [Valid, Valid, AlreadyInside]);
+    stage.must(refund_all(ADMIN, 1));
+    stage.must(Action::CompleteRefund { refund: RefundId(1) });
+    for (number, scanner, code) in [(1, None, copied), (2, None, Reading::NotATicket), (3, lost, third)] {
+        stage.outcomes(scanner, &[offline(input(number, code, In), Valid)]);
+    }
+    stage.must(swap(None, order, 2, 4));
+    let (counts, moved) = (stage.state.door_counts(), stage.code(4));
+    assert_eq!((counts.inside, counts.people_inside), (1, 5));
+
+    stage.must(Action::CancelPerformance);
+    let exits = [
+        (refunded, 4),
+        (refunded, 4),
+        (moved, 3),
+        (copied, 2),
+        (moved, 2),
+        (Reading::NotATicket, 1),
+        (third, 0),
+    ];
+    for (number, (code, left)) in (10..).zip(exits) {
+        stage.outcomes(None, &[input(number, code, Out)]);
+        stage.reload();
+        assert_eq!(stage.state.door_counts().people_inside, left, "exit {number}");
+    }
+}
+
+#[test]
+fn exit_counts_although_its_entry_is_uploaded_later() {
+    let mut stage = stage();
+    stage.buy("ann", &[1]);
+    let entry = ScanInput { scanned_at: Some(stage.now), ..offline(input(2, stage.code(1), In), Valid) };
+    stage.pass(Millis(9));
+    assert_eq!(
+        stage.outcomes(None, &[input(1, stage.code(1), Out), entry]),
+        [(NotInside, None), (Valid, None)]
+    );
+    assert_eq!(stage.state.door_counts().people_inside, 0);
+}
+
+#[test]
+fn retry_of_a_reissue_names_the_first_ticket_in_every_format() {
+    for form in [Form::V9, Form::V10] {
+        let mut stage = stage();
+        stage.state.write_in_form(form);
+        stage.buy("ann", &[1]);
+        stage.pass(Millis(5));
+        let command =
+            Command { request: Some(RequestStamp { id: id(1), fingerprint: 0 }), ..reissue(1).into() };
+        let Ok(Decision::Commit(entry)) = decide(&stage.state, stage.now, &command) else {
+            panic!("a ticket")
+        };
+        let first = Answer::TicketIssued { seat: SeatIndex(1), issued_at: stage.now };
+        assert_eq!(evolve(&mut stage.state, &entry, &mut Vec::new()), first);
+        stage.pass(Millis(5));
+        stage.must(reissue(1));
+        stage.reload();
+        assert_eq!(decide(&stage.state, stage.now, &command), Ok(Decision::Replay(first)));
+    }
+}
+
+#[test]
+fn scan_keeps_its_line_when_another_line_takes_the_seat() {
+    let mut stage = stage();
+    let order = stage.buy("ann", &[1, 2]);
+    let scan = stage.scan(None, &[input(1, stage.code(1), In)]).unwrap()[0];
+    for (old, new) in [(1, 3), (2, 1)] {
+        stage.must(swap(None, order, old, new));
+        assert_eq!(stage.state.scanned_line(&scan).map(|line| line.seat), Some(SeatIndex(3)));
+        stage.pass(Millis(1));
+    }
+}
+
+#[test]
 fn scanner_admits_only_its_zones_and_undoes_only_its_scans() {
     let mut stage = stage();
     stage.buy("ann", &[1, 6]);
@@ -453,7 +572,7 @@ impl DoorModel {
             counts.inside += u32::from(matches!(expected, Some((_, Presence::Inside))));
             counts.exited += u32::from(matches!(expected, Some((_, Presence::Exited))));
         }
-        assert_eq!(DoorCounts { conflicts: 0, ..state.door_counts() }, counts);
+        assert_eq!(DoorCounts { conflicts: 0, people_inside: 0, ..state.door_counts() }, counts);
     }
 
     /// Sells, refunds, exchanges or reissues a seat.

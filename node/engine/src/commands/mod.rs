@@ -82,7 +82,7 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
     if let Some(stamp) = &request
         && let Some(answer) = state.requests.answer_of(stamp)?
     {
-        return Ok(Decision::Replay(answer.clone()));
+        return Ok(Decision::Replay(answer));
     }
     shape::check(state, &command.action)?;
     if state.is_deleted {

@@ -42,7 +42,7 @@ impl Application<'_> {
         self.state.door.set_last_passage(seat, None);
         // The new code may enter, because the person inside may have stolen the old one.
         self.continue_line(old.map(|old| OutgoingTicket { last_passage: None, ..old }), seat);
-        Answer::TicketReissued { seat }
+        Answer::TicketIssued { seat, issued_at }
     }
 
     /// None before format 10, where a new ticket inherits nothing.

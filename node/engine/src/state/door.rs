@@ -102,7 +102,7 @@ impl Door {
         let previous_passage = passes.and_then(|seat| self.position_of_last_passage(seat));
         self.scans.push(LinkedScan { scan, previous_passage });
         self.by_id.insert(&scan.id, position);
-        self.lines.add_scan(&scan);
+        self.lines.add_scan(position, &scan);
         self.conflicts += u32::from(scan.conflict.is_some());
         if let Some(seat) = passes {
             self.set_last_passage(seat, Some(position));
@@ -111,12 +111,12 @@ impl Door {
 
     /// Replaces the scan of the same id. Returns the passage of its ticket before it.
     pub(crate) fn replace_scan(&mut self, scan: Scan) -> Option<u32> {
-        let linked = self.position_of(scan.id).and_then(|position| self.scans.get_mut(position as usize));
-        let linked = linked.expect("events name scans that were recorded");
+        let position = self.position_of(scan.id).expect("events name scans that were recorded");
+        let linked = self.scans.get_mut(position as usize).expect("the index has only positions of the list");
         self.conflicts += u32::from(scan.conflict.is_some());
         self.conflicts -= u32::from(linked.scan.conflict.is_some());
-        self.lines.remove_scan(&linked.scan);
-        self.lines.add_scan(&scan);
+        self.lines.remove_scan(position, &linked.scan);
+        self.lines.add_scan(position, &scan);
         linked.scan = scan;
         linked.previous_passage
     }

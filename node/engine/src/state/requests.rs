@@ -18,6 +18,15 @@ pub(crate) struct Answered {
 }
 
 impl Answered {
+    /// Format 9 stores no issue time. It is the time of the entry, unless the old ticket was issued in the same millisecond; the retry
+    /// is then refused.
+    fn recall(&self) -> Answer {
+        match self.answer {
+            Answer::TicketReissued { seat } => Answer::TicketIssued { seat, issued_at: self.at },
+            ref other => other.clone(),
+        }
+    }
+
     /// Whether a repetition could cost money: these are forgotten last.
     fn is_about_money(&self) -> bool {
         matches!(self.answer, Answer::PaymentBegun { .. } | Answer::RefundBegun { .. })
@@ -89,11 +98,11 @@ impl Requests {
     }
 
     /// The answer that a request was given, if it is remembered.
-    pub(crate) fn answer_of(&self, stamp: &SentStamp) -> Result<Option<&Answer>, Rejection> {
+    pub(crate) fn answer_of(&self, stamp: &SentStamp) -> Result<Option<Answer>, Rejection> {
         match self.find_either(stamp.sent.id, || stamp.hashed_id) {
             None => Ok(None),
             Some(known) if [stamp.sent, stamp.in_form(Form::V7)].contains(&known.stamp) => {
-                Ok(Some(&known.answer))
+                Ok(Some(known.recall()))
             }
             Some(_) => Err(Rejection::RequestIdReused),
         }
@@ -141,7 +150,12 @@ impl Requests {
     }
 
     /// Remembers an answer, at the price of the oldest if there are too many; from form 4 on, of the oldest without money.
-    pub(crate) fn remember(&mut self, answered: Answered, limits: &Limits, form: Form) {
+    pub(crate) fn remember(&mut self, mut answered: Answered, limits: &Limits, form: Form) {
+        if let Answer::TicketIssued { seat, .. } = answered.answer
+            && form < Form::V10
+        {
+            answered.answer = Answer::TicketReissued { seat };
+        }
         debug_assert!(
             self.find(answered.stamp.id).is_none(),
             "I8: a remembered request is replayed, never decided"

@@ -1,7 +1,7 @@
 //! `CreateScanner` adds a scanner, and returns it with its token.
 
 use earlybird_core::tickets::ScannerClaims;
-use earlybird_engine::NewScanner;
+use earlybird_engine::{NewScanner, Scanner};
 
 use super::*;
 use crate::api::response::wire_scanner;
@@ -49,6 +49,8 @@ impl WriteReply<v1::CreateScannerRequest> for v1::Scanner {
         let Answer::ScannerCreated { number } = decided.answer else { return None };
         let info = decided.shard.performance();
         let scanner = decided.shard.read_state(|state| state.scanner(number).cloned())?;
+        // A retry gets the first answer.
+        let scanner = Scanner { is_revoked: false, scans: 0, ..scanner };
         let claims =
             ScannerClaims { performance: info.id.to_string(), number, created_at: scanner.created_at };
         let (token, pairing_link) = api.node.scanner_tokens.issue(&claims);

@@ -24,9 +24,8 @@ impl Mutation for v1::ReissueTicketRequest {
 }
 
 impl WriteReply<v1::ReissueTicketRequest> for v1::IssuedTicket {
-    /// A retry gets the seat's ticket as it is now, because an earlier code would be of no use.
     fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
-        let Answer::TicketReissued { seat } = decided.answer else { return None };
-        Some(async move { api.read_issued_ticket(&decided.shard, seat).await })
+        let Answer::TicketIssued { seat, issued_at } = decided.answer else { return None };
+        Some(async move { api.read_reissued_ticket(&decided.shard, seat, issued_at).await })
     }
 }

@@ -86,6 +86,7 @@ impl CheckIns for Services {
             exited: counts.exited,
             scans: counts.scans,
             conflicts: counts.conflicts,
+            people_inside: counts.people_inside,
             scanners,
             server_time: Some(wire_time(shard.now())),
         }))
@@ -269,13 +270,10 @@ impl DoorCall {
     }
 }
 
-/// Has the ticket type for as long as the scanned ticket is valid.
+/// Has the ticket type if the ticket was valid at the scan.
 fn write_scan(state: &State, scan: &Scan) -> v1::RecordedScan {
-    let ticket = scan.reading.seat().and_then(|seat| state.ticket(seat));
-    let ticket =
-        ticket.filter(|ticket| scan.ticket.is_some_and(|scanned| scanned.issued_at == ticket.issued_at));
     v1::RecordedScan {
-        ticket_type: ticket.map_or("", |ticket| ticket.ticket_type).to_owned(),
+        ticket_type: state.scanned_line(scan).map(|line| line.ticket_type().to_owned()).unwrap_or_default(),
         ..wire_scan(scan)
     }
 }

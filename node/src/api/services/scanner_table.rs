@@ -35,12 +35,18 @@ impl Api {
                     .terms()
                     .map_or(&info.spec.display_name, |terms| &terms.display_name)
                     .to_string(),
+                start_time: state
+                    .terms()
+                    .map_or(info.spec.start_time, |terms| terms.start_time)
+                    .map(wire_time),
                 cancelled: state.cancelled_at().is_some(),
                 ..Default::default()
             })
         });
         let mut table = head.await?.map_err(|rejection| Problem::from_rejection(rejection, &info.name))?;
         if request.with_rows {
+            let changes = self.node.catalog.venue_changes(&info.venue).await?;
+            table.time_zone = changes.map(|changes| changes.time_zone.to_string()).unwrap_or_default();
             let venue = self.find_venue_of(info).await?;
             let rows = self.node.clock.machine().run_blocking(async move { list_rows(&venue.venue) }).await;
             table.rows = rows.map_err(|_| Problem::new(Reason::Internal, "cannot list the rows"))?;

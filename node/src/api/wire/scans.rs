@@ -28,7 +28,7 @@ impl UnverifiedScan {
 
     /// Takes tens of microseconds for a text with the form of a code.
     pub(crate) fn verify(&self, keys: &KeyRing, performance: PerformanceHash) -> ScanInput {
-        let reading = match self.code.as_deref().and_then(|code| keys.verify(code)) {
+        let reading = match self.code.as_deref().and_then(|code| keys.verify(strip_scanner_prefix(code))) {
             Some(claims) if claims.performance != performance => Reading::OtherPerformance,
             Some(claims) => Reading::Code { seat: claims.seat, issued_at: claims.issued_at },
             None => self.input.reading,
@@ -77,6 +77,15 @@ fn check_scan(scan: v1::Scan) -> Result<UnverifiedScan, Problem> {
     };
     let scanned_at = scan.scan_time.and_then(|time| parse_time(&time).ok());
     Ok(UnverifiedScan { input: ScanInput { id, reading, direction, scanned_at, offline_verdict }, code })
+}
+
+/// Removes what hardware scanners put before a code: punctuation, control characters and an ISO/IEC 15424 symbology identifier.
+fn strip_scanner_prefix(text: &str) -> &str {
+    let code = text.trim_start_matches(|character: char| !character.is_ascii_alphanumeric());
+    let has_identifier =
+        text[..text.len() - code.len()].ends_with(']') && matches!(code.as_bytes(), [_, b'0'..=b'9', ..]);
+    let code = if has_identifier { &code[2..] } else { code };
+    code.trim_start_matches(|character: char| !character.is_ascii_alphanumeric())
 }
 
 fn parse_verdict(verdict: scan::Verdict) -> Option<Verdict> {

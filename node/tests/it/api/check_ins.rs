@@ -315,6 +315,54 @@ async fn history_has_scans_undos_conflicts_and_reissues() {
 }
 
 #[tokio::test]
+async fn retries_get_their_first_answer_or_a_refusal() {
+    let house = House::open().await;
+    let (order, _) = buy(&house, "alice", &[0]).await;
+    let pairing = new_scanner();
+    let scanner = create_scanner(&house, pairing.clone()).await.unwrap();
+    let request = v1::ReissueTicketRequest { performance: NAME.into(), seat: 0, request_id: request_id() };
+    let reissue = async |house: &House| {
+        TicketsClient::new(house.server.channel())
+            .reissue_ticket(request.clone())
+            .await
+            .map(Response::into_inner)
+    };
+    let ticket = reissue(&house).await.unwrap();
+    assert_eq!(verdicts(&house, Some(&scanner), &[entry(&ticket.code)]).await, [Verdict::Valid]);
+    let revoke = v1::RevokeScannerRequest { performance: NAME.into(), scanner: scanner.number };
+    client(&house).revoke_scanner(revoke).await.unwrap();
+    assert_eq!(reissue(&house).await.unwrap(), ticket);
+    assert_eq!(create_scanner(&house, pairing).await.unwrap(), scanner);
+
+    let exchange = v1::ExchangeSeatsRequest {
+        name: order.name.clone(),
+        old_seats: vec![0],
+        new_seats: vec![1],
+        request_id: request_id(),
+        ..Default::default()
+    };
+    house.orders.clone().exchange_seats(exchange).await.unwrap();
+    buy(&house, "bob", &[0]).await;
+    let house = house.kill_and_restart().await;
+    assert_eq!(failure(reissue(&house).await).1, Reason::TicketNotFound);
+    assert_eq!(failure(house.orders.clone().refund_order(refund(&order, &[1])).await).1, Reason::TicketUsed);
+    let status = status(&house).await;
+    assert_eq!((status.inside, status.people_inside), (1, 1));
+    audited_report(&house).await;
+}
+
+#[tokio::test]
+async fn prefix_of_a_hardware_scanner_is_ignored() {
+    let house = House::open().await;
+    let (_, codes) = buy(&house, "alice", &[0]).await;
+    let scans =
+        ["]Q1", "#", "\u{2}]Q3", "]", "]d2~", "§ "].map(|prefix| entry(&format!("{prefix}{}", codes[0])));
+    let expected = [&[Verdict::Valid][..], &[Verdict::AlreadyInside; 5]].concat();
+    assert_eq!(verdicts(&house, None, &scans).await, expected);
+    assert_eq!(verdicts(&house, None, &["]", "]Q", "]Q1", "]Qé"].map(entry)).await, [Verdict::NotATicket; 4]);
+}
+
+#[tokio::test]
 async fn passivated_performance_takes_scans_after_its_sale() {
     let house = House::build(Plan::default().with("EARLYBIRD_SHARD__PASSIVATE_AFTER", "2s")).await;
     let (_, codes) = buy(&house, "alice", &[0]).await;

@@ -6300,7 +6300,8 @@ pub mod tickets_server {
             tonic::Status,
         >> + Send;
         /// Voids the code of a ticket, such as a lost or leaked one, and issues a new one. The new ticket is outside, even if the old code has
-        /// entered.
+        /// entered, but its buyer can then still not refund or exchange it. A retry gets the first answer, or `TICKET_NOT_FOUND` if that ticket
+        /// has become void.
         ///
         /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn reissue_ticket(
@@ -6648,6 +6649,7 @@ pub mod check_ins_server {
         /// verdict, however late it is repeated.
         ///
         /// A scan with an `offline_verdict` is never refused, not even from a revoked scanner. If the node decides otherwise, it is a conflict.
+        /// It does not change a scan that another caller has recorded, unless an active caller uploads for a scanner that is no longer active.
         ///
         /// Errors: `PERMISSION_DENIED` (`SCANNER_REVOKED`) for a request with a scan that has no `offline_verdict`; `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`) when the performance has the most scans that it may have.
@@ -6658,7 +6660,8 @@ pub mod check_ins_server {
             tonic::Response<crate::v1::CheckInResponse>,
             tonic::Status,
         >> + Send;
-        /// Undoes the last entry or exit of a ticket. A scanner may undo only its own scans. Repeating it changes nothing.
+        /// Undoes the last entry or exit of a ticket, or a conflict in which an offline scanner let a person pass. A scanner may undo only its
+        /// own scans. Repeating it changes nothing.
         ///
         /// Errors: `NOT_FOUND` (`SCAN_NOT_FOUND`); `FAILED_PRECONDITION` (`SCAN_NOT_UNDOABLE`); `PERMISSION_DENIED` (`SCANNER_REVOKED`).
         fn undo_check_in(
@@ -6681,7 +6684,7 @@ pub mod check_ins_server {
             &self,
             request: tonic::Request<crate::v1::GetDoorStatusRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::DoorStatus>, tonic::Status>> + Send;
-        /// Adds a scanner, and returns it with its token. A performance may have 1,000.
+        /// Adds a scanner, and returns it with its token. A performance may have 1,000. A retry gets the scanner as it was created.
         fn create_scanner(
             &self,
             request: tonic::Request<crate::v1::CreateScannerRequest>,

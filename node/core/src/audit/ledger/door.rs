@@ -282,7 +282,23 @@ impl Ledger {
             exited: count(Presence::Exited),
             scans: self.door.scans.len() as u32,
             conflicts: self.door.scans.values().filter(|scan| scan.conflict.is_some()).count() as u32,
+            people_inside: self.door.scans_of_lines.values().map(|ids| self.count_people(ids)).sum(),
         }
+    }
+
+    /// The people inside after the scans of one line, taken in the order in which they were made.
+    fn count_people(&self, ids: &[RequestId]) -> u32 {
+        let mut scans: Vec<&Scan> = ids.iter().filter_map(|id| self.door.scans.get(id)).collect();
+        scans.retain(|scan| !scan.is_undone);
+        scans.sort_by_key(|scan| match (scan.offline_verdict, scan.scanned_at) {
+            (Some(_), Some(at)) if at < scan.recorded_at => at,
+            _ => scan.recorded_at,
+        });
+        scans.iter().fold(0, |people, scan| match (scan.direction, scan.offline_verdict, scan.verdict) {
+            (Direction::Exit, ..) => people.saturating_sub(1),
+            (_, Some(Verdict::Valid), _) | (_, None, Verdict::Valid) => people + 1,
+            _ => people,
+        })
     }
 }
 

@@ -189,7 +189,7 @@ impl JobKind for PerformanceCancellationJob {
                 self.payments.awaits_account(&shard.performance().id, refund.order)
                     && state
                         .order(refund.order)
-                        .is_some_and(|order| order.seats_left.len() == refund.seats.len())
+                        .is_some_and(|order| order.lines.sold_seats().len() == refund.seats.len())
             });
             (state.paying_orders().count(), pending.len(), waiting.len(), describe_awaited_refunds(state))
         });
