@@ -9,6 +9,7 @@ import jsQR from "jsqr";
 import Papa from "papaparse";
 import { PNG } from "pngjs";
 import { BoxOffice } from "../api/earlybird/v1/box_office_pb.js";
+import { Catalog } from "../api/earlybird/v1/catalog_pb.js";
 import { CheckIns, Scan_Direction, Scan_Verdict } from "../api/earlybird/v1/check_ins_pb.js";
 import { Tickets } from "../api/earlybird/v1/tickets_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
@@ -321,4 +322,39 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
   assert.equal(await page.locator(".ticket").count(), 2);
   await photograph(page, "counter-tickets");
   assert.deepEqual(page.faults, []);
+});
+
+test("one pairing serves several dates, warns if it will not last, and is revoked on all of them", async () => {
+  await open(PHONE);
+  const catalog = house.client(Catalog);
+  const { venue, currencyCode, prices } = await catalog.getPerformance({ name: performance });
+  const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + days * 86_400) });
+  const terms = { displayName: "Encore", venue, currencyCode, prices, startTime: inDays(10), phases: [{ kind: 2, openTime: inDays(-1), closeTime: inDays(9) }] };
+  const { name: encore } = await catalog.createPerformance({ performanceId: "encore", performance: terms, requestId: randomUUID() });
+  await press("Pair a scanner");
+  await page.getByLabel("Name").fill("North");
+  await page.getByLabel(/Encore/).check();
+  for (const warning of ["The pairing expires before", "Safari deletes the pairing"]) await shows(warning);
+  await checkPage(page);
+  await photograph(page, "door-pair-dates");
+  await press("Show pairing code");
+  const link = await page.getByLabel("Pairing link").inputValue();
+  assert.equal(await decode(page.getByRole("img", { name: "Pairing QR code" })), link);
+  const fields = new URLSearchParams(new URL(link).hash.slice(1));
+  assert.deepEqual(fields.getAll("performance").map(id => `performances/${id}`), [performance, encore]);
+  const readTables = () => [performance, encore].map((name, index) => house.client(CheckIns).getScannerTable({ performance: name }, as(fields.getAll("token")[index])));
+  await Promise.all(readTables());
+
+  const scans = [{ id: randomUUID(), ticket: { case: "code", value: "junk" }, offlineVerdict: VALID }];
+  await house.client(CheckIns).checkIn({ performance, scans }, as(fields.get("token")));
+  await shows("People in the venue: 1.");
+  await press("Done");
+  await press("Revoke: North");
+  await photograph(page, "door-revoke-dates");
+  await press("Revoke this name on all dates");
+  await shows("Revoked");
+  await Promise.all(readTables().map(table => assert.rejects(table, { code: 7 })));
+  await part("conflicts").getByRole("button", { name: /^Undo/ }).click();
+  await press("Undo scan");
+  await shows("People in the venue: 0.");
 });

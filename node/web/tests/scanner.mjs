@@ -33,7 +33,7 @@ export async function openVenue() {
   return {
     api,
     port: browsers,
-    addPerformance: () => addPerformance(api, plan),
+    addPerformance: settings => addPerformance(api, plan, settings),
     backUp: () => restartAfter(() => cp(data, backup, { recursive: true })),
     restore: () => restartAfter(async () => {
       await rm(data, { recursive: true });
@@ -47,8 +47,8 @@ export async function openVenue() {
   };
 }
 
-async function addPerformance(api, plan) {
-  const performance = await sell(api, plan, `show-${randomUUID().slice(0, 8)}`, "Late set at the club");
+async function addPerformance(api, plan, settings) {
+  const performance = await sell(api, plan, `show-${randomUUID().slice(0, 8)}`, "Late set at the club", settings);
   return {
     performance,
     /** Gives the seats to a guest, and returns their codes. */

@@ -5,6 +5,7 @@ import { after, afterEach, before, beforeEach, test } from "node:test";
 import { RecordedScan_Conflict as Conflict, Scan_Verdict as Verdict } from "@earlybird/sdk";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, eventually } from "./house.mjs";
+import { photograph } from "./inventory.mjs";
 import { BALCONY_E1, FLOOR_3, openNetwork, openScanner, openVenue, PHONE, readVerdict, scan, sendKeys, STALLS_A1, waitForConnection, waitForUpload } from "./scanner.mjs";
 
 /** A name for this machine that is not a secure context. */
@@ -348,4 +349,57 @@ test("the page speaks Korean, and fits a small phone in the dark", async () => {
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
   await press(page, "English");
   await page.getByRole("heading", { name: "Admit" }).waitFor();
+});
+
+test("a prefix or suffix of a keyboard-type scanner is ignored, online and offline", async () => {
+  const affixes = [["]Q1", ""], ["#", ""], ["P01", "$"], ["Q", "A"]];
+  const codes = await show.issue(0, 1, 2, 3, 4, 5, 6, 7);
+  const page = await pair();
+  for (const [index, code] of codes.entries()) {
+    if (index === affixes.length) await goOffline(page);
+    const [prefix, suffix] = affixes[index % affixes.length];
+    assert.match(await scan(page, prefix + code + suffix), /^Admit/, prefix);
+  }
+  await goOnline(page);
+  const { inside, conflicts } = await show.status();
+  assert.deepEqual({ inside, conflicts }, { inside: 8, conflicts: 0 });
+});
+
+test("one link pairs a matinee and an evening, and the steward changes the date offline", async () => {
+  const { etag } = await venue.api.catalog.getVenue({ name: "venues/club" });
+  await venue.api.catalog.updateVenue({ venue: { name: "venues/club", timeZone: "Asia/Seoul", etag }, updateMask: { paths: ["time_zone"] } });
+  const midnightUtc = (Math.floor(Date.now() / 86_400_000) + 2) * 86_400;
+  const [matinee, evening] = await Promise.all([5, 10].map(hours => {
+    const [startTime, openTime] = [hours, -72].map(offset => ({ seconds: BigInt(midnightUtc + offset * 3600) }));
+    return venue.addPerformance({ startTime, phases: [{ kind: 2, openTime, closeTime: startTime }] });
+  }));
+  const [[early], [late]] = [await matinee.issue(STALLS_A1), await evening.issue(STALLS_A1)];
+  const [first, second] = await Promise.all([matinee, evening].map(date => date.addScanner({}, { seconds: 7n * 86_400n })));
+  const page = await openScanner(browser, `${network.link(first)}&${second.pairingLink.split("#")[1]}`);
+  await page.getByRole("option", { name: /19:00/ }).waitFor({ state: "attached" });
+  assert.match(await page.locator("option:checked").innerText(), /14:00/);
+  assert.equal(await page.getByText(/pairing/).count(), 0);
+
+  await goOffline(page);
+  assert.match(await scan(page, early), /^Admit/);
+  assert.match(await scan(page, late), /^Wrong performance This ticket is for .*19:00/);
+  await checkPage(page);
+  await photograph(page, "scanner-dates");
+  await page.getByLabel("Date").selectOption(evening.performance);
+  assert.match(await scan(page, late), /^Admit/);
+  await page.evaluate(() => navigator.serviceWorker.ready);
+  await page.reload();
+  assert.match(await page.locator("option:checked").innerText(), /19:00/);
+  assert.match(await scan(page, late), /^Already inside/);
+  await page.setViewportSize({ width: 760, height: 390 });
+  await photograph(page, "scanner-dates-landscape");
+  await goOnline(page);
+  for (const date of [matinee, evening]) assert.deepEqual(await date.status().then(({ inside, conflicts }) => [inside, conflicts]), [1, 0]);
+});
+
+test("the page shows the date, and warns of a pairing that will not last until then", async () => {
+  const page = await pair();
+  assert.match(await page.locator(".date").innerText(), /\d\d:\d\d/);
+  for (const warning of [/This pairing expires on/, /Safari deletes/]) await page.getByText(warning).waitFor();
+  await photograph(page, "scanner-early");
 });

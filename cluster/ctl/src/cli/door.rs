@@ -12,10 +12,10 @@ use crate::names;
 pub(crate) enum DoorCommand {
     /// Shows how many people are inside, and the scanners with their last contact
     Status(AtDoor),
-    /// Adds a scanner, and prints its pairing link
-    Pair(AtDoor<PairingTerms>),
+    /// Adds a scanner to a performance or to the next dates of a show, and prints its pairing link
+    Pair(AtDoors<PairingTerms>),
     /// Revokes a scanner for good, such as that of a lost phone
-    Revoke(AtDoor<ScannerChoice>),
+    Revoke(AtDoors<ScannerChoice>),
     /// Lets tickets in; fails if one is refused
     CheckIn(AtDoor<TicketChoice>),
     /// Lets tickets out, so that they can enter again; fails if one is refused
@@ -34,8 +34,8 @@ impl DoorCommand {
     pub(crate) fn performance(&self) -> &str {
         match self {
             Self::Status(door) | Self::List(door) => &door.performance,
-            Self::Pair(door) => &door.performance,
-            Self::Revoke(door) => &door.performance,
+            Self::Pair(doors) => &doors.target,
+            Self::Revoke(doors) => &doors.target,
             Self::CheckIn(door) | Self::Exit(door) => &door.performance,
             Self::Undo(door) => &door.performance,
             Self::Scans(door) | Self::Conflicts(door) => &door.performance,
@@ -49,6 +49,16 @@ pub(crate) struct AtDoor<T: Args = NoTerms> {
     /// Performance, such as swan-lake
     #[arg(value_parser = names::performance)]
     pub(crate) performance: String,
+    #[command(flatten)]
+    pub(crate) terms: T,
+}
+
+/// A performance or a show, and the further arguments of a command.
+#[derive(Debug, Args)]
+pub(crate) struct AtDoors<T: Args> {
+    /// Performance or show, such as swan-lake or shows/swan-lake
+    #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+    pub(crate) target: String,
     #[command(flatten)]
     pub(crate) terms: T,
 }
@@ -73,10 +83,14 @@ pub(crate) struct PairingTerms {
 }
 
 #[derive(Debug, Args)]
+#[group(required = true, multiple = false)]
 pub(crate) struct ScannerChoice {
     /// Number of the scanner, as `door status` shows it
     #[arg(value_parser = value_parser!(u32).range(1..))]
-    pub(crate) scanner: u32,
+    pub(crate) scanner: Option<u32>,
+    /// Revokes every scanner with this name, on all dates of a show
+    #[arg(long)]
+    pub(crate) name: Option<String>,
 }
 
 #[derive(Debug, Args)]

@@ -1,24 +1,25 @@
 //! `door`: its status, its scanners and its list.
 
+mod pairing;
+
 use std::io::{Write as _, stdout};
 
 use earlybird_proto::v1::scan::Direction;
-use earlybird_proto::v1::{CreateScannerRequest, ListTicketsRequest, RevokeScannerRequest, Scanner};
+use earlybird_proto::v1::{ListTicketsRequest, RevokeScannerRequest, Scanner};
 use earlybird_tables::escape_controls;
-use uuid::Uuid;
 
-use super::counter::Counter;
+use self::pairing::pair_scanner;
 use super::retry::call_until_known;
 use super::scans::{list_scans, pass_tickets, read_door, undo_scan};
+use super::target::Target;
 use super::tickets::read_tickets;
-use crate::cli::{AtDoor, DoorCommand, Manner, PairingTerms};
+use crate::cli::{DoorCommand, Manner};
 use crate::confirm::confirm;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::short;
 use crate::output::{Listing, Output};
-use crate::rows::{DoorSummary, PairedScanner, ScannerLine, TicketRow, write_door_list};
-use crate::seat_names::{SeatGroup, SeatSelection};
+use crate::rows::{DoorSummary, ScannerLine, TicketRow, write_door_list};
 
 pub(super) async fn door(on: &Node, manner: Manner, command: DoorCommand) -> Result<(), Failure> {
     let output = manner.output;
@@ -27,8 +28,18 @@ pub(super) async fn door(on: &Node, manner: Manner, command: DoorCommand) -> Res
             let (status, zone) = read_door(on, &door.performance).await?;
             output.print(&DoorSummary::new(status, &zone))
         }
-        DoorCommand::Pair(door) => pair_scanner(on, output, door).await,
-        DoorCommand::Revoke(door) => revoke_scanner(on, manner, door.performance, door.terms.scanner).await,
+        DoorCommand::Pair(doors) => {
+            pair_scanner(on, output, Target::find(on, &doors.target).await?, doors.terms).await
+        }
+        DoorCommand::Revoke(doors) => match (Target::find(on, &doors.target).await?, doors.terms.scanner) {
+            (Target::Performance(name), Some(number)) => revoke_scanner(on, manner, name, number).await,
+            (Target::Show { .. }, Some(_)) => {
+                Err(Failure::usage("each date of a show numbers its own scanners; use --name"))
+            }
+            (target, None) => {
+                revoke_by_name(on, manner, &target, &doors.terms.name.unwrap_or_default()).await
+            }
+        },
         DoorCommand::CheckIn(door) => pass_tickets(on, output, door, Direction::Entry).await,
         DoorCommand::Exit(door) => pass_tickets(on, output, door, Direction::Exit).await,
         DoorCommand::Undo(door) => undo_scan(on, manner, door).await,
@@ -38,47 +49,42 @@ pub(super) async fn door(on: &Node, manner: Manner, command: DoorCommand) -> Res
     }
 }
 
-async fn pair_scanner(on: &Node, output: Output, door: AtDoor<PairingTerms>) -> Result<(), Failure> {
-    let AtDoor { performance, terms: PairingTerms { name, zones, online_only, ttl } } = door;
-    let zones = if zones.is_empty() { zones } else { respell_zones(on, &performance, zones).await? };
-    let request = CreateScannerRequest {
-        performance,
-        scanner: Some(Scanner { display_name: name, zones, online_only, ..Default::default() }),
-        ttl: Some(ttl.try_into().map_err(|_| Failure::usage("--ttl may be at most 31 days"))?),
-        request_id: Uuid::new_v4().to_string(),
-    };
-    let scanner =
-        call_until_known(async || on.check_ins().create_scanner(on.quick(request.clone())).await).await?;
-    let advice = if scanner.pairing_link.is_empty() {
-        "The node has no browser port (browsers.listen), so there is no pairing link. Its token is shown only once."
-    } else {
-        "Open its link on one device. The link is shown only once."
-    };
-    eprintln!("Added scanner {} ({}). {advice}", scanner.number, escape_controls(&scanner.display_name));
-    output.print(&PairedScanner::from(scanner))
-}
-
-/// The zones as the venue spells them.
-async fn respell_zones(on: &Node, performance: &str, typed: Vec<String>) -> Result<Vec<String>, Failure> {
-    let (seats, mut zones) = (Counter::open(on, performance).await?.seats, Vec::new());
-    for zone in typed {
-        let group = SeatSelection::Group(SeatGroup { zone: Some(zone), ..SeatGroup::default() });
-        let found = seats.select(&group).map_err(Failure::failed)?;
-        let seat = found.first().and_then(|seat| seats.all().get(*seat as usize));
-        zones.extend(seat.map(|seat| seat.zone.clone()).filter(|zone| !zones.contains(zone)));
-    }
-    Ok(zones)
-}
-
 async fn revoke_scanner(on: &Node, manner: Manner, performance: String, number: u32) -> Result<(), Failure> {
     let (status, zone) = read_door(on, &performance).await?;
     let known = status.scanners.iter().find(|scanner| scanner.number == number);
     let name = known.map(|known| format!(" ({})", escape_controls(&known.display_name))).unwrap_or_default();
     confirm(manner, &format!("Revoke scanner {number}{name} of {} for good?", short(&performance)))?;
-    let request = RevokeScannerRequest { performance, scanner: number };
-    let scanner =
-        call_until_known(async || on.check_ins().revoke_scanner(on.quick(request.clone())).await).await?;
+    let scanner = send_revocation(on, performance, number).await?;
+    eprintln!(
+        "A pairing for a show has a scanner on each date. `door revoke shows/ID --name NAME` revokes them all."
+    );
     manner.output.print(&Listing::new(vec![ScannerLine::new(scanner, status.server_time, &zone)], ""))
+}
+
+async fn revoke_by_name(on: &Node, manner: Manner, target: &Target, name: &str) -> Result<(), Failure> {
+    let mut found = Vec::new();
+    for performance in target.performances() {
+        let (status, zone) = read_door(on, performance).await?;
+        let named = status.scanners.iter().filter(|scanner| scanner.display_name == name);
+        found.extend(named.map(|scanner| (performance, scanner.number, status.server_time, zone.clone())));
+    }
+    let name = escape_controls(name);
+    if found.is_empty() {
+        return Err(Failure::failed(format!("no scanner of {} is named {name}", target.describe())));
+    }
+    let list: Vec<String> =
+        found.iter().map(|(date, number, ..)| format!("{number} of {}", short(date))).collect();
+    confirm(manner, &format!("Revoke the scanners named {name} ({}) for good?", list.join(", ")))?;
+    let mut lines = Vec::new();
+    for (performance, number, now, zone) in found {
+        lines.push(ScannerLine::new(send_revocation(on, performance.clone(), number).await?, now, &zone));
+    }
+    manner.output.print(&Listing::new(lines, ""))
+}
+
+async fn send_revocation(on: &Node, performance: String, scanner: u32) -> Result<Scanner, Failure> {
+    let request = RevokeScannerRequest { performance, scanner };
+    Ok(call_until_known(async || on.check_ins().revoke_scanner(on.quick(request.clone())).await).await?)
 }
 
 async fn print_door_list(on: &Node, output: Output, parent: String) -> Result<(), Failure> {

@@ -17,25 +17,28 @@ pub(crate) struct DoorSummary {
     exited: u32,
     scans: u32,
     conflicts: u32,
+    people_inside: u32,
     scanners: Vec<ScannerLine>,
 }
 
 impl DoorSummary {
     pub(crate) fn new(status: DoorStatus, zone: &TimeZone) -> Self {
-        let DoorStatus { tickets, inside, exited, scans, conflicts, scanners, server_time, .. } = status;
+        let DoorStatus { tickets, inside, exited, scans, conflicts, people_inside, scanners, server_time } =
+            status;
         let scanners =
             scanners.into_iter().map(|scanner| ScannerLine::new(scanner, server_time, zone)).collect();
-        Self { tickets, inside, exited, scans, conflicts, scanners }
+        Self { tickets, inside, exited, scans, conflicts, people_inside, scanners }
     }
 }
 
 impl Shown for DoorSummary {
     fn text(&self) -> String {
-        let Self { tickets, inside, exited, scans, conflicts, scanners } = self;
+        let Self { tickets, inside, exited, scans, conflicts, people_inside, scanners } = self;
         let expected = tickets.saturating_sub(inside + exited);
         format!(
             "tickets: {tickets}, inside: {inside}, exited: {exited}, not entered: {expected}\n\
-             scans: {scans}, conflicts: {conflicts}\n{}",
+             scans: {scans}, conflicts: {conflicts}\n\
+             people inside, with or without a valid ticket: {people_inside}\n{}",
             table(scanners, "no scanners; `earlybirdctl door pair` adds one")
         )
     }
@@ -129,6 +132,44 @@ impl Shown for PairedScanner {
     /// Nothing else, so that a pipe can draw it as a QR code.
     fn text(&self) -> String {
         if self.pairing_link.is_empty() { &self.token } else { &self.pairing_link }.clone()
+    }
+}
+
+/// The scanners of one device on several dates.
+#[derive(Debug, Serialize)]
+pub(crate) struct PairedShow {
+    /// It pairs all of them. Empty if the node has no browser port.
+    pairing_link: String,
+    scanners: Vec<PairedDate>,
+}
+
+#[derive(Debug, Serialize)]
+struct PairedDate {
+    performance: String,
+    #[serde(flatten)]
+    scanner: PairedScanner,
+}
+
+impl PairedShow {
+    /// Takes each scanner with the id of its performance.
+    pub(crate) fn new(scanners: Vec<(String, Scanner)>) -> Self {
+        let links: Vec<_> = scanners.iter().filter_map(|(_, it)| it.pairing_link.split_once('#')).collect();
+        let fragments: Vec<&str> = links.iter().map(|(_, fragment)| *fragment).collect();
+        let pairing_link =
+            links.first().map(|(page, _)| format!("{page}#{}", fragments.join("&"))).unwrap_or_default();
+        let to_date =
+            |(performance, scanner): (String, Scanner)| PairedDate { performance, scanner: scanner.into() };
+        Self { pairing_link, scanners: scanners.into_iter().map(to_date).collect() }
+    }
+}
+
+impl Shown for PairedShow {
+    fn text(&self) -> String {
+        if !self.pairing_link.is_empty() {
+            return self.pairing_link.clone();
+        }
+        let tokens = self.scanners.iter().map(|date| format!("{} {}", date.performance, date.scanner.token));
+        tokens.collect::<Vec<_>>().join("\n")
     }
 }
 

@@ -176,12 +176,45 @@ async fn offline_scans_of_paired_and_revoked_scanners_are_listed_as_conflicts() 
     door.assert_says("door conflicts carmen --seat B/1", 0, "by scanner 1 (North)").await;
     let status = door.json("door status carmen").await;
     assert_eq!([&status["inside"], &status["scans"], &status["conflicts"]], [1, 3, 2]);
+    assert_eq!(status["people_inside"], 3);
     let [north, south] = [0, 1].map(|index| &status["scanners"][index]);
     assert_eq!(
         (&north["zones"], &north["state"], &south["state"]),
         (&json!(["Stalls"]), &json!("ACTIVE"), &json!("REVOKED"))
     );
     assert_ne!(north["contact_time"], "");
+}
+
+#[tokio::test]
+async fn pairing_warns_of_its_expiry_and_serves_the_next_dates_of_a_show() {
+    let door = Entrance::open().await;
+    for warning in ["and carmen starts at 2099-05-01 19:30 KST", "Safari deletes the pairing"] {
+        door.assert_says("door pair carmen --name Early --ttl 31days", 0, warning).await;
+    }
+    let day =
+        |days: i64| (jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24 * days)).strftime("%F");
+    let dates = [("past", -3, 19), ("evening", 2, 19), ("matinee", 2, 14), ("later", 20, 19)]
+        .map(|(id, days, hour)| format!("{{ id = \"{id}\", start_time = {} {hour}:00 }}", day(days)));
+    let (head, _) = SALE.split_once("[[performances]]").expect("a section");
+    let show = "[show]\nid = \"aida\"\ntitle = \"Aida\"\n";
+    door.apply(&format!("{head}{show}[[performances]]\nid = \"aida\"\ndates = [{}]", dates.join(", "))).await;
+
+    door.assert_says("door pair shows/aida --name North --ttl 1h", 1, "would expire before matinee").await;
+    door.assert_says("door pair shows/aida --name South --ttl 5days", 0, "expires before later").await;
+    let paired = door.json("door pair shows/aida --name North --ttl 5days --zone stalls").await;
+    let [first, second] = [0, 1].map(|index| paired["scanners"][index]["token"].as_str().expect("a token"));
+    let link = format!(
+        "https://door.example/scanner/#performance=matinee&token={first}&performance=evening&token={second}"
+    );
+    assert_eq!(paired["pairing_link"], link);
+
+    door.assert_says("door revoke shows/aida 2", 2, "use --name").await;
+    door.assert_says("door revoke shows/aida --name West", 1, "is named West").await;
+    assert_eq!(
+        door.column("door revoke shows/aida --name North", "state").await,
+        json!(["REVOKED", "REVOKED"])
+    );
+    assert_eq!(door.json("door status evening").await["scanners"][0]["state"], "ACTIVE");
 }
 
 #[tokio::test]

@@ -18,7 +18,7 @@ export interface DoorContext {
   refresh(): Promise<void>;
 }
 
-/** A question with the buttons `confirm` and `keep`. */
-export const describeQuestion = (question: string, yes: string): HTMLElement =>
+/** A question with the buttons `confirm` and `keep`, and any others between them. */
+export const describeQuestion = (question: string, yes: string, ...others: HTMLElement[]): HTMLElement =>
   h("div", { class: "asked", "data-key": "asked" },
-    h("p", { role: "alert" }, question), h("div", { class: "acts" }, button("confirm", yes, { class: "bad" }), button("keep", words.keep)));
+    h("p", { role: "alert" }, question), h("div", { class: "acts" }, button("confirm", yes, { class: "bad" }), others, button("keep", words.keep)));

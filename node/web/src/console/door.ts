@@ -72,13 +72,14 @@ export async function openDoor(api: ConsoleApi, name: string, { head, main }: Pa
   for (; !signal.aborted; await sleep(REFRESH_MS)) await refresh();
 }
 
-function describeCounts({ tickets, inside, exited }: DoorStatus): HTMLElement[] {
+function describeCounts({ tickets, inside, exited, peopleInside }: DoorStatus): HTMLElement[] {
   const shares: [Presence, number][] = [[Presence.INSIDE, inside], [Presence.EXITED, exited], [Presence.NOT_ENTERED, tickets - inside - exited]];
   const color = (presence: Presence): string => `var(--${PRESENCE_COLORS[presence]})`;
   return [
     h("p", {}, h("b", {}, count(inside)), ` ${text.insideOf(count(tickets))}`),
     h("div", { class: "split" }, shares.filter(([, share]) => share > 0).map(([presence, share]) => h("i", { "--share": share, "--color": color(presence) }))),
     h("div", { class: "legend" }, shares.map(([presence, share]) => h("span", { "--color": color(presence) }, `${text.presence[Presence[presence]]} ${count(share)}`))),
+    h("p", { class: "people" }, h("strong", {}, text.people(count(peopleInside))), ` ${text.peopleHint}`),
   ];
 }
 

@@ -5,7 +5,7 @@ import { h, update } from "../element/dom";
 import { button, onPress } from "./controls";
 import { describeQuestion, type DoorContext } from "./door-context";
 import { clock, doorWords as text } from "./format";
-import { explainScan, hasPassed, nameOutcome, nameSource } from "./scan-text";
+import { explainScan, hasPassed, hasPassedOnlyOffline, nameOutcome, nameSource } from "./scan-text";
 import { CALL, Sender } from "./sender";
 
 const FIRST_SCANS = 10;
@@ -60,7 +60,7 @@ export class ScanList {
     const rows = scans.map(scan => {
       const isUndoable = hasPassed(scan) && !passed.has(scan.seat);
       if (isUndoable) passed.add(scan.seat);
-      return this.describe(scan, isUndoable);
+      return this.describe(scan, isUndoable || hasPassedOnlyOffline(scan));
     });
     update(this.element, [
       this.sender.describe(),
@@ -74,7 +74,7 @@ export class ScanList {
     const { names, scanners } = this.door;
     const name = seat === undefined ? "" : names.name(seat);
     const outcome = [name, nameOutcome(scan)].filter(Boolean).join(" · ");
-    const ask = direction === Scan_Direction.EXIT ? text.askUndoExit : text.askUndoEntry;
+    const ask = hasPassedOnlyOffline(scan) ? () => text.askUndoConflict : direction === Scan_Direction.EXIT ? text.askUndoExit : text.askUndoEntry;
     return h("li", { "data-key": id },
       h("p", {},
         h("b", { class: conflict ? "danger" : undefined }, undone ? [h("s", {}, outcome), ` ${text.undone}`] : outcome),

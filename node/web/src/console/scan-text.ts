@@ -12,6 +12,10 @@ const nameScanner = (number: number, scanners: Scanner[]): string => (number ? (
 export const hasPassed = ({ verdict, offlineVerdict, conflict, undone }: RecordedScan): boolean =>
   verdict === Verdict.VALID && !undone && conflict !== Conflict.REVOKED_SCANNER && [Verdict.VERDICT_UNSPECIFIED, Verdict.VALID].includes(offlineVerdict);
 
+/** Whether an offline scanner let a person through, although the scan moved no ticket. */
+export const hasPassedOnlyOffline = ({ offlineVerdict, conflict, undone }: RecordedScan): boolean =>
+  offlineVerdict === Verdict.VALID && conflict !== Conflict.CONFLICT_UNSPECIFIED && !undone;
+
 export function nameOutcome({ verdict, direction, conflict, offlineVerdict }: RecordedScan): string {
   if (conflict) return text.conflictNames[Conflict[conflict]];
   if (verdict !== Verdict.VALID) return text.refused(nameVerdict(verdict));

@@ -6,6 +6,7 @@ import { toMs } from "../time";
 import { button, onPress } from "./controls";
 import { describeQuestion, type DoorContext } from "./door-context";
 import { clock, count, doorWords as text, language, words } from "./format";
+import { listOtherDates } from "./other-dates";
 import { CALL, Sender } from "./sender";
 
 /** A scanner calls every two seconds. */
@@ -26,6 +27,7 @@ export class ScannerList {
       this.asked = Number(id);
       this.sender.dismiss();
       if (does === "confirm") void this.sender.run(() => this.revoke(asked));
+      if (does === "everywhere") void this.sender.run(() => this.revokeOnAllDates(asked));
       if (does === "retry") void this.sender.retry();
       this.render();
     });
@@ -42,6 +44,17 @@ export class ScannerList {
     await this.door.refresh();
   }
 
+  /** A pairing for several dates has a scanner of the same name on each. */
+  private async revokeOnAllDates(own: number): Promise<void> {
+    const { api: { checkIns }, scanners } = this.door;
+    const name = scanners.find(({ number }) => number === own)?.displayName;
+    for (const { name: performance } of await listOtherDates(this.door)) {
+      const status = await checkIns.getDoorStatus({ performance }, CALL);
+      for (const { number } of status.scanners.filter(({ displayName }) => displayName === name)) await checkIns.revokeScanner({ performance, scanner: number }, CALL);
+    }
+    await this.revoke(own);
+  }
+
   private isActive({ revoked, expireTime }: Scanner): boolean {
     return !revoked && toMs(expireTime) > this.nowMs;
   }
@@ -54,7 +67,7 @@ export class ScannerList {
     return h("li", { "data-key": number },
       h("p", {}, h("b", {}, displayName), h("span", { class: "plain dot", "--color": `var(--${color})` }, contact), h("span", {}, facts.filter(Boolean).join(" · "))),
       number === this.asked
-        ? describeQuestion(text.askRevoke(displayName), text.revokeNow)
+        ? describeQuestion(text.askRevoke(displayName), text.revokeNow, button("everywhere", text.revokeEverywhere, { class: "bad" }))
         : isActive && button("revoke", text.revoke, { "data-id": number, "aria-label": `${text.revoke}: ${displayName}`, disabled: this.sender.isLocked }));
   }
 

@@ -9,6 +9,8 @@ import { base32nopad } from "@scure/base";
 export const CODE_LENGTH = 132;
 /** The last character has four unused bits, which must be zero. */
 const CODE = /^[A-Z2-7]{131}[AQ]$/i;
+/** The most characters that a scanner may add around a code. */
+const AFFIX_MAX = 32;
 const SIGNED_BYTES = 18;
 const PREFIX = utf8ToBytes("earlybird ticket");
 
@@ -45,9 +47,15 @@ export function isSigned({ keyNumber, issueMs, bytes }: Code, keys: Key[]): bool
 export const isForPerformance = ({ bytes }: Code, performance: string): boolean =>
   sha256(utf8ToBytes(performance)).subarray(0, 8).every((byte, index) => byte === bytes[1 + index]);
 
-/** Of several readings of the same keystrokes, returns the one that is a ticket, or else the first. */
+/** The parts of a text that have the length of a code, the last first. Scanners can be set to add a prefix, such as `]Q1`, or a suffix. */
+function listParts(text: string): string[] {
+  const extra = text.length - CODE_LENGTH;
+  return extra > AFFIX_MAX ? [] : Array.from({ length: extra + 1 }, (_, index) => text.slice(extra - index).slice(0, CODE_LENGTH));
+}
+
+/** Of several readings of the same keystrokes, returns the code of a ticket in one of them, or else the first. */
 export function chooseReading(readings: string[], keys: Key[]): string {
-  const codes = [...new Set(readings)].filter(parseCode);
+  const codes = [...new Set(readings.flatMap(text => listParts(text.trim())))].filter(parseCode);
   const isTicket = (text: string): boolean => {
     const code = parseCode(text);
     return code !== null && isSigned(code, keys);

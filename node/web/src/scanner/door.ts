@@ -23,6 +23,8 @@ export interface Judged extends Decision {
   kind: "verdict";
   direction: Direction;
   isOffline: boolean;
+  /** For `OTHER_PERFORMANCE`: the table of the ticket's date, if this device is paired for it too. */
+  ticketDate?: Table;
   /** For `ALREADY_INSIDE`. `timeMs` is set if the time is the node's. */
   entered?: { agoMs: number; timeMs?: number; scanner: number };
 }
@@ -144,7 +146,7 @@ export class Door {
     const { table: old, log } = this;
     // Only entries that were acknowledged before the call are sure to be in its answer.
     const { sent } = log;
-    const answer = await log.api.getScannerTable({ performance: log.pairing.performance, version: old?.version, withRows: !old });
+    const answer = await log.api.getScannerTable({ performance: log.pairing.performance, version: old?.version, withRows: old?.timeZone === undefined });
     const table = updateTable(old, answer, sent.length);
     const isRestored = old ? hasFewerScans(answer, sent, log.pairing) : lacksEntry(table, sent);
     this.table = isRestored ? { ...table, logLength: 0 } : table;
@@ -176,7 +178,8 @@ export class Door {
     const { table, saved } = this;
     if (!table || table === saved?.table) return;
     const isDue = !saved || !this.isOnline || performance.now() - saved.atMs > SAVE_TABLE_MS
-      || table.logLength < saved.table.logLength || table.keys.length !== saved.table.keys.length || table.isCancelled !== saved.table.isCancelled;
+      || table.logLength < saved.table.logLength || table.keys.length !== saved.table.keys.length || table.isCancelled !== saved.table.isCancelled
+      || table.startMs !== saved.table.startMs;
     if (!isDue) return;
     const { performance: name, id } = this.log.pairing;
     const change = this.database.transaction(["pairings", "tables"], "readwrite");

@@ -8,6 +8,8 @@ export interface Pairing {
   token: string;
   /** Tells this pairing from earlier ones. Scanner numbers cannot, since they repeat after a restored backup. */
   id: string;
+  /** The same for all dates that one link has paired. */
+  group?: string;
   /** Why the node refuses the token, if it does. */
   stop?: "revoked" | "unknown";
 }

@@ -24,14 +24,18 @@ export const openDatabase = (): Promise<Database> =>
     },
   });
 
-/** Makes a performance the current one. Its log stays. Its table has the zones of the old scanner, so a new token drops it. */
-export async function savePairing(database: Database, performance: string, token: string): Promise<void> {
+/** Stores the dates of a link, and makes the first the current one. Logs stay. A table has the zones of the old scanner, so a new token drops it. */
+export async function savePairings(database: Database, dates: Pick<Pairing, "performance" | "token">[]): Promise<void> {
   const change = database.transaction(["pairings", "tables", "settings"], "readwrite", { durability: "strict" });
-  const isNew = (await change.objectStore("pairings").get(performance))?.token !== token;
+  const group = createUuid();
   await Promise.all([
-    isNew && change.objectStore("pairings").put({ performance, token, id: createUuid() }),
-    isNew && change.objectStore("tables").delete(performance),
-    change.objectStore("settings").put(performance, "performance"),
+    ...dates.map(async date => {
+      const known = await change.objectStore("pairings").get(date.performance);
+      const isNew = known?.token !== date.token;
+      await change.objectStore("pairings").put({ ...(known && !isNew ? known : { ...date, id: createUuid() }), group });
+      if (isNew) await change.objectStore("tables").delete(date.performance);
+    }),
+    change.objectStore("settings").put(dates[0].performance, "performance"),
     change.done,
   ]);
 }

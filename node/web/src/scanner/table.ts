@@ -20,8 +20,12 @@ export interface Table {
   keys: Key[];
   rows: ScannerRow[];
   title: string;
+  /** 0 for a performance without a start time. A table that an older page has stored lacks it. */
+  startMs?: number;
+  /** That of the venue; empty for the device's. */
+  timeZone?: string;
   isCancelled: boolean;
-  scanner: { number: number; name: string; zones: string[]; isOnlineOnly: boolean };
+  scanner: { number: number; name: string; zones: string[]; isOnlineOnly: boolean; expireMs?: number };
 }
 
 export interface Place {
@@ -44,13 +48,13 @@ export function updateTable(old: Table | undefined, answer: ScannerTable, logLen
     inside[seat] = Number(answer.inside[index]);
     typeNumbers[seat] = answer.ticketTypeNumbers[index];
   });
-  const { number = 0, displayName = "", zones = [], onlineOnly = false } = answer.scanner ?? {};
+  const { number = 0, displayName = "", zones = [], onlineOnly = false, expireTime } = answer.scanner ?? {};
   return {
     version: answer.version, timeMs: toMs(answer.tableTime), receivedMs: Date.now(), logLength,
     issueMs, inside, typeNumbers, types: answer.ticketTypes, rows,
     keys: answer.keys.map(key => ({ number: key.number, publicKey: key.publicKey, startMs: toMs(key.startTime) })),
-    title: answer.displayName, isCancelled: answer.cancelled,
-    scanner: { number, name: displayName, zones, isOnlineOnly: onlineOnly },
+    title: answer.displayName, startMs: toMs(answer.startTime), timeZone: old?.timeZone ?? answer.timeZone, isCancelled: answer.cancelled,
+    scanner: { number, name: displayName, zones, isOnlineOnly: onlineOnly, expireMs: toMs(expireTime) },
   };
 }
 

@@ -3,10 +3,11 @@
 import { Scan_Direction as Direction, Scan_Verdict as Verdict } from "../../api/earlybird/v1/check_ins_pb.js";
 import { h, update } from "../element/dom";
 import type { Language } from "../element/words";
+import { expiresEarly, mayBeDeleted } from "../pairing-life";
 import type { CameraState } from "./camera";
 import type { Door, Judged, Outcome } from "./door";
 import type { Signal } from "./signals";
-import { findPlace, type Place } from "./table";
+import { findPlace, type Place, type Table } from "./table";
 import { WORDS } from "./words";
 
 /** Polls come every two seconds, so an older table means that they get no answer. */
@@ -15,6 +16,8 @@ const FRESH_MS = 8000;
 export interface Screen {
   language: Language;
   door?: Door;
+  /** The dates of the pairing, including `door`. */
+  doors: Door[];
   stop?: keyof typeof WORDS.en.stops;
   direction: Direction;
   camera: CameraState;
@@ -60,6 +63,24 @@ function formatAgo(ms: number, language: Language): string {
   return new Intl.RelativeTimeFormat(language).format(-Math.floor(ms / unitMs), unit);
 }
 
+/** In the venue's time, as on the tickets. */
+const formatDate = (ms: number, table: Table | undefined, language: Language): string =>
+  new Date(ms).toLocaleString(language, { weekday: "short", day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZone: table?.timeZone || undefined });
+
+const nameDate = (table: Table, language: Language): string => (table.startMs ? formatDate(table.startMs, table, language) : table.title);
+
+/** The start of the performance, or a choice among the dates of the pairing. */
+function describeDate({ language, door, doors }: Screen): HTMLElement[] {
+  const words = WORDS[language];
+  if (doors.length < 2) return door?.table?.startMs ? [h("p", { class: "date" }, nameDate(door.table, language))] : [];
+  const options = doors.toSorted((a, b) => (a.table?.startMs ?? Infinity) - (b.table?.startMs ?? Infinity) || 0).map(date => {
+    const { table, log: { pairing: { performance } } } = date;
+    const parts = table ? [nameDate(table, language), table.startMs && table.title !== door?.table?.title && table.title] : [performance.split("/")[1], words.noTable];
+    return h("option", { value: performance, "data-key": performance, selected: date === door }, parts.filter(Boolean).join(" · "));
+  });
+  return [h("select", { class: "date", "aria-label": words.date }, options)];
+}
+
 const placeOf = ({ door }: Screen, seat?: number): Place | undefined => (door?.table && seat !== undefined ? findPlace(door.table, seat) : undefined);
 
 function describePlace(screen: Screen, seat?: number): HTMLElement | undefined {
@@ -69,13 +90,14 @@ function describePlace(screen: Screen, seat?: number): HTMLElement | undefined {
   return facts && h("dl", {}, facts.filter(([, value]) => value).map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, value))));
 }
 
-function explainVerdict({ language, door }: Screen, { verdict, entered, hasNewerKey }: Judged): string | undefined {
+function explainVerdict({ language, door }: Screen, { verdict, entered, hasNewerKey, ticketDate }: Judged): string | undefined {
   const words = WORDS[language];
   if (hasNewerKey) return words.newerKey;
+  if (ticketDate) return words.ticketDate(nameDate(ticketDate, language));
   if (verdict === Verdict.VOID && door?.table?.isCancelled) return words.cancelled;
   if (!entered) return words.refusals[verdict]?.[1];
   const ago = formatAgo(entered.agoMs, language);
-  const when = entered.timeMs ? words.atTime(new Date(entered.timeMs).toLocaleTimeString(language, { timeStyle: "short", hourCycle: "h23" }), ago) : ago;
+  const when = entered.timeMs ? words.atTime(new Date(entered.timeMs).toLocaleTimeString(language, { timeStyle: "short", hourCycle: "h23", timeZone: door?.table?.timeZone || undefined }), ago) : ago;
   return words.entered(when, entered.scanner === door?.table?.scanner.number ? words.here : entered.scanner ? words.atScanner(entered.scanner) : words.byStaff);
 }
 
@@ -111,7 +133,8 @@ function describeVerdict(screen: Screen): HTMLElement {
     advice && h("p", {}, advice));
 }
 
-function describeHead({ language, door, stop, waiting }: Screen): HTMLElement[] {
+function describeHead(screen: Screen): HTMLElement[] {
+  const { language, door, stop, waiting } = screen;
   const words = WORDS[language];
   const table = door?.table;
   const ageMs = table ? Date.now() - table.receivedMs : 0;
@@ -122,12 +145,21 @@ function describeHead({ language, door, stop, waiting }: Screen): HTMLElement[] 
     h("h1", {}, table?.title || words.title, h("span", {}, [table?.scanner.name, zones && words.zones(zones)].filter(Boolean).join(" · "))),
     ...(door ? [
       h("p", { class: `connection ${state}`, role: "status" }, words[state]),
+      ...describeDate(screen),
       h("ul", {},
         h("li", { class: "age" }, table ? words.tableAge(formatAgo(ageMs, language)) : words.noTable),
         conflicts > 0 && h("li", { class: "conflicts" }, words.conflicts(conflicts)),
         waiting > 0 && h("li", { class: "waiting" }, words.waiting(waiting))),
     ] : []),
   ];
+}
+
+/** The table's time stands in for the present, because the device's clock may be wrong. */
+function warnOfPairing(table: Table | undefined, language: Language): (string | false)[] {
+  if (!table?.startMs || !table.scanner.expireMs) return [];
+  const { startMs, timeMs, scanner: { expireMs } } = table;
+  const words = WORDS[language];
+  return [expiresEarly(startMs, expireMs) && words.expiresEarly(formatDate(expireMs, table, language)), mayBeDeleted(startMs, timeMs) && words.mayBeDeleted];
 }
 
 function listNotices({ language, door, stop, camera, waiting }: Screen): HTMLElement[] {
@@ -138,6 +170,7 @@ function listNotices({ language, door, stop, camera, waiting }: Screen): HTMLEle
     door?.isOnline === false && !door.canDecide && (door.table ? words.onlineOnly : words.needsTable),
     door?.wasRestored && words.restored,
     lastUndo?.isRefused && words.undoRefused,
+    ...warnOfPairing(door?.table, language),
   ];
   return [...notices, door?.problem && words.problem(door.problem), words.cameras[camera]].flatMap(text => (text ? [h("p", {}, text)] : []));
 }
