@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::ticket_id::TicketId;
 use crate::{OrderId, RequestId, ScanExtension, ScannerExtension, SeatIndex, Timestamp, ZoneIndex};
 
 /// The most scans in one command.
@@ -148,13 +149,6 @@ impl Scan {
             && !self.is_undone
             && (self.has_passed || (self.has_passed_only_offline() && is_trusted))
     }
-}
-
-/// What a code says. No two tickets of a performance have the same (I18).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct TicketId {
-    pub(crate) seat: SeatIndex,
-    pub(crate) issued_at: Timestamp,
 }
 
 /// The ticket that a seat had at the time of a scan.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use prost::Message;
 use serde::Serialize;
 
-use crate::door::TicketId;
+use crate::ticket_id::TicketId;
 use crate::{SeatIndex, Timestamp};
 
 /// Fields of a [`crate::Scan`] that format 9 does not have. Use only fields of a fixed size, because scans are copied.

@@ -1,8 +1,8 @@
 //! Reading tickets, scans and scanners. A ticket is not stored: it is a sold seat with an issue time.
 
-use crate::door::TicketId;
 use crate::state::orders::Order;
 use crate::state::seats::Claim;
+use crate::ticket_id::TicketId;
 use crate::{
     BuyerId, Form, OrderId, OrderLine, OrderStateName, Presence, RefundState, Rejection, RequestId, Scan,
     Scanner, ScannerId, SeatIndex, SeatList, State, Timestamp, last_exchange_time, seats_before_exchanges,

@@ -47,6 +47,7 @@ mod state;
 mod terms;
 #[cfg(test)]
 mod testing;
+mod ticket_id;
 mod ticket_rules;
 mod tickets;
 mod time;

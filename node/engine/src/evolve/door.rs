@@ -1,7 +1,7 @@
 //! Scans, scanners and the end of tickets into state.
 
 use super::Application;
-use crate::door::TicketId;
+use crate::ticket_id::TicketId;
 use crate::{Answer, Form, Scan, Scanner, SeatIndex, Timestamp};
 
 /// A ticket that is about to be replaced within its line.

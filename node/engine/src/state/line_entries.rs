@@ -10,7 +10,7 @@ use std::mem::take;
 use super::key_index::{Key, KeyIndex};
 use super::paged_list::PagedList;
 use super::shareable::Shareable;
-use crate::door::TicketId;
+use crate::ticket_id::TicketId;
 use crate::{Direction, Scan, Timestamp};
 
 impl Key for Option<TicketId> {}
