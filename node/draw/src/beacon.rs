@@ -14,6 +14,9 @@ pub(crate) const DOMAIN: &[u8] = b"BLS_SIG_BLS12381G1_XMD:SHA-256_SSWU_RO_NUL_";
 const QUICKNET_KEY: &str = "83cf0f2896adee7eb8b5f01fcad3912212c437e0073e911fb90022d3e760183c8c4b450b6a0a6c3ac6a5776a2d1064510d1fec758c921cc22b0e17e63aaf4bcb5ed66304de9cf809bd274ca73bab4af5a6e9c76a4bc09e76eae8991ef5ece45a";
 const QUICKNET_GENESIS_S: u64 = 1_692_803_367;
 const QUICKNET_PERIOD_S: u64 = 3;
+/// The same for quicknet-t, its test network.
+const QUICKNET_T_KEY: &str = "b15b65b46fb29104f6a4b5d1e11a8da6344463973d423661bb0804846a0ecd1ef93c25057f1c0baab2ac53e56c662b66072f6d84ee791a3382bfb055afab1e6a375538d8ffc451104ac971d2dc9b168e2d3246b0be2015969cbaac298f6502da";
+const QUICKNET_T_GENESIS_S: u64 = 1_689_232_296;
 
 /// A beacon, as its `/info` describes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,6 +42,16 @@ impl Chain {
         let public_key =
             data_encoding::HEXLOWER.decode(QUICKNET_KEY.as_bytes()).expect("the key is hexadecimal");
         Self { public_key, genesis_s: QUICKNET_GENESIS_S, period_s: QUICKNET_PERIOD_S }
+    }
+
+    /// The public chain with this key, whose schedule no relay has to tell.
+    pub fn find_known(public_key: &[u8]) -> Option<Self> {
+        let genesis_s = match data_encoding::HEXLOWER.encode(public_key).as_str() {
+            QUICKNET_KEY => QUICKNET_GENESIS_S,
+            QUICKNET_T_KEY => QUICKNET_T_GENESIS_S,
+            _ => return None,
+        };
+        Some(Self { public_key: public_key.to_vec(), genesis_s, period_s: QUICKNET_PERIOD_S })
     }
 
     /// The first round that is published at or after a Unix time in seconds.
@@ -101,6 +114,15 @@ mod tests {
             "fb8f7bc29bf24db51871ec8c79f3a1e4bd0557bc0dfcee9ed1d924e69d1c60dc"
         );
         assert_eq!(verify_round(&key, 124, &signature), Err(BeaconError::InvalidSignature(124)));
+    }
+
+    #[test]
+    fn public_chains_are_known_by_their_keys() {
+        let test_key = HEXLOWER.decode(QUICKNET_T_KEY.as_bytes()).unwrap();
+        assert_eq!(check_key(&test_key), Ok(()));
+        assert_eq!(Chain::find_known(&test_key).unwrap().time_of(2), 1_689_232_299);
+        assert_eq!(Chain::find_known(&Chain::quicknet().public_key), Some(Chain::quicknet()));
+        assert_eq!(Chain::find_known(&TestBeacon::new(1).public_key()), None);
     }
 
     #[test]

@@ -14,6 +14,8 @@
 //! keep their place. Between entries, therefore, nobody who waits for a free seat is eligible (I7).
 //!
 //! A standing area has one waitlist, under its first place. Each waiter is offered one place, the lowest entry number first.
+//! Its waiters may have given one of its places back. From format 10 on, they are passed over for that place during `hold_again_after`.
+//! If the place then stays free, they leave the waitlist, because nobody may wait for an area that has a free place.
 //!
 //! Seats of an allotment are not offered before their release, and neither are companion seats.
 //!
@@ -26,7 +28,7 @@ use smallvec::smallvec;
 use crate::event::Events;
 use crate::state::slots::BuyerSlot;
 use crate::state::tags::Tags;
-use crate::{Allotment, Settings, State, Timestamp};
+use crate::{Allotment, LimitsOverTime, RefundReason, Settings, State, Timestamp};
 use crate::{CategoryIndex, Chance, Draw, Event, Form, HoldId, Millis, ReturnPolicy, SeatIndex, Seats};
 
 /// So often somebody is drawn who may not have the seat, before a list is made of those who may. Where half of the waiters may, that is one draw in
@@ -50,6 +52,20 @@ pub(crate) fn give_back(
     pass_on(Promotion::new(state, now, chance, cause, state.settings()), seats, former, lets_rest)
 }
 
+/// As [`give_back`], for the seats of a refund.
+pub(crate) fn give_back_refunded(
+    state: &State,
+    now: Timestamp,
+    chance: Chance,
+    (cause, reason): (Event, RefundReason),
+    seats: &[SeatIndex],
+    former: BuyerSlot,
+) -> Events {
+    let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
+    promotion.is_buyers_refund = reason == RefundReason::Buyer;
+    pass_on(promotion, seats, former, lets_rest(state, seats))
+}
+
 /// As [`give_back`], where `former` gets as many other seats. They have no fewer seats then, so they become eligible for nothing.
 pub(crate) fn give_back_in_exchange(
     state: &State,
@@ -66,7 +82,7 @@ pub(crate) fn give_back_in_exchange(
     } else {
         promotion.offer_freed(seats);
     }
-    promotion.events
+    promotion.finish()
 }
 
 #[inline]
@@ -89,7 +105,10 @@ fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot,
     // The freed seats are not among these: until now they were claimed by the buyer themselves.
     let find_free = |seat| match state.layout.standing_area_of(seat) {
         Some(area) => {
-            state.seats.free_map().free_places(area).next().filter(|_| !promotion.has_left(former, seat))
+            let mut places = state.seats.free_map().free_places(area);
+            places
+                .find(|&place| !promotion.is_barred(former, place))
+                .filter(|_| !promotion.has_left(former, seat))
         }
         None => state.seats.is_free(seat).then_some(seat),
     };
@@ -104,7 +123,7 @@ fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot,
             promotion.offer(seat, former, None);
         }
     }
-    promotion.events
+    promotion.finish()
 }
 
 /// The events of `cause`, which frees seats that were blocked or have rested, and of the offers that follow from it.
@@ -117,7 +136,7 @@ pub(crate) fn free_and_offer(
 ) -> Events {
     let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
     promotion.offer_freed(freed);
-    promotion.events
+    promotion.finish()
 }
 
 /// The events of the release of an allotment, and of the offers of its free seats.
@@ -132,7 +151,7 @@ pub(crate) fn release_and_offer(
     // Only seats of this allotment are offered, and they lose their tags.
     promotion.tags = Tags::default();
     promotion.offer_freed(&allotment.seats().filter(|&seat| state.seats.is_free(seat)).collect::<Vec<_>>());
-    promotion.events
+    promotion.finish()
 }
 
 /// The events of `cause`, after which these settings hold, and of the offers that follow from it: who had as many seats as they might have
@@ -145,7 +164,7 @@ pub(crate) fn limit_and_offer(state: &State, now: Timestamp, cause: Event, setti
         (seat.0..seat.0 + count).map(SeatIndex)
     });
     promotion.offer_in_order(waited_for.filter(|&seat| state.seats.is_free(seat)).collect());
-    promotion.events
+    promotion.finish()
 }
 
 /// The state as the events so far leave it, where it differs from `state`: nothing else that decides an offer changes,
@@ -159,8 +178,15 @@ struct Promotion<'s> {
     /// The allotments of seats after the cause.
     tags: Tags,
     binds_companions: bool,
+    /// The limits that bar waiters from standing places. None if no waiter is barred: without such places, before format 10, and once
+    /// the sale is over, when all waiters keep their positions.
+    bars: Option<LimitsOverTime>,
+    /// The standing places that this entry could offer, and has not.
+    unoffered_places: Vec<SeatIndex>,
     /// Who had the freed seats, and how many these are.
     former: Option<(BuyerSlot, u32)>,
+    /// Whether they come back by a refund that their buyer has asked for.
+    is_buyers_refund: bool,
     /// For each buyer who was offered seats so far, those whose waitlists they have left by it: one for each offer.
     offered: HashMap<BuyerSlot, HashSet<SeatIndex, FixedState>, FixedState>,
     /// Who is still in the draws of a category, once drawing from all of its lots has been in vain.
@@ -171,6 +197,9 @@ struct Promotion<'s> {
 impl<'s> Promotion<'s> {
     fn new(state: &'s State, now: Timestamp, chance: Chance, cause: Event, settings: &Settings) -> Self {
         let limits = &settings.limits;
+        let has_bars = !state.layout.standing_areas.is_empty()
+            && state.next_form() >= Form::V10
+            && !settings.is_sale_over(now);
         Self {
             state,
             now,
@@ -179,7 +208,10 @@ impl<'s> Promotion<'s> {
             deadline: state.hold_time(now).plus(limits.offer_ttl_ms.min(limits.hold_total_ms_max)),
             tags: state.seats.tags().clone(),
             binds_companions: settings.binds_companions(now),
+            bars: has_bars.then(|| settings.limits_over_time()),
+            unoffered_places: Vec::new(),
             former: None,
+            is_buyers_refund: false,
             offered: HashMap::with_hasher(FixedState::with_seed(0)),
             remaining: HashMap::with_hasher(FixedState::with_seed(0)),
             events: smallvec![cause],
@@ -207,8 +239,9 @@ impl<'s> Promotion<'s> {
         seats.retain(|seat| self.is_public(*seat));
         seats.sort_unstable();
         for seat in seats {
-            if let Some((slot, draw)) = self.draw_waiter(seat).or_else(|| self.draw_former(seat)) {
-                self.offer(seat, slot, Some(draw));
+            match self.draw_waiter(seat).or_else(|| self.draw_former(seat)) {
+                Some((slot, draw)) => self.offer(seat, slot, Some(draw)),
+                None => self.keep_unoffered(seat),
             }
         }
     }
@@ -222,11 +255,50 @@ impl<'s> Promotion<'s> {
             let Some(waitlist) = waitlists.find(layout.waitlist_of(seats[0])) else { continue };
             // Reads at most `waiters_per_seat_max` records, and usually one. The places of a standing area share one walk.
             let mut waiters = waitlist.iter();
+            // Eligible waiters who were barred from an earlier place. They come first for the next one.
+            let mut passed_over = Vec::new();
             for &seat in seats {
-                let Some(slot) = waiters.find(|&slot| self.is_eligible(slot)) else { break };
-                self.offer(seat, slot, None);
+                let earlier = passed_over.iter().position(|&slot| !self.is_barred(slot, seat));
+                let first = earlier.map(|position| passed_over.remove(position)).or_else(|| {
+                    waiters.by_ref().filter(|&slot| self.is_eligible(slot)).find(|&slot| {
+                        let is_barred = self.is_barred(slot, seat);
+                        passed_over.extend(is_barred.then_some(slot));
+                        !is_barred
+                    })
+                });
+                match first {
+                    Some(slot) => self.offer(seat, slot, None),
+                    None if passed_over.is_empty() => break,
+                    None => self.keep_unoffered(seat),
+                }
             }
         }
+    }
+
+    fn keep_unoffered(&mut self, seat: SeatIndex) {
+        if self.bars.is_some() && self.state.layout.standing_area_of(seat).is_some() {
+            self.unoffered_places.push(seat);
+        }
+    }
+
+    /// The events, with the departure of each eligible waiter who is barred from a place that stays free (I7).
+    fn finish(mut self) -> Events {
+        let State { layout, waitlists, buyers, seats, .. } = self.state;
+        for area in layout.standing_areas.iter().filter(|_| self.bars.is_some()) {
+            let seat = area.first_seat;
+            let Some(waitlist) = waitlists.find(seat) else { continue };
+            let unoffered =
+                self.unoffered_places.iter().copied().find(|&place| layout.waitlist_of(place) == seat);
+            // The former owner may have become eligible for a place that was free before.
+            let free_before = || seats.free_map().free_places(area).next().filter(|_| self.former.is_some());
+            let Some(place) = unoffered.or_else(free_before) else { continue };
+            for slot in waitlist.iter() {
+                if self.is_eligible(slot) && !self.has_left(slot, seat) && self.is_barred(slot, place) {
+                    self.events.push(Event::WaitlistLeft { seat, buyer: buyers.get(slot).name.clone() });
+                }
+            }
+        }
+        self.events
     }
 
     /// Draws one of those who wait for a seat of the same category and may have this one, each as likely as the others.
@@ -272,6 +344,9 @@ impl<'s> Promotion<'s> {
     fn draw_former(&self, seat: SeatIndex) -> Option<(BuyerSlot, Draw)> {
         let ((former, _), area) = (self.former?, self.state.layout.standing_area_of(seat)?);
         let waited_for = self.place_given_up(former, seat).filter(|place| *place == area.first_seat)?;
+        if self.is_barred(former, seat) {
+            return None;
+        }
         let waiters = self.state.waitlists.lots(area.category).all.len() as u32;
         Some((former, Draw { waited_for, waiters }))
     }
@@ -297,7 +372,33 @@ impl<'s> Promotion<'s> {
 
     /// Whether a buyer may have this seat for their place. Nobody can queue for a seat that they may not hold yet, but for others.
     fn may_have(&self, slot: BuyerSlot, seat: SeatIndex, place: SeatIndex) -> bool {
-        place == self.state.layout.waitlist_of(seat) || !self.gave_back(slot, seat)
+        if place == self.state.layout.waitlist_of(seat) {
+            !self.is_barred(slot, seat)
+        } else {
+            !self.gave_back(slot, seat)
+        }
+    }
+
+    /// Whether `hold_again_after` keeps a waiter from a standing place, by an earlier entry or by this one.
+    fn is_barred(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
+        let State { layout, seats, buyers, holds, orders, track_records, .. } = self.state;
+        let Some(limits) = self.bars.as_ref().filter(|_| layout.standing_area_of(seat).is_some()) else {
+            return false;
+        };
+        let is_buyers_hold = |hold| holds.find(hold).is_some_and(|hold| !hold.is_box_office());
+        let is_buyers_doing = || match &self.events[0] {
+            Event::Released { hold } | Event::Expired { hold } => is_buyers_hold(*hold),
+            Event::PaymentDeclined { order, .. } => {
+                orders.find(*order).is_some_and(|order| is_buyers_hold(order.hold))
+            }
+            Event::SeatsExchanged { is_box_office, .. } => !is_box_office,
+            _ => self.is_buyers_refund,
+        };
+        let gives_back = self.former.is_some_and(|(former, _)| former == slot) && !seats.is_free(seat);
+        let record = track_records.find(buyers.get(slot));
+        (gives_back && limits.hold_again_after_ms > Millis(0) && is_buyers_doing())
+            || record
+                .is_some_and(|record| record.barred_seats(self.now, limits).any(|(other, _)| other == seat))
     }
 
     /// Whether the buyer gives the seat back now, or did so a moment ago, and so leaves it to others.
@@ -329,7 +430,7 @@ impl<'s> Promotion<'s> {
     }
 
     fn next_hold(&self) -> HoldId {
-        // Every event after the cause is a new hold, so their number is the number of holds accepted by this entry.
+        // Until `finish`, every event after the cause is a new hold, so their number is the number of holds accepted by this entry.
         self.state.holds.next_id_after(self.events.len() as u64 - 1)
     }
 }

@@ -1,6 +1,6 @@
 //! Reads of the state for a waiting room: admissions, and the figures that set the room's pace.
 
-use crate::state::seats::Claim;
+use crate::room_seats::{CategorySeats, RoomSeats};
 use crate::{BuyerId, Millis, Rejection, State, Timestamp};
 
 /// An admission as it is stored.
@@ -18,7 +18,7 @@ pub struct AdmissionView<'s> {
 pub enum RoomStage {
     /// No phase names the room, or the performance was deleted.
     NotNamed,
-    /// A phase that names the room is still to open.
+    /// A phase that names the room is still to open, or the only seats for its buyers are in an allotment that is.
     BeforeSale,
     /// A phase that names the room is open. Buyers can be admitted in this stage only.
     OnSale,
@@ -26,15 +26,6 @@ pub enum RoomStage {
     Paused,
     /// All phases that name the room have closed, or the performance was cancelled.
     Closed,
-}
-
-/// The seats of one category in the public sale. Blocked seats and seats of unreleased allotments are left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct CategorySeats {
-    pub free: u32,
-    /// Held, offered, being paid, or in their resale delay.
-    pub held: u32,
-    pub sold: u32,
 }
 
 /// The figures of one performance that a waiting room decides by.
@@ -45,9 +36,12 @@ pub struct RoomFigures {
     pub opens_at: Option<Timestamp>,
     /// When the last phase with the room closes, or when the performance was cancelled if that is earlier. None in the stage `NotNamed`.
     pub closes_at: Option<Timestamp>,
-    /// By [`crate::CategoryIndex`].
+    /// The seats that the room's buyers may hold in that phase, by [`crate::CategoryIndex`].
     pub categories: Vec<CategorySeats>,
-    /// The buyers whom the room admitted within the given span, whose admission is valid, and who have made no hold yet.
+    /// Whether an admitted buyer could join a waitlist in that phase.
+    pub has_open_waitlist: bool,
+    /// The buyers whom the room admitted within the given span, whose admission is valid, and who have made no hold and are on
+    /// no waitlist.
     pub choosing: u32,
     /// The number of holds that admitted buyers have ever made, through any room.
     pub holds: u64,
@@ -71,11 +65,11 @@ impl State {
     }
 
     /// How long a buyer's admission by this room is still valid. None if there is none, or if it has expired. The span does not
-    /// shrink while the sale is paused.
+    /// shrink while the sale is paused or postponed.
     #[must_use]
     pub fn admission_remaining(&self, now: Timestamp, room: &str, buyer: &BuyerId) -> Option<Millis> {
         let admission = self.admissions.find(buyer).filter(|admission| admission.room == room)?;
-        Some(admission.deadline.since(self.admission_time(now))).filter(|remaining| *remaining > Millis(0))
+        Some(admission.remaining(self.admission_time(now))).filter(|remaining| *remaining > Millis(0))
     }
 
     /// All admissions, oldest first. Expired ones are among them until a later entry evicts them.
@@ -106,20 +100,24 @@ impl State {
         self.admission_remaining(now, room, buyer).is_none().then_some(room)
     }
 
-    /// The figures for a room, given by its id. Phases go by `true_time`, which is `now` without the lead of the node's clock. It reads
-    /// every seat once, so it is for a room's tick and not for each request.
+    /// The figures for a room, given by its id and the grades that may enter it. Phases go by `true_time`, which is `now` without the
+    /// lead of the node's clock. It reads every seat once, so it is for a room's tick and not for each request.
     #[must_use]
     pub fn room_figures(
         &self,
         now: Timestamp,
         true_time: Timestamp,
         room: &str,
+        grades: &[String],
         choosing_span: Millis,
     ) -> RoomFigures {
         let phases = || self.settings().phases_of_room(room).filter(|_| !self.is_deleted);
         let is_running = self.cancelled_at.is_none() && !self.has_withheld_offers;
-        let opens_at =
-            phases().find(|phase| is_running && true_time < phase.closes_at).map(|phase| phase.opens_at);
+        let phase = phases().find(|phase| is_running && true_time < phase.closes_at);
+        let seats =
+            phase.or_else(|| phases().last()).map(|phase| RoomSeats::count(self, true_time, phase, grades));
+        let RoomSeats { categories, has_open_waitlist, first_seats_at } = seats.unwrap_or_default();
+        let opens_at = phase.map(|phase| first_seats_at.unwrap_or(phase.opens_at));
         let closes_at =
             phases().last().map(|last| self.cancelled_at.into_iter().fold(last.closes_at, Ord::min));
         let stage = match (closes_at, opens_at) {
@@ -133,29 +131,16 @@ impl State {
         let recent =
             self.admissions.iter().rev().take_while(|one| time.since(one.admitted_at) < choosing_span);
         let choosing = recent.filter(|one| !one.has_held && time < one.deadline && one.room == room);
+        let choosing = choosing.filter(|one| self.waits_of(&one.buyer).next().is_none());
         RoomFigures {
             stage,
             opens_at,
             closes_at,
-            categories: self.count_public_seats(),
+            categories,
+            has_open_waitlist: has_open_waitlist && phase.is_some(),
             choosing: choosing.count() as u32,
             holds: self.admissions.holds,
             held_seats: self.admissions.held_seats,
         }
-    }
-
-    fn count_public_seats(&self) -> Vec<CategorySeats> {
-        let mut categories = vec![CategorySeats::default(); self.layout.categories.len()];
-        for ((seat, claim), place) in self.seats.iter().zip(&self.layout.seats) {
-            let seats = &mut categories[usize::from(place.category.0)];
-            match claim {
-                _ if self.seats.tags().of(seat).is_some() => {}
-                Claim::Free => seats.free += 1,
-                Claim::Held(_) | Claim::Paying(_) => seats.held += 1,
-                Claim::Sold(_) => seats.sold += 1,
-                Claim::Blocked => {}
-            }
-        }
-        categories
     }
 }

@@ -259,7 +259,7 @@ pub enum Audience {
 }
 
 impl Audience {
-    fn admits(&self, grade: Option<&Grade>) -> bool {
+    pub(crate) fn admits(&self, grade: Option<&Grade>) -> bool {
         match self {
             Self::General => true,
             Self::Presale(members) => grade.is_some_and(|grade| find_name(members, &grade.0).is_some()),

@@ -43,7 +43,13 @@ pub fn connect_provider(config: &PaymentsConfig, url: &Url) -> anyhow::Result<Tr
 pub(crate) fn connect_beacon(config: &WaitingRoomsConfig) -> anyhow::Result<Option<Beacon>> {
     let Some((url, public_key)) = config.beacon() else { return Ok(None) };
     let connector = configure_tcp(HttpConnector::new(), &url, BEACON_CONNECT_TIMEOUT)?;
-    Ok(Some(Beacon::new(&url, public_key, into_transport(configure_pool().build(connector)))))
+    let chain = config.beacon_chain();
+    if chain.is_none() {
+        tracing::warn!(
+            "draws trust the relay for the beacon's schedule; set waiting_rooms.beacon_genesis_time and beacon_period"
+        );
+    }
+    Ok(Some(Beacon::new(&url, public_key, chain, into_transport(configure_pool().build(connector)))))
 }
 
 pub(crate) struct ReceiverConnections;

@@ -218,6 +218,45 @@ test("a buyer keeps the number for another date, and is admitted to that date on
   await reachesSeats(performances[1]);
 });
 
+async function sellOut(performance) {
+  await shop.api.admin.blockSeats({ performance, seats: Array.from({ length: 59 }, (_, index) => index + 1), requestId: randomUUID() });
+  await shop.api.boxOffice.issueComplimentary({ performance, buyerId: "press", seats: [0], note: "press", requestId: randomUUID() });
+}
+
+test("a buyer chooses between the waitlist of a sold-out date and another date", async () => {
+  const { url, performances, update, readOwnEntrant } = await openRoom("waitlist", { paused: true, dates: 2 });
+  await sellOut(performances[0]);
+  await visit(url, PHONE);
+  await reads("This date is sold out");
+  await update({ paused: false });
+  await inspect("waitlist");
+  assert.equal((await readOwnEntrant()).performance, "", "the page has taken no turn");
+  await click("Join the waitlist for this date");
+  await reachesSeats(performances[0]);
+  await page.goto(`${shop.url}/${performances[1]}`);
+  await reachesSeats(performances[1]);
+});
+
+test("an admitted buyer waits for a postponed opening, and then reaches the seats", async () => {
+  const { url, name, performances: [performance] } = await openRoom("postponed", { paused: true });
+  const openAt = openTime => shop.api.admin.updatePerformance({
+    performance: { name: performance, phases: [{ kind: 2, openTime, closeTime: inMs(DAY_MS), waitingRoom: name }] },
+    updateMask: { paths: ["phases"] }, requestId: randomUUID(),
+  });
+  await visit(url, PHONE);
+  await reads("The queue is paused");
+  const buyerId = await room().getAttribute("buyer");
+  await page.goto("about:blank");
+  await shop.api.waitingRooms.admitBuyer({ name, buyerId, performance });
+  await openAt(inMs(DAY_MS / 2));
+  await eventually("the new opening", async () => (await shop.api.waitingRooms.getWaitingRoomStatus({ name })).dates[0].saleOpenTime.seconds > inMs(0).seconds);
+  // A second device, which has not cached the status.
+  await visit(`${shop.url}/queue/${performance}`, { ...PHONE, storageState: await page.context().storageState() });
+  await says("The sale starts on");
+  await openAt(inMs(0));
+  await reachesSeats(performance);
+});
+
 test("after the admission ends, the seat map sends the buyer back, who can rejoin", async () => {
   const { url, performances, update } = await openRoom("ends", { admissionTtl: toSpan(5_000) });
   await visit(url, PHONE);

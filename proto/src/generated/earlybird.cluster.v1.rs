@@ -91,6 +91,9 @@ pub struct ReadDateRequest {
     /// How long an admitted buyer without a hold counts as choosing, in milliseconds.
     #[prost(uint64, tag = "3")]
     pub choosing_span_ms: u64,
+    /// The grades that may enter the room; empty for everyone.
+    #[prost(string, repeated, tag = "4")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Times are in milliseconds since 1970.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -119,7 +122,7 @@ pub struct ReadDateResponse {
     /// The currency of its prices.
     #[prost(string, tag = "8")]
     pub currency: ::prost::alloc::string::String,
-    /// The categories that have seats in the public sale.
+    /// The categories that have seats for the room's buyers.
     #[prost(message, repeated, tag = "9")]
     pub categories: ::prost::alloc::vec::Vec<DateCategory>,
     /// Admitted buyers who are choosing.
@@ -131,6 +134,9 @@ pub struct ReadDateResponse {
     /// Seats in those holds.
     #[prost(uint64, tag = "12")]
     pub held_seats: u64,
+    /// Whether an admitted buyer could join a waitlist.
+    #[prost(bool, tag = "13")]
+    pub waitlist_open: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DateCategory {

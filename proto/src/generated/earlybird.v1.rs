@@ -10586,7 +10586,7 @@ pub mod waiting_room_status {
         Admitting = 5,
         /// Nobody is admitted for now: the room or all its sales are paused, or the seat counts are unknown.
         Paused = 6,
-        /// All seats are sold. Buyers keep their numbers, and admissions go on if seats come back.
+        /// All seats are sold. Buyers keep their numbers, and admissions go on if seats come back. Open waitlists keep admitting buyers.
         SoldOut = 7,
         /// Every phase that names the room has closed.
         Closed = 8,
@@ -10647,18 +10647,21 @@ pub struct WaitingRoomDate {
     /// The currency of its prices.
     #[prost(string, tag = "6")]
     pub currency: ::prost::alloc::string::String,
-    /// The seats of the public sale, by category.
+    /// The seats that the room's buyers may hold, by category.
     #[prost(message, repeated, tag = "7")]
     pub categories: ::prost::alloc::vec::Vec<SeatsLeft>,
     /// The number of buyers in its ready line.
     #[prost(uint32, tag = "8")]
     pub ready: u32,
-    /// The number of buyers who were admitted in the last 60 ticks and have held nothing yet.
+    /// The number of buyers who were admitted in the last 60 ticks, have held nothing yet, and are on no waitlist.
     #[prost(uint32, tag = "9")]
     pub choosing: u32,
     /// The time zone of its venue, for showing `start_time`; empty if it has none.
     #[prost(string, tag = "10")]
     pub time_zone: ::prost::alloc::string::String,
+    /// Whether buyers are admitted for its waitlists while no seat is free.
+    #[prost(bool, tag = "11")]
+    pub waitlist_open: bool,
 }
 /// The seats of one category that are not sold.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10731,7 +10734,7 @@ pub struct Entrant {
     /// `performances/{performance}` that the buyer is ready for, or had the turn for. A turn is for one performance.
     #[prost(string, tag = "5")]
     pub performance: ::prost::alloc::string::String,
-    /// How long the admission is still valid.
+    /// How long the admission is still valid. It does not shrink while the sale is paused or postponed.
     #[prost(message, optional, tag = "6")]
     pub remaining: ::core::option::Option<::prost_types::Duration>,
 }
@@ -11031,7 +11034,8 @@ pub mod waiting_rooms_client {
         }
         /// Creates a room. Repeating the call with the same values returns the room.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the configured chain;
+        /// `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn create_waiting_room(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateWaitingRoomRequest>,
@@ -11190,7 +11194,8 @@ pub mod waiting_rooms_client {
         }
         /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full.
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full, or the only buyer
+        /// has left and rejoined 10 times within 600 ticks. In a call with several buyers, such a buyer stays `OVER`.
         pub async fn enter_waiting_room(
             &mut self,
             request: impl tonic::IntoRequest<super::EnterWaitingRoomRequest>,
@@ -11221,6 +11226,9 @@ pub mod waiting_rooms_client {
         /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
         /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
         /// state `ADMITTED` is durable.
+        ///
+        /// A performance without free seats admits buyers for its waitlists, if they are open. That turn does not cost the number: the buyer
+        /// can still take a turn for another performance, or for this one if seats are free after the admission has ended.
         ///
         /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
         pub async fn take_turn(

@@ -92,3 +92,12 @@ def test_wait_ends_when_all_seats_are_sold(client, open_room, unique):
     wait_for_turn(client, buyer_id="ann", **room)
     buy(client.seating, client.orders, room["performance"], "ann", [0], unique)
     assert wait_for_turn(client, buyer_id="bob", **room).outcome == "SOLD_OUT"
+
+
+def test_buyer_waits_for_the_waitlist_of_a_sold_out_performance(client, open_room, unique):
+    room = open_room({"waitlist_open": True})
+    client.admin.block_seats(performance=room["performance"], seats=range(1, 60))
+    wait_for_turn(client, buyer_id="ann", **room)
+    buy(client.seating, client.orders, room["performance"], "ann", [0], unique)
+    assert wait_for_turn(client, buyer_id="bob", waitlist=True, **room).outcome == "ADMITTED"
+    assert client.waitlist.join_waitlist(performance=room["performance"], buyer_id="bob", seat=0).position == 1

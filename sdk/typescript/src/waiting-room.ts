@@ -20,6 +20,8 @@ export interface TurnRequest {
 export interface TurnOptions {
   /** Ends the wait with the code `Canceled`. The buyer keeps the number. */
   signal?: AbortSignal;
+  /** Whether to keep waiting while the performance is sold out and its waitlists are open. The admission then lets the buyer join them. */
+  waitlist?: boolean;
   /** Called before each pause, for showing the buyer's position. */
   onProgress?: (entrant: Entrant, status: WaitingRoomStatus) => void;
 }
@@ -38,7 +40,7 @@ const ENTRANT_OUTCOMES: Partial<Record<Entrant_State, Turn["outcome"]>> = {
 const WAITING_TICKS = 5;
 
 /** Enters a waiting room, and polls until the buyer is admitted or cannot be. Calling it again continues with the same number. */
-export async function waitForTurn(client: Earlybird, request: TurnRequest, { signal, onProgress }: TurnOptions = {}): Promise<Turn> {
+export async function waitForTurn(client: Earlybird, request: TurnRequest, { signal, waitlist, onProgress }: TurnOptions = {}): Promise<Turn> {
   const { waitingRooms } = client;
   const { buyerId, ...entry } = request;
   const { name, performance } = request;
@@ -50,8 +52,8 @@ export async function waitForTurn(client: Earlybird, request: TurnRequest, { sig
     const outcome = ENTRANT_OUTCOMES[entrant.state];
     if (outcome) return { outcome, entrant };
     const status = await waitingRooms.getWaitingRoomStatus({ name }, { signal });
-    const sale = status.dates.find(date => date.performance === performance)?.state;
-    if (sale === WaitingRoomStatus_State.SOLD_OUT) return { outcome: "SOLD_OUT", entrant };
+    const { state: sale, waitlistOpen } = status.dates.find(date => date.performance === performance) ?? {};
+    if (sale === WaitingRoomStatus_State.SOLD_OUT && !(waitlist && waitlistOpen)) return { outcome: "SOLD_OUT", entrant };
     if (sale === WaitingRoomStatus_State.CLOSED) return { outcome: "CLOSED", entrant };
     onProgress?.(entrant, status);
     const tickMs = status.tick ? durationMs(status.tick) : 1_000;

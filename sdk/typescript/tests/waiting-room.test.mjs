@@ -68,3 +68,14 @@ test("the wait ends when the sale cannot go on", async () => {
   await client.orders.payHold({ hold: hold.name, buyerId: "ann", amountMinor: hold.amountMinor, paymentKey: "full-0" });
   assert.equal((await waitForTurn(client, { ...ann, buyerId: "bob" })).outcome, "SOLD_OUT");
 });
+
+test("a buyer can wait for the waitlist of a sold-out performance", async () => {
+  const ann = await openRoom("waitlist", {}, { waitlistOpen: true });
+  const { performance } = ann;
+  await client.admin.blockSeats({ performance, seats: range(60).slice(1) });
+  await waitForTurn(client, ann);
+  const hold = await client.seating.holdSeats({ performance, buyerId: "ann", seats: [0] });
+  await client.orders.payHold({ hold: hold.name, buyerId: "ann", amountMinor: hold.amountMinor, paymentKey: "waitlist-0" });
+  assert.equal((await waitForTurn(client, { ...ann, buyerId: "bob" }, { waitlist: true })).outcome, "ADMITTED");
+  assert.equal((await client.waitlist.joinWaitlist({ performance, buyerId: "bob", seat: 0 })).position, 1);
+});

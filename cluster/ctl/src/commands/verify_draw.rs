@@ -92,7 +92,7 @@ fn verify(status: WaitingRoomStatus, key: &[u8], arrivals: &[u32]) -> Result<Ver
     }
     let (announce_time, round_time) =
         announce_time.zip(beacon.round_time).ok_or("the draw has no announce_time or round_time")?;
-    let known = Some(Chain::quicknet()).filter(|chain| chain.public_key == key);
+    let known = Chain::find_known(key);
     if known
         .as_ref()
         .is_some_and(|chain| i64::try_from(chain.time_of(beacon.round)) != Ok(round_time.seconds))

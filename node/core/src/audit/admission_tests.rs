@@ -70,3 +70,17 @@ fn a_valid_admission_is_not_given_again() {
     admit(script().pass(500), "ann", "fans").assert_clean();
     admit(script().pass(499), "ann", "fans").assert_violates(Rule::Admissions, 1, "admitted again");
 }
+
+#[test]
+fn a_postponed_opening_takes_admissions_along() {
+    let opening = |opens_at| {
+        let Event::TermsChanged { mut terms } = with_room("fans") else { unreachable!() };
+        terms.settings.phases[0].opens_at = Timestamp(opens_at);
+        Event::TermsChanged { terms }
+    };
+    let mut script = script();
+    let now = script.pass(100).now;
+    script.entry([opening(now + 9_000)]).pass(1_000).entry([opening(now + 5_000)]);
+    script.pass(4_399).hold("ann", &[1]).assert_clean();
+    script.pass(1).hold("ann", &[2]).assert_violates(Rule::Admissions, 1, "ann has no valid admission");
+}

@@ -52,6 +52,24 @@ fn offers_end_with_the_last_phase_and_are_due_when_it_reopens() {
 }
 
 #[test]
+fn standing_place_goes_past_the_waiter_who_gives_it_back() {
+    let offer_to = |buyer: &str| {
+        let mut settings = earlybird_engine::Settings::clone(&super::script_for_tests::settings());
+        settings.limits.over_time.hold_again_after_ms = earlybird_engine::Millis(500);
+        let terms =
+            earlybird_engine::Terms { revision: 1, display_name: "".into(), start_time: None, settings };
+        let mut script = Script::standing();
+        script.entry([Event::TermsChanged { terms: Box::new(terms) }]).hold("ann", &[0]);
+        script.entry([Event::Blocked { seats: (1..10).map(SeatIndex).collect() }]);
+        let offer = script.join("ann", 0).join("bob", 0).offered(buyer, 0);
+        script.entry([released(1), offer]);
+        script
+    };
+    offer_to("bob").assert_clean();
+    offer_to("ann").assert_violates(Rule::NobodyPassedOver, 1, "who has just given it back");
+}
+
+#[test]
 fn standing_area_has_one_waitlist_for_all_its_places() {
     let sold_out = || {
         let mut script = Script::standing();

@@ -1,5 +1,7 @@
 //! `[waiting_rooms]`: the beacon that makes a room's draw verifiable.
 
+use std::time::Duration;
+
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use earlybird_draw::beacon::{Chain, check_key};
 use serde::{Deserialize, Serialize};
@@ -7,18 +9,60 @@ use url::Url;
 
 use super::auth::parse_key_url;
 use super::check::Checks;
+use super::value::duration;
+
+/// A larger `beacon_genesis_time` is probably in milliseconds.
+const GENESIS_S_MAX: u64 = 10_000_000_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct WaitingRoomsConfig {
     pub beacon_url: String,
     pub beacon_public_key: String,
+    /// In seconds since 1970. It and the period are 0 if the schedule is not configured.
+    pub beacon_genesis_time: u64,
+    #[serde(with = "duration")]
+    pub beacon_period: Duration,
 }
 
 impl WaitingRoomsConfig {
     /// The beacon's URL and public key; none if draws are local. The configuration must have passed its check.
     pub fn beacon(&self) -> Option<(Url, Vec<u8>)> {
         parse_key_url(&self.beacon_url).ok().zip(self.parse_key().ok())
+    }
+
+    /// The chain with its known or configured schedule; none if only the relay can tell the schedule.
+    pub fn beacon_chain(&self) -> Option<Chain> {
+        let public_key = self.parse_key().ok()?;
+        Chain::find_known(&public_key).or_else(|| self.configured_chain(public_key))
+    }
+
+    fn configured_chain(&self, public_key: Vec<u8>) -> Option<Chain> {
+        let (genesis_s, period_s) = (self.beacon_genesis_time, self.beacon_period.as_secs());
+        (genesis_s > 0 && period_s > 0).then_some(Chain { public_key, genesis_s, period_s })
+    }
+
+    fn check_schedule(&self, checks: &mut Checks) {
+        if self.beacon_genesis_time == 0 && self.beacon_period.is_zero() {
+            return;
+        }
+        let (genesis_key, period_key) = ("waiting_rooms.beacon_genesis_time", "waiting_rooms.beacon_period");
+        if self.beacon_url.is_empty() {
+            checks.add_fault(genesis_key, "needs waiting_rooms.beacon_url");
+        } else if !(1..=GENESIS_S_MAX).contains(&self.beacon_genesis_time) {
+            checks
+                .add_fault(genesis_key, "must be the time of the chain's first round, in seconds since 1970");
+        } else if self.beacon_period.is_zero() || self.beacon_period.subsec_nanos() > 0 {
+            checks.add_fault(period_key, "must be the time between two rounds, in whole seconds");
+        } else if let Some(chain) = self.beacon_chain()
+            && self.configured_chain(chain.public_key.clone()).as_ref() != Some(&chain)
+        {
+            let Chain { genesis_s, period_s, .. } = chain;
+            checks.add_fault(
+                genesis_key,
+                format!("must be {genesis_s} for this chain, with a period of {period_s}s"),
+            );
+        }
     }
 
     pub(super) fn check(&self, checks: &mut Checks) {
@@ -32,6 +76,7 @@ impl WaitingRoomsConfig {
         if let Err(fault) = self.parse_key() {
             checks.add_fault("waiting_rooms.beacon_public_key", fault);
         }
+        self.check_schedule(checks);
     }
 
     fn parse_key(&self) -> Result<Vec<u8>, String> {
@@ -52,7 +97,14 @@ mod tests {
     use crate::config::Config;
 
     fn find_faults(url: &str, key: &str) -> String {
-        let waiting_rooms = WaitingRoomsConfig { beacon_url: url.into(), beacon_public_key: key.into() };
+        list_faults(WaitingRoomsConfig {
+            beacon_url: url.into(),
+            beacon_public_key: key.into(),
+            ..Default::default()
+        })
+    }
+
+    fn list_faults(waiting_rooms: WaitingRoomsConfig) -> String {
         let faults = Checks::find_faults(&Config { waiting_rooms, ..Config::default() });
         let own = faults.iter().filter(|(key, _)| key.starts_with("waiting_rooms"));
         own.map(|(key, fault)| format!("{key} {fault}")).collect()
@@ -74,5 +126,29 @@ mod tests {
         assert_eq!(WaitingRoomsConfig::default().beacon(), None);
         let config = WaitingRoomsConfig { beacon_url: "https://relay.example".into(), ..Default::default() };
         assert_eq!(config.beacon().unwrap().1, Chain::quicknet().public_key);
+        assert_eq!(config.beacon_chain(), Some(Chain::quicknet()));
+    }
+
+    #[test]
+    fn a_schedule_is_complete_and_agrees_with_a_known_chain() {
+        let own_key = HEX.encode(&earlybird_draw::testing::TestBeacon::new(1).public_key());
+        let config = |key: &str, beacon_genesis_time, period_ms| WaitingRoomsConfig {
+            beacon_url: "http://127.0.0.1".into(),
+            beacon_public_key: key.into(),
+            beacon_genesis_time,
+            beacon_period: Duration::from_millis(period_ms),
+        };
+        assert_eq!(config(&own_key, 0, 0).beacon_chain(), None);
+        assert_eq!(config(&own_key, 100, 2_000).beacon_chain().unwrap().time_of(2), 102);
+        assert_eq!(list_faults(config(&own_key, 100, 2_000)), "");
+        for (config, fault) in [
+            (config(&own_key, 100, 0), "beacon_period must be"),
+            (config(&own_key, 100, 1_500), "whole seconds"),
+            (config(&own_key, 0, 2_000), "beacon_genesis_time must be"),
+            (config(&own_key, 1_692_803_367_000, 2_000), "seconds since 1970"),
+            (config("", 100, 3_000), "must be 1692803367"),
+        ] {
+            assert!(list_faults(config).contains(fault), "{fault}");
+        }
     }
 }

@@ -1,4 +1,5 @@
-//! The client of a drand relay. The relay is not trusted: the public key comes from the configuration, and every signature is checked.
+//! The client of a drand relay. The relay is not trusted: the public key and the schedule come from the configuration, and every
+//! signature is checked. Only for an unknown chain without a configured schedule does the node use the schedule of the relay.
 
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ use earlybird_draw::beacon::{Chain, SCHEME, verify_round};
 use earlybird_engine::Timestamp;
 use earlybird_proto::v1;
 use http::{Request, StatusCode};
-use http_body_util::{BodyExt as _, Limited};
+use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use tokio::time::{Instant, timeout};
@@ -28,13 +29,21 @@ pub struct Beacon {
     /// The chain's URL, without a final slash.
     url: String,
     public_key: Vec<u8>,
+    /// The known or configured schedule.
+    chain: Option<Chain>,
     transport: Transport,
 }
 
 /// The beacon gave no usable response. The text names the URL and the cause.
 #[derive(Clone, Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct BeaconFault(String);
+#[error("{url}: {cause}")]
+pub struct BeaconFault {
+    url: String,
+    /// For callers of the API, who must not see the URL: it may contain a key.
+    pub(super) cause: String,
+    /// Whether the relay is down or busy. Otherwise it answers, and the configuration does not fit the answer.
+    pub(super) is_outage: bool,
+}
 
 #[derive(Deserialize)]
 struct ChainInfo {
@@ -51,16 +60,27 @@ struct PublishedRound {
 }
 
 impl Beacon {
-    pub fn new(url: &Url, public_key: Vec<u8>, transport: Transport) -> Self {
-        Self { url: url.as_str().trim_end_matches('/').to_owned(), public_key, transport }
+    pub fn new(url: &Url, public_key: Vec<u8>, chain: Option<Chain>, transport: Transport) -> Self {
+        Self { url: url.as_str().trim_end_matches('/').to_owned(), public_key, chain, transport }
     }
 
-    /// Chooses the first round that is published at least ten seconds after this call returns. `now` is the time of the call.
-    ///
-    /// # Errors
-    /// The relay does not answer, or serves another chain.
-    pub async fn announce(&self, now: Timestamp) -> Result<v1::BeaconRound, BeaconFault> {
-        let began = Instant::now();
+    /// Checks that the relay serves the configured chain, with its schedule.
+    pub(super) async fn check_relay(&self) -> Result<(), BeaconFault> {
+        if ["/v2/chains/", "/v2/beacons/"].iter().any(|path| self.url.contains(path)) {
+            let cause = "version 2 of drand's API is not supported; use the relay's address followed by the chain hash";
+            return Err(self.fault("info", cause));
+        }
+        let served = self.fetch_chain().await?;
+        let Some(chain) = self.chain.as_ref().filter(|chain| **chain != served) else { return Ok(()) };
+        let cause = format!(
+            "the relay gives genesis_time {} and period {}, but the chain has {} and {}",
+            served.genesis_s, served.period_s, chain.genesis_s, chain.period_s
+        );
+        Err(self.fault("info", cause))
+    }
+
+    /// The chain as the relay describes it, if it has the configured key.
+    async fn fetch_chain(&self) -> Result<Chain, BeaconFault> {
         let info: ChainInfo = self.fetch_json("info").await?;
         if info.scheme != SCHEME {
             return Err(self
@@ -69,11 +89,17 @@ impl Beacon {
         if HEX.decode(info.public_key.as_bytes()).ok().as_ref() != Some(&self.public_key) {
             return Err(self.fault("info", "the chain's public key is not waiting_rooms.beacon_public_key"));
         }
-        let chain = Chain {
-            public_key: self.public_key.clone(),
-            genesis_s: info.genesis_time,
-            period_s: info.period,
-        };
+        Ok(Chain { public_key: self.public_key.clone(), genesis_s: info.genesis_time, period_s: info.period })
+    }
+
+    /// Chooses the first round that is published at least ten seconds after this call returns. `now` is the time of the call.
+    ///
+    /// # Errors
+    /// The relay does not answer, or serves another chain.
+    pub async fn announce(&self, now: Timestamp) -> Result<v1::BeaconRound, BeaconFault> {
+        let began = Instant::now();
+        let served = self.fetch_chain().await?;
+        let chain = self.chain.clone().unwrap_or(served);
         let earliest_ms = now.0 + (began.elapsed() + NOTICE).as_millis() as u64;
         let round = chain.first_round_from(earliest_ms.div_ceil(1_000));
         let seconds = i64::try_from(chain.time_of(round)).unwrap_or(i64::MAX);
@@ -99,25 +125,38 @@ impl Beacon {
     }
 
     async fn fetch_json<T: DeserializeOwned>(&self, path: &str) -> Result<T, BeaconFault> {
+        let outage = |cause: String| BeaconFault { is_outage: true, ..self.fault(path, cause) };
         let call = async {
             let request = Request::get(format!("{}/{path}", self.url)).body(Body::empty());
-            let request = request.map_err(|error| error.to_string())?;
-            let response =
-                self.transport.clone().oneshot(request).await.map_err(|error| describe_error(&error))?;
-            if response.status() != StatusCode::OK {
-                return Err(format!("the response is {}", response.status()));
+            let request = request.map_err(|error| self.fault(path, error))?;
+            let response = self
+                .transport
+                .clone()
+                .oneshot(request)
+                .await
+                .map_err(|error| outage(describe_error(&error)))?;
+            let status = response.status();
+            if status != StatusCode::OK {
+                let is_outage = status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS;
+                return Err(BeaconFault {
+                    is_outage,
+                    ..self.fault(path, format!("the response is {status}"))
+                });
             }
             let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await;
-            let body = body.map_err(|error| format!("cannot read the response: {error}"))?.to_bytes();
-            serde_json::from_slice(&body).map_err(|error| format!("not a response of a drand relay: {error}"))
+            let body = body.map_err(|error| BeaconFault {
+                is_outage: !error.is::<LengthLimitError>(),
+                ..self.fault(path, format!("cannot read the response: {error}"))
+            })?;
+            serde_json::from_slice(&body.to_bytes())
+                .map_err(|error| self.fault(path, format!("not a response of a drand relay: {error}")))
         };
         let result = timeout(CALL_TIMEOUT, call).await;
-        let result = result.unwrap_or_else(|_| Err(format!("no response within {CALL_TIMEOUT:?}")));
-        result.map_err(|cause| self.fault(path, cause))
+        result.unwrap_or_else(|_| Err(outage(format!("no response within {CALL_TIMEOUT:?}"))))
     }
 
     fn fault(&self, path: &str, cause: impl std::fmt::Display) -> BeaconFault {
-        BeaconFault(format!("{}/{path}: {cause}", self.url))
+        BeaconFault { url: format!("{}/{path}", self.url), cause: cause.to_string(), is_outage: false }
     }
 }
 
@@ -142,6 +181,7 @@ mod tests {
         Beacon::new(
             &"http://127.0.0.1/chain/".parse().unwrap(),
             TestBeacon::new(1).public_key(),
+            None,
             into_transport(relay),
         )
     }
@@ -157,6 +197,15 @@ mod tests {
             let announced = relay_that_sends(&info(1, SCHEME)).announce(Timestamp(now)).await.unwrap();
             assert_eq!((announced.round, announced.round_time.unwrap().seconds), (round, time));
         }
+    }
+
+    #[tokio::test]
+    async fn a_relay_cannot_move_the_schedule() {
+        let chain = Chain { public_key: TestBeacon::new(1).public_key(), genesis_s: 100, period_s: 3 };
+        let beacon = Beacon { chain: Some(chain), ..relay_that_sends(&info(1, SCHEME)) };
+        assert_eq!(beacon.announce(Timestamp(999_001)).await.unwrap().round, 305);
+        let fault = beacon.check_relay().await.unwrap_err();
+        assert!(!fault.is_outage && fault.cause.contains("genesis_time 1000"), "{fault}");
     }
 
     #[tokio::test]

@@ -65,7 +65,7 @@ async fn room_reads_and_admits_on_the_owner_node_and_from_another() {
         let shard = owner.directory.get_shard(&id).await.unwrap();
         let buyers = ["ann", "ben"].map(BuyerId::from);
         for id in [&id, &PerformanceId::from("none")] {
-            assert_eq!(dates.read_figures(ROOM, id, HOUR).await, Ok(None));
+            assert_eq!(dates.read_figures(ROOM, &[], id, HOUR).await, Ok(None));
             assert_eq!(dates.admit_buyers(ROOM, id, &buyers, HOUR).await, Err(DateError::NotOnSale));
             assert_eq!(dates.read_admission(ROOM, id, &buyers[0]).await, Ok(None));
         }
@@ -78,7 +78,7 @@ async fn room_reads_and_admits_on_the_owner_node_and_from_another() {
         assert_eq!(dates.read_admission("other", &id, &buyers[0]).await, Ok(None));
         held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
 
-        let figures = dates.read_figures(ROOM, &id, HOUR).await.unwrap().unwrap();
+        let figures = dates.read_figures(ROOM, &[], &id, HOUR).await.unwrap().unwrap();
         let (status, seats) = (&figures.status, shard.performance().spec.capacity);
         assert_eq!((figures.seats, figures.free, figures.held), (seats, seats - 1, 1));
         assert_eq!((figures.holds, figures.held_seats, figures.closes_at), (1, 1, Timestamp(u64::MAX)));
@@ -88,7 +88,10 @@ async fn room_reads_and_admits_on_the_owner_node_and_from_another() {
 
         let pause = Action::PauseSale { reason: "break".into(), holds_wait: false };
         shard.submit_and_wait(pause.into(), None).await.unwrap();
-        assert_eq!(dates.read_figures(ROOM, &id, HOUR).await.unwrap().unwrap().status.state(), State::Paused);
+        assert_eq!(
+            dates.read_figures(ROOM, &[], &id, HOUR).await.unwrap().unwrap().status.state(),
+            State::Paused
+        );
         assert_eq!(dates.admit_buyers(ROOM, &id, &["eve".into()], HOUR).await, Err(DateError::NotOnSale));
     }
     drop(other);
@@ -104,7 +107,7 @@ async fn admission_is_unknown_only_if_the_owner_node_may_have_received_it() {
     let (other, _serving) = start_node("node-2", &store, true).await;
     let (dates, buyers) = (dates_of(&other), [BuyerId::from("ann")]);
     let outcomes =
-        tokio::join!(dates.admit_buyers(ROOM, &id, &buyers, HOUR), dates.read_figures(ROOM, &id, HOUR));
+        tokio::join!(dates.admit_buyers(ROOM, &id, &buyers, HOUR), dates.read_figures(ROOM, &[], &id, HOUR));
     assert_eq!(outcomes, (Err(DateError::Unknown), Err(DateError::Unavailable)));
 
     // Closes the port.

@@ -24,6 +24,8 @@ pub(super) const CHOOSING_TICKS: u32 = 60;
 pub(super) struct Supply {
     pub seats: u32,
     pub free: u32,
+    pub held: u32,
+    pub has_open_waitlist: bool,
     /// Includes buyers whose admission is under way.
     pub choosing: u32,
     pub holds: u64,
@@ -35,11 +37,22 @@ impl Supply {
         (f64::from(self.seats) / PACE_TICKS).max(1.0)
     }
 
-    /// The further buyers that the free seats can take.
+    /// Whether an admitted buyer would find only waitlists.
+    pub(super) fn is_for_waitlist(&self) -> bool {
+        self.free == 0 && self.has_open_waitlist
+    }
+
+    /// The further buyers that the free seats can take. Held seats may be free soon, so they limit the buyers for the waitlists: a
+    /// crowd of admitted buyers would race for them.
     fn places(&self) -> f64 {
+        let seats = match self.held {
+            _ if !self.is_for_waitlist() => self.free,
+            0 => return f64::INFINITY,
+            held => held,
+        };
         // Ten imagined holds of 2.5 seats steady the first measurements.
         let seats_per_hold = (self.seats_in_holds + 25) as f64 / (self.holds + 10) as f64;
-        ((f64::from(self.free) / (COVER * seats_per_hold)).ceil() - f64::from(self.choosing)).max(0.0)
+        ((f64::from(seats) / (COVER * seats_per_hold)).ceil() - f64::from(self.choosing)).max(0.0)
     }
 
     fn vacancies(&self) -> f64 {
@@ -99,7 +112,7 @@ impl AdmissionController {
             let target = (READY_TICKS * supply.pace() * share).clamp(READY_TICKS, READY_MAX as f64 / 2.0);
             let ready = lines.count_in(performance) as f64;
             // A long line for scarce seats does not shorten soon, so it must not hold back the calls for other performances.
-            let is_scarce = supply.places() < supply.pace();
+            let is_scarce = supply.is_for_waitlist() || supply.places() < supply.pace();
             missing += if is_scarce { (target - ready).max(0.0) } else { target - ready };
             if ready == 0.0 {
                 unused += self.credits[performance].floor();
@@ -162,6 +175,15 @@ mod tests {
             [(6_000, 0, 10), (21, 0, 5), (21, 3, 2), (21, 9, 0), (1, 0, 1), (0, 0, 0)]
         {
             let supply = Supply { seats: 6_000, free, choosing, ..Supply::default() };
+            assert_eq!(plan(&[("a".into(), supply)], &[("a", 1..=99)]).0.len(), admitted, "{supply:?}");
+        }
+    }
+
+    #[test]
+    fn open_waitlists_admit_at_full_pace_unless_seats_may_come_back() {
+        for (held, choosing, admitted) in [(0, 500, 10), (21, 3, 2), (21, 9, 0)] {
+            let supply =
+                Supply { seats: 6_000, held, has_open_waitlist: true, choosing, ..Supply::default() };
             assert_eq!(plan(&[("a".into(), supply)], &[("a", 1..=99)]).0.len(), admitted, "{supply:?}");
         }
     }

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::Timestamp;
+use earlybird_engine::{Form, Timestamp};
 use earlybird_persistence::{BuyerId, PerformanceId, VenueId};
 use earlybird_proto::cluster::peer_client::PeerClient;
 use earlybird_proto::cluster::{
@@ -39,7 +39,7 @@ pub struct DateFigures {
     pub organiser: Box<str>,
     /// When the last phase that names the room closes, or when the performance was cancelled if that is earlier.
     pub closes_at: Timestamp,
-    /// The seats of the public sale: free, held or sold.
+    /// The seats that the room's buyers may hold: free, held or sold.
     pub seats: u32,
     pub free: u32,
     /// Seats that may come back.
@@ -75,8 +75,8 @@ impl Dates {
         Self { cluster, directory, catalog, time_zones: Cache::new(TIME_ZONES_CACHED_MAX) }
     }
 
-    /// Reads the figures of a date. `None` if the performance does not exist, or none of its phases names the room. An admitted buyer
-    /// without a hold counts as choosing for `choosing_span`.
+    /// Reads the figures of a date. `None` if the performance does not exist, or none of its phases names the room. `grades` are those
+    /// that may enter the room. An admitted buyer without a hold counts as choosing for `choosing_span`.
     ///
     /// The call loads the performance and keeps it in memory, so a room without visitors should not make it at every tick.
     ///
@@ -85,6 +85,7 @@ impl Dates {
     pub async fn read_figures(
         &self,
         room: &str,
+        grades: &[String],
         performance: &PerformanceId,
         choosing_span: Duration,
     ) -> Result<Option<DateFigures>, DateError> {
@@ -92,8 +93,9 @@ impl Dates {
             performance: performance.to_string(),
             room: room.to_owned(),
             choosing_span_ms: millis(choosing_span),
+            grades: grades.to_vec(),
         };
-        let response = match self.connect_owner(performance)? {
+        let mut response = match self.connect_owner(performance)? {
             None => self.directory.read_date(request).await,
             Some(mut owner) => {
                 Self::await_peer(owner.read_date(request)).await.map_err(|_| DateError::Unavailable)?
@@ -104,6 +106,8 @@ impl Dates {
             Ok(()) | Err(DateError::NotOnSale) => return Ok(None),
             Err(_) => return Err(DateError::Unavailable),
         }
+        // The log of format 9 has no record for a turn that is for a waitlist.
+        response.waitlist_open &= self.directory.written_form() >= Form::V10;
         let time_zone = self.find_time_zone(response.venue.as_str().into()).await;
         Ok(Some(build_figures(performance, response, time_zone)))
     }
@@ -242,6 +246,7 @@ fn build_figures(performance: &PerformanceId, date: ReadDateResponse, time_zone:
             ready: 0,
             choosing: date.choosing,
             time_zone,
+            waitlist_open: date.waitlist_open,
         },
         organiser: names::organiser_of(performance.as_str()).unwrap_or_default().into(),
         closes_at: Timestamp(date.closes_ms),

@@ -1,5 +1,7 @@
 //! The reasons why a call to a waiting room fails.
 
+use std::time::Duration;
+
 use earlybird_persistence::StoreError;
 
 use super::dates::DateError;
@@ -29,6 +31,8 @@ pub enum WaitingRoomError {
     NotOpen,
     #[error("the waiting room has given all of its {limit} numbers")]
     Full { limit: u32 },
+    #[error("the buyer has left and rejoined the waiting room {limit} times in a short time")]
+    TooManyRejoins { limit: u32, wait: Duration },
     #[error("the buyer has not entered the waiting room")]
     EntrantNotFound,
     #[error("no phase with this waiting room is on sale")]

@@ -23,7 +23,7 @@ pub(super) enum RoomUse {
 pub(super) async fn find_use(parts: &RoomParts, room: &WaitingRoomRow) -> RoomResult<RoomUse> {
     let mut closed_at = None;
     for performance in &room.performances {
-        let Some(date) = parts.dates.read_figures(room.id.as_str(), performance, Duration::ZERO).await?
+        let Some(date) = parts.dates.read_figures(room.id.as_str(), &[], performance, Duration::ZERO).await?
         else {
             continue;
         };

@@ -75,9 +75,15 @@ impl DateInventory {
 
     /// The input of the controller, if buyers can be admitted now.
     pub(super) fn supply(&self, now: Timestamp, settings: &RoomSettings) -> Option<Supply> {
-        let &DateFigures { ref status, seats, free, holds, held_seats, .. } = self.counts()?;
+        let &DateFigures { ref status, seats, free, held, holds, held_seats, .. } = self.counts()?;
         let choosing = status.choosing + (self.asked - self.counted) as u32;
-        let supply = Supply { seats, free, choosing, holds, seats_in_holds: held_seats };
-        (self.state(now, settings)? == State::Admitting).then_some(supply)
+        let has_open_waitlist = status.waitlist_open;
+        let supply =
+            Supply { seats, free, held, has_open_waitlist, choosing, holds, seats_in_holds: held_seats };
+        match self.state(now, settings)? {
+            State::Admitting => Some(supply),
+            State::SoldOut if has_open_waitlist && !settings.is_paused => Some(supply),
+            _ => None,
+        }
     }
 }

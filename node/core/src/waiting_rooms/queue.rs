@@ -9,6 +9,7 @@ use earlybird_persistence::{BuyerId, PerformanceId};
 use earlybird_proto::{time, v1};
 
 use super::buyers::BuyerTable;
+use super::dead_numbers::DeadNumbers;
 use super::record::{LogRecord, RecordBatch};
 
 /// The most numbers that a room gives.
@@ -57,7 +58,10 @@ pub(super) struct RoomQueue {
     draw: DrawStage,
     shuffle: Option<Arc<Shuffle>>,
     called: u32,
+    dead_numbers: DeadNumbers,
     turns: BTreeMap<u32, Turn>,
+    /// The turns that are for waitlists only, each with the earliest end of its admission.
+    waitlist_turns: BTreeMap<u32, Timestamp>,
     turns_used: u32,
     free_at_opening: BTreeMap<PerformanceId, u32>,
     /// Changes that are applied, and not yet handed to the log.
@@ -73,7 +77,9 @@ impl RoomQueue {
             draw: DrawStage::Open,
             shuffle: None,
             called: 0,
+            dead_numbers: DeadNumbers::default(),
             turns: BTreeMap::new(),
+            waitlist_turns: BTreeMap::new(),
             turns_used: 0,
             free_at_opening: BTreeMap::new(),
             unsaved: RecordBatch::default(),
@@ -106,6 +112,11 @@ impl RoomQueue {
 
     pub(super) fn turn_of(&self, arrival: u32) -> Option<&Turn> {
         self.turns.get(&arrival)
+    }
+
+    /// The earliest end of an arrival's admission, if its turn is for waitlists only.
+    pub(super) fn waitlist_turn_until(&self, arrival: u32) -> Option<Timestamp> {
+        self.waitlist_turns.get(&arrival).copied()
     }
 
     pub(super) fn free_at_opening(&self, performance: &PerformanceId) -> Option<u32> {
@@ -151,7 +162,21 @@ impl RoomQueue {
     /// Applies a change other than an arrival, and keeps it for the log.
     pub(super) fn record(&mut self, record: LogRecord) {
         self.apply(&record, &mut std::iter::empty()).expect("the room records only possible changes");
+        if matches!(record, LogRecord::TurnsForWaitlist { .. }) {
+            // An extension marks the batch as format 10.
+            self.unsaved.extension.get_or_insert_default();
+        }
         self.unsaved.records.push(record);
+    }
+
+    /// Calls up to `calls` live numbers, and the dead ones between them. Returns how many numbers that is.
+    pub(super) fn call_numbers(&mut self, calls: u32) -> u32 {
+        let before = self.called;
+        let number = self.dead_numbers.skip(self.shuffle.as_deref(), before, calls).min(self.entered());
+        if number > before {
+            self.record(LogRecord::Called { number });
+        }
+        number - before
     }
 
     /// Blanks a buyer's id, and returns its arrival. This needs no record, since the erasure blanks the id in the log too.
@@ -159,7 +184,7 @@ impl RoomQueue {
         for unsaved in &mut self.unsaved.buyers {
             unsaved.take_if(|id| id.as_str() == buyer);
         }
-        self.buyers.blank(buyer)
+        self.buyers.blank(buyer).inspect(|arrival| self.dead_numbers.add_arrival(*arrival))
     }
 
     pub(super) fn count_unsaved_buyers(&self) -> usize {
@@ -187,10 +212,14 @@ impl RoomQueue {
                 for _ in 0..*count {
                     let buyer = buyers.next().ok_or("it has fewer ids than arrivals")?;
                     self.buyers.push(buyer.as_ref().map_or("", BuyerId::as_str));
+                    if buyer.is_none() {
+                        self.dead_numbers.add_arrival(self.buyers.count());
+                    }
                 }
             }
             LogRecord::Left { arrival } => {
                 self.left.insert(*arrival);
+                self.dead_numbers.add_arrival(*arrival);
             }
             LogRecord::DrawSkipped => self.draw = DrawStage::Skipped,
             &LogRecord::DrawClosed { count, draw_time } => self.draw = DrawStage::Closed { count, draw_time },
@@ -224,6 +253,7 @@ impl RoomQueue {
             LogRecord::TurnsReturned { arrivals } => {
                 for arrival in arrivals {
                     self.turns.remove(arrival);
+                    self.waitlist_turns.remove(arrival);
                 }
             }
             LogRecord::Admitted { performance, arrivals } => {
@@ -231,7 +261,13 @@ impl RoomQueue {
                 for arrival in arrivals {
                     let before = self.turns.insert(*arrival, turn.clone());
                     self.turns_used += u32::from(!matches!(before, Some(Turn::Used { .. })));
+                    if before.is_none() {
+                        self.dead_numbers.add_arrival(*arrival);
+                    }
                 }
+            }
+            LogRecord::TurnsForWaitlist { until, arrivals } => {
+                self.waitlist_turns.extend(arrivals.iter().map(|arrival| (*arrival, *until)));
             }
         }
         Ok(())
@@ -253,7 +289,11 @@ impl RoomQueue {
     #[cfg(test)]
     pub(super) fn describe(&self) -> String {
         let buyers: Vec<_> = (1..=self.entered()).map(|arrival| self.buyers.buyer_of(arrival)).collect();
-        let Self { left, draw, shuffle, called, turns, turns_used, free_at_opening, .. } = self;
-        format!("{:?}", (buyers, left, draw, shuffle, called, turns, turns_used, free_at_opening))
+        let Self { left, draw, shuffle, called, turns, waitlist_turns, turns_used, free_at_opening, .. } =
+            self;
+        format!(
+            "{:?}",
+            (buyers, left, draw, shuffle, called, turns, waitlist_turns, turns_used, free_at_opening)
+        )
     }
 }

@@ -53,13 +53,19 @@ pub(super) enum LogRecord {
         retry_until: Timestamp,
         arrivals: Vec<u32>,
     },
-    /// The admissions have failed, and the buyers wait again with their numbers.
+    /// The admissions have failed or were for waitlists, and the buyers wait again with their numbers.
     TurnsReturned {
         arrivals: Vec<u32>,
     },
     /// The performance has admitted these arrivals, which uses up their turns.
     Admitted {
         performance: String,
+        arrivals: Vec<u32>,
+    },
+    /// The turns that were just given are for waitlists only, so they can be returned after their use. Needs format 10.
+    TurnsForWaitlist {
+        /// The earliest end of their admissions.
+        until: Timestamp,
         arrivals: Vec<u32>,
     },
 }
@@ -116,6 +122,7 @@ mod tests {
             ),
             (LogRecord::TurnsReturned { arrivals: vec![7] }, vec![9, 1, 7]),
             (LogRecord::Admitted { performance: performance(), arrivals: vec![7] }, vec![10, 1, b'a', 1, 7]),
+            (LogRecord::TurnsForWaitlist { until: at, arrivals: vec![7] }, vec![11, 5, 1, 7]),
         ];
         for (record, bytes) in records {
             let batch = RecordBatch { records: vec![record], ..RecordBatch::default() };

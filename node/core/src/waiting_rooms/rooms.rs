@@ -136,6 +136,10 @@ impl WaitingRooms {
         if self.parts.directory.written_form() < Form::V9 {
             return Err(WaitingRoomError::OlderNodes);
         }
+        // A retry is answered from the store, whatever the relay does by then.
+        if settings.draw_time.is_some() && self.parts.store.waiting_room(&room.into()).await?.is_none() {
+            self.check_relay(room).await?;
+        }
         let new = NewWaitingRoom {
             id: room.into(),
             organiser: names::organiser_of(room).unwrap_or_default().into(),
@@ -147,6 +151,18 @@ impl WaitingRooms {
             return Err(WaitingRoomError::Exists);
         }
         Ok(stored.to_wire())
+    }
+
+    /// Refuses a draw that the configured relay could never decide. An outage may be over by the draw, so it is only logged.
+    async fn check_relay(&self, room: &str) -> RoomResult<()> {
+        let Some(beacon) = &self.parts.beacon else { return Ok(()) };
+        let Err(fault) = beacon.check_relay().await else { return Ok(()) };
+        tracing::warn!(room, %fault, "the beacon's relay could not decide a draw now");
+        if fault.is_outage {
+            return Ok(());
+        }
+        let what = format!("needs the beacon at the node's waiting_rooms.beacon_url: {}", fault.cause);
+        Err(invalid_field("waiting_room.draw_time", what))
     }
 
     /// Reads the settings of a room from the store, on any node.
@@ -173,6 +189,12 @@ impl WaitingRooms {
         values: v1::WaitingRoom,
         paths: Vec<String>,
     ) -> RoomResult<v1::WaitingRoom> {
+        if values.draw_time.is_some()
+            && paths.iter().any(|path| path == "draw_time")
+            && self.parts.read_room(&room.into()).await?.settings.draw_time.is_none()
+        {
+            self.check_relay(room).await?;
+        }
         self.in_time(self.loaded.open(room)?.update_settings(SettingsChange { values, paths })).await
     }
 

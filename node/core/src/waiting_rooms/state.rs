@@ -21,6 +21,7 @@ use super::lines::ReadyLines;
 use super::queue::{DrawStage, NUMBERS_MAX, QueueNumber, RoomQueue, Turn};
 use super::rates::RecentRates;
 use super::record::{LogRecord, RecordBatch};
+use super::rejoins::{REJOINS_MAX, RejoinLimiter};
 use super::settings::{RoomSettings, StoredRoom, invalid_field};
 use crate::sale::reply::Unavailable;
 
@@ -43,6 +44,7 @@ pub(super) struct RoomState {
     controller: AdmissionController,
     dates: BTreeMap<PerformanceId, DateInventory>,
     rates: RecentRates,
+    rejoins: RejoinLimiter,
     /// The arrivals whose admission is due or under way, and the due ones by performance.
     admitting: BTreeSet<u32>,
     due: BTreeMap<PerformanceId, Vec<u32>>,
@@ -58,6 +60,7 @@ impl RoomState {
             lines: ReadyLines::default(),
             controller: AdmissionController::default(),
             rates: RecentRates::default(),
+            rejoins: RejoinLimiter::default(),
             admitting: BTreeSet::new(),
             due: BTreeMap::new(),
             refill_ticks: if queue.called() > 0 { REFILL_TICKS } else { 0 },
@@ -204,18 +207,32 @@ impl RoomState {
         if !self.settings().is_open(now) {
             return Err(WaitingRoomError::NotOpen);
         }
+        // One buyer at the limit must not fail the call for the others.
+        if let [applicant @ Applicant { rejoins: true, .. }] = applicants
+            && let Some(wait) =
+                self.find_arrival(applicant).and_then(|arrival| self.find_rejoin_wait(now, arrival))
+        {
+            return Err(WaitingRoomError::TooManyRejoins { limit: REJOINS_MAX, wait });
+        }
         let numbers_left = NUMBERS_MAX.saturating_sub(self.queue.entered()) as usize;
-        let newcomers =
-            applicants.iter().filter(|applicant| self.gets_number(applicant, self.find_arrival(applicant)));
+        let newcomers = applicants
+            .iter()
+            .filter(|applicant| self.gets_number(now, applicant, self.find_arrival(applicant)));
         if applicants.len() > numbers_left && newcomers.count() > numbers_left {
             return Err(WaitingRoomError::Full { limit: NUMBERS_MAX });
         }
         let enter_one = |applicant: &Applicant| {
-            let mut arrival = self.find_arrival(applicant);
-            if self.gets_number(applicant, arrival) {
-                arrival = Some(self.add_arrival(now, applicant.buyer.clone()));
+            let known = self.find_arrival(applicant);
+            if !self.gets_number(now, applicant, known) {
+                let arrival = known?;
+                self.return_waitlist_turn(now, arrival, None);
+                return Some(self.place_of(arrival));
             }
-            arrival.map(|arrival| self.place_of(arrival))
+            let arrival = self.add_arrival(now, applicant.buyer.clone());
+            if let Some(left) = known.filter(|known| self.queue.has_left(*known)) {
+                self.rejoins.count_rejoin(now, self.room.settings.tick_ms, left, arrival);
+            }
+            Some(self.place_of(arrival))
         };
         Ok(applicants.iter().map(enter_one).collect())
     }
@@ -224,9 +241,32 @@ impl RoomState {
         self.queue.buyers().find_arrival(applicant.buyer.as_str())
     }
 
-    fn gets_number(&self, applicant: &Applicant, arrival: Option<u32>) -> bool {
+    fn gets_number(&self, now: Timestamp, applicant: &Applicant, arrival: Option<u32>) -> bool {
         let is_over = |arrival| self.queue.has_left(arrival) || applicant.ended_arrival == Some(arrival);
-        applicant.is_eligible && arrival.is_none_or(|arrival| applicant.rejoins && is_over(arrival))
+        let may_rejoin = |arrival| is_over(arrival) && self.find_rejoin_wait(now, arrival).is_none();
+        applicant.is_eligible && arrival.is_none_or(|arrival| applicant.rejoins && may_rejoin(arrival))
+    }
+
+    fn find_rejoin_wait(&self, now: Timestamp, arrival: u32) -> Option<Duration> {
+        let wait = self.rejoins.find_wait(now, arrival).filter(|_| self.queue.has_left(arrival))?;
+        Some(Duration::from_millis(wait.0))
+    }
+
+    /// A turn for waitlists does not cost the number. The buyer gets it back for another performance, or for free seats of the same
+    /// one after the admission.
+    fn return_waitlist_turn(&mut self, now: Timestamp, arrival: u32, wanted: Option<&PerformanceId>) {
+        let (Some(until), Some(Turn::Used { performance })) =
+            (self.queue.waitlist_turn_until(arrival), self.queue.turn_of(arrival))
+        else {
+            return;
+        };
+        let counts = self.dates.get(performance).and_then(DateInventory::counts);
+        let has_seats_again = until <= now && counts.is_some_and(|counts| counts.free > 0);
+        if !self.queue.has_left(arrival)
+            && (has_seats_again || wanted.is_some_and(|wanted| wanted != performance))
+        {
+            self.queue.record(LogRecord::TurnsReturned { arrivals: vec![arrival] });
+        }
     }
 
     fn add_arrival(&mut self, now: Timestamp, buyer: BuyerId) -> u32 {
@@ -271,6 +311,7 @@ impl RoomState {
         if self.queue.has_left(arrival) || self.admitting.contains(&arrival) {
             return Ok(self.place_of(arrival));
         }
+        self.return_waitlist_turn(now, arrival, Some(performance));
         match self.queue.turn_of(arrival).cloned() {
             None => {}
             Some(Turn::Used { .. }) => return Ok(self.place_of(arrival)),
@@ -315,6 +356,9 @@ impl RoomState {
             _ => self.add_arrival(now, buyer),
         };
         self.lines.remove(arrival);
+        if self.queue.waitlist_turn_until(arrival).is_some() {
+            self.queue.record(LogRecord::TurnsReturned { arrivals: vec![arrival] });
+        }
         self.queue
             .record(LogRecord::Admitted { performance: performance.to_string(), arrivals: vec![arrival] });
         Ok(self.place_of(arrival))
@@ -391,6 +435,7 @@ impl RoomState {
         let elapsed_ms = self.last_tick.map_or(settings.tick_ms, |last| now.since(last).0);
         self.last_tick = Some(now);
         self.lines.remove_silent();
+        self.rejoins.forget_ended(now);
         self.rates.begin_tick(Duration::from_millis(elapsed_ms));
         if self.refill_ticks > 0 {
             self.refill_ticks -= 1;
@@ -404,7 +449,7 @@ impl RoomState {
             self.dates.iter().filter_map(|(id, date)| Some((id.clone(), date.supply(now, settings)?)));
         let supplies: Vec<_> = supplies.collect();
         for (id, supply) in &supplies {
-            if self.queue.free_at_opening(id).is_none() {
+            if self.queue.free_at_opening(id).is_none() && !supply.is_for_waitlist() {
                 self.queue.record(LogRecord::DateOpened { performance: id.to_string(), free: supply.free });
             }
         }
@@ -418,13 +463,15 @@ impl RoomState {
         );
         for (id, arrivals) in plan.turns {
             let (performance, retry_until) = (id.to_string(), now.plus(settings.admission_ttl));
+            let is_for_waitlist =
+                supplies.iter().any(|(date, supply)| *date == id && supply.is_for_waitlist());
             self.request_admissions(id, &arrivals);
-            self.queue.record(LogRecord::TurnsGiven { performance, retry_until, arrivals });
+            self.queue.record(LogRecord::TurnsGiven { performance, retry_until, arrivals: arrivals.clone() });
+            if is_for_waitlist {
+                self.queue.record(LogRecord::TurnsForWaitlist { until: retry_until, arrivals });
+            }
         }
-        let calls = plan.calls.min(self.queue.entered() - self.queue.called());
-        if calls > 0 {
-            self.rates.count_calls(calls);
-            self.queue.record(LogRecord::Called { number: self.queue.called() + calls });
-        }
+        let calls = self.queue.call_numbers(plan.calls);
+        self.rates.count_calls(calls);
     }
 }

@@ -1,6 +1,7 @@
 //! The rules of a room, with the test in the place of the actor.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use earlybird_engine::{Millis, Timestamp};
 use earlybird_persistence::{BuyerId, PerformanceId, RoomLogId};
@@ -27,6 +28,7 @@ struct TestRoom {
     now: Timestamp,
     /// The free seats of each date, of 600. None if they cannot be read.
     free: Option<u32>,
+    has_open_waitlist: bool,
 }
 
 impl TestRoom {
@@ -40,7 +42,13 @@ impl TestRoom {
             performances: DATES.map(PerformanceId::from).into(),
         };
         let queue = RoomQueue::new(room.name());
-        Self { state: RoomState::new(room, queue), log: Vec::new(), now: Timestamp(0), free: Some(600) }
+        Self {
+            state: RoomState::new(room, queue),
+            log: Vec::new(),
+            now: Timestamp(0),
+            free: Some(600),
+            has_open_waitlist: false,
+        }
     }
 
     fn change(&mut self, edit: impl FnOnce(&mut RoomSettings)) -> Result<(), WaitingRoomError> {
@@ -70,7 +78,11 @@ impl TestRoom {
         self.state.advance_draw(self.now);
         for date in self.state.begin_readings(self.now) {
             let figures = self.free.map(|free| DateFigures {
-                status: v1::WaitingRoomDate { state: RoomStage::Admitting.into(), ..Default::default() },
+                status: v1::WaitingRoomDate {
+                    state: if free > 0 { RoomStage::Admitting } else { RoomStage::SoldOut }.into(),
+                    waitlist_open: self.has_open_waitlist,
+                    ..Default::default()
+                },
                 organiser: "".into(),
                 closes_at: Timestamp(u64::MAX),
                 seats: 600,
@@ -234,6 +246,119 @@ fn the_forecast_ignores_seats_that_were_sold_before() {
     room.free = Some(50);
     room.tick();
     assert_eq!(room.status().unlikely_from, 1 + 3 + 1);
+}
+
+fn sold_out_room() -> TestRoom {
+    TestRoom { free: Some(0), has_open_waitlist: true, ..TestRoom::new(None) }
+}
+
+#[test]
+fn a_sold_out_date_admits_for_its_waitlists_by_number() {
+    let mut room = sold_out_room();
+    assert_eq!(["ann", "absent", "bob"].map(|buyer| room.enter(buyer).1), [1, 2, 3]);
+    room.tick();
+    assert_eq!([room.take_turn("bob"), room.take_turn("ann")], [State::Ready; 2]);
+    room.change(|settings| settings.is_paused = true).unwrap();
+    assert!(room.tick().is_empty());
+    room.change(|settings| settings.is_paused = false).unwrap();
+    room.has_open_waitlist = false;
+    assert!(room.tick().is_empty());
+    room.has_open_waitlist = true;
+    assert_eq!([room.tick()[0].arrivals[0], room.tick()[0].arrivals[0]], [1, 3]);
+    assert_eq!(room.status().state(), RoomStage::SoldOut);
+    assert_eq!(room.state.take_unsaved().encode_body()[0], 10, "nodes of format 9 must refuse the batch");
+}
+
+fn admit_ann_for_the_waitlist() -> TestRoom {
+    let mut room = sold_out_room();
+    let due = room.reach_turn("ann");
+    room.state.finish_admissions(due, Ok(()));
+    room.restart();
+    room.free = Some(600);
+    (0..4).for_each(|_| drop(room.tick()));
+    assert_eq!(room.take_turn("ann"), State::Admitted);
+    room
+}
+
+#[test]
+fn a_turn_for_a_waitlist_leaves_one_turn_for_another_date() {
+    let mut room = admit_ann_for_the_waitlist();
+    let place = room.state.take_turn(room.now, &"ann".into(), &DATES[1].into()).unwrap();
+    assert_eq!((place.state, place.number.compute()), (State::Ready, 1));
+    let due = room.tick().remove(0);
+    room.state.finish_admissions(due, Ok(()));
+    let place = room.state.take_turn(room.now, &"ann".into(), &DATES[0].into()).unwrap();
+    assert_eq!(place.admitted_to(), Some(&DATES[1].into()));
+}
+
+#[test]
+fn a_turn_for_a_waitlist_leaves_the_number_for_seats_that_come_back() {
+    let mut room = admit_ann_for_the_waitlist();
+    room.now = room.now.plus(room.state.settings().admission_ttl);
+    assert_eq!(room.enter("ann"), (State::Waiting, 1));
+}
+
+#[test]
+fn dead_numbers_cost_no_time() {
+    let ends: [fn(&mut TestRoom, BuyerId); 3] = [
+        |room, buyer| drop(room.state.leave(&buyer)),
+        |room, buyer| room.state.erase_buyer(&buyer),
+        |room, buyer| drop(room.state.record_ordered_admission(room.now, buyer, &DATES[0].into())),
+    ];
+    for (end, has_draw, restarts) in ends.into_iter().flat_map(|end| [(end, false, false), (end, true, true)])
+    {
+        let mut room = TestRoom::new(has_draw.then_some(1));
+        for buyer in (0..600).map(|number| format!("gone-{number}")) {
+            room.enter(&buyer);
+            end(&mut room, buyer.as_str().into());
+        }
+        room.enter("ann");
+        if restarts {
+            room.restart();
+        }
+        room.state.draw_locally(Timestamp(1), [7; 32]).ok();
+        assert!(room.enter("ann").1 > 40, "one tick calls fewer live numbers");
+        room.tick();
+        assert_eq!(room.take_turn("ann"), State::Ready);
+    }
+}
+
+#[test]
+fn live_numbers_between_dead_ones_are_called_at_the_usual_pace() {
+    let mut room = TestRoom::new(None);
+    for buyer in 1..=100 {
+        room.enter(&buyer.to_string());
+    }
+    for buyer in (1..=100).step_by(2) {
+        room.state.leave(&buyer.to_string().into()).unwrap();
+    }
+    room.tick();
+    assert_eq!(room.status().called, 40, "two dates call ten live numbers each");
+}
+
+#[test]
+fn leaving_and_rejoining_has_a_rate_limit() {
+    let mut room = TestRoom::new(None);
+    let rejoin = |buyer: &str| Applicant {
+        buyer: buyer.into(),
+        is_eligible: true,
+        rejoins: true,
+        ended_arrival: None,
+    };
+    for arrival in 1..=11 {
+        assert_eq!(
+            [(); 2].map(|()| room.apply("bob", true, None).arrival),
+            [arrival; 2],
+            "a retry is harmless"
+        );
+        room.state.leave(&"bob".into()).unwrap();
+    }
+    let refusal = WaitingRoomError::TooManyRejoins { limit: 10, wait: Duration::from_secs(600) };
+    assert_eq!(room.state.enter(room.now, &[rejoin("bob")]).err(), Some(refusal));
+    let places = room.state.enter(room.now, &[rejoin("bob"), rejoin("ann")]).unwrap().into_iter().flatten();
+    assert!(places.map(|place| (place.arrival, place.state)).eq([(11, State::Over), (12, State::Waiting)]));
+    room.now = Timestamp(600_000);
+    assert_eq!(room.apply("bob", true, None).arrival, 13);
 }
 
 /// Checks I21 and I22 against what the buyers were told, with restarts, erasures and failing admissions.

@@ -69,7 +69,8 @@ impl RoomTasks {
             let (parts, room) = (Arc::clone(&self.parts), Arc::clone(state.room()));
             self.running.spawn(async move {
                 let choosing_span = room.settings.tick() * CHOOSING_TICKS;
-                let figures = parts.dates.read_figures(room.id.as_str(), &performance, choosing_span).await;
+                let (id, grades) = (room.id.as_str(), &room.settings.grades);
+                let figures = parts.dates.read_figures(id, grades, &performance, choosing_span).await;
                 TaskResult::Figures(performance, figures)
             });
         }

@@ -52,7 +52,7 @@ fn remaining(stage: &Stage, buyer: &str) -> Option<Millis> {
 }
 
 fn figures(stage: &Stage, room: &str) -> RoomFigures {
-    stage.state.room_figures(stage.now, stage.now, room, Millis(500))
+    stage.state.room_figures(stage.now, stage.now, room, &[], Millis(500))
 }
 
 #[test]
@@ -197,6 +197,7 @@ fn figures_count_public_seats_and_buyers_who_are_choosing() {
         opens_at: Some(OPENS),
         closes_at: Some(GENERAL_OPENS),
         categories: vec![CategorySeats { free: 3, held: 1, sold: 3 }],
+        has_open_waitlist: true,
         choosing: 1,
         holds: 2,
         held_seats: 4,
@@ -257,4 +258,149 @@ fn an_admitted_buyer_has_business_until_the_deadline_and_can_be_renamed() {
     assert!(state == expected_state);
     assert_eq!(state.admission_remaining(OPENS, "fans", &"X".into()), Some(TTL));
     assert_eq!(rename_buyer(&entry, "ann", "X"), Ok(Some(expected_entry)));
+}
+
+fn change_terms(stage: &mut Stage, change: impl FnOnce(&mut Settings)) {
+    let mut settings = stage.state.settings().clone();
+    change(&mut settings);
+    let revision = stage.state.terms_revision() + 1;
+    let terms = Terms { revision, display_name: "Carmen".into(), start_time: None, settings };
+    stage.must(Action::ChangeTerms { terms: Box::new(terms) });
+}
+
+fn open_fans_at(stage: &mut Stage, after_ms: u64) {
+    change_terms(stage, |settings| settings.phases[0].opens_at = OPENS.plus(Millis(after_ms)));
+}
+
+/// Ann was admitted 300 ms ago, and ben's admission has just ended.
+fn stage_with_ann() -> Stage {
+    let mut stage = stage();
+    stage.must(admit("fans", &["ben"]));
+    stage.pass(Millis(700));
+    stage.must(admit("fans", &["ann"]));
+    stage.pass(Millis(300));
+    stage
+}
+
+#[test]
+fn an_admission_follows_a_postponed_opening_in_both_directions() {
+    for openings_ms in [&[3_000][..], &[2_000, 4_000], &[4_000, 2_000], &[4_000, 0]] {
+        let mut stage = stage_with_ann();
+        for &after_ms in openings_ms {
+            open_fans_at(&mut stage, after_ms);
+            assert_eq!(["ann", "ben"].map(|buyer| remaining(&stage, buyer)), [Some(Millis(700)), None]);
+        }
+        stage.now = stage.now.max(stage.state.settings().phases[0].opens_at).plus(Millis(699));
+        stage.hold("ann", &[1]);
+        stage.pass(Millis(1));
+        assert_eq!(stage.act(hold("ann", &[2])), not_admitted("fans"), "{openings_ms:?}");
+    }
+}
+
+#[test]
+fn a_postponement_in_a_pause_is_not_counted_twice() {
+    for resumed_ms in [2_000, 3_500] {
+        let mut stage = stage_with_ann();
+        stage.must(Action::PauseSale { reason: "".into(), holds_wait: false });
+        stage.pass(Millis(500));
+        open_fans_at(&mut stage, 3_000);
+        stage.now = OPENS.plus(Millis(resumed_ms));
+        stage.must(Action::ResumeSale);
+        stage.now = OPENS.plus(Millis(resumed_ms.max(3_000) + 100));
+        assert_eq!(remaining(&stage, "ann"), Some(Millis(600)));
+    }
+}
+
+#[test]
+fn other_terms_and_format_9_extend_no_admission() {
+    for (form, after_ms) in [(Form::V10, 500), (Form::V9, 3_000)] {
+        let mut stage = stage();
+        stage.state.write_in_form(form);
+        stage.must(admit("fans", &["ann"]));
+        stage.pass(Millis(500));
+        open_fans_at(&mut stage, after_ms);
+        stage.pass(Millis(500));
+        assert_eq!(remaining(&stage, "ann"), None);
+    }
+}
+
+fn presale(grades: &[&str]) -> Audience {
+    Audience::Presale(grades.iter().map(|&grade| Grade(grade.into())).collect())
+}
+
+fn figures_for(stage: &Stage, grades: &[&str]) -> RoomFigures {
+    let grades: Vec<String> = grades.iter().map(|&grade| grade.into()).collect();
+    stage.state.room_figures(stage.now, stage.now, "fans", &grades, Millis(500))
+}
+
+#[test]
+fn a_room_counts_the_seats_that_its_grades_may_hold() {
+    for (audience, room_grades, free) in [
+        (Audience::General, &[][..], 8),
+        (Audience::General, &["FAN"], 10),
+        (presale(&["Fan"]), &[], 10),
+        (presale(&["vip"]), &[], 8),
+        (presale(&["fan", "vip"]), &["vip"], 8),
+        (presale(&["vip"]), &["fan"], 2),
+        (presale(&["vip"]), &["press"], 0),
+    ] {
+        let mut stage = stage();
+        change_terms(&mut stage, |settings| {
+            settings.phases[0].audience = audience.clone();
+            settings.extension.get_or_insert_default().allotments[0].grades = vec!["fan".into()];
+        });
+        assert_eq!(figures_for(&stage, room_grades).categories[0].free, free, "{audience:?} {room_grades:?}");
+    }
+}
+
+#[test]
+fn a_room_waits_for_the_allotment_that_has_all_its_seats() {
+    let (mut stage, opens_at) = (stage(), OPENS.plus(Millis(2_000)));
+    change_terms(&mut stage, |settings| {
+        let whole_hall = Allotment::new("club", (0..10).map(SeatIndex));
+        settings.extension.get_or_insert_default().allotments =
+            vec![Allotment { grades: vec!["fan".into()], opens_at_ms: Some(opens_at.0), ..whole_hall }];
+    });
+    let before = figures_for(&stage, &["fan"]);
+    assert_eq!((before.stage, before.opens_at, before.seats()), (RoomStage::BeforeSale, Some(opens_at), 0));
+    stage.now = opens_at;
+    stage.must(admit("fans", &["ann"]));
+    stage.must(with_access("ann", SeatChoice::Named(seats(&[8])), false));
+    let after = figures_for(&stage, &["fan"]);
+    assert_eq!(
+        (after.stage, after.categories[0]),
+        (RoomStage::OnSale, CategorySeats { free: 9, held: 1, sold: 0 })
+    );
+    assert!(!after.has_open_waitlist, "an allotted seat has no waitlist");
+}
+
+#[test]
+fn a_companion_seat_is_free_only_with_its_wheelchair_place() {
+    let (mut hall, mut terms, release) = (layout(&[&[2]]), settings(Limits::default()), OPENS.plus(TTL));
+    hall.seats[0].is_for_wheelchair = true;
+    hall.companions = vec![(SeatIndex(1), SeatIndex(0))];
+    let extension = terms.extension.get_or_insert_default();
+    (extension.waiting_rooms, extension.companion_release_ms) =
+        ([(0, "fans".into())].into(), Some(release.0));
+    let mut stage = Stage::with(hall, terms);
+    let free = |stage: &Stage| figures(stage, "fans").categories[0].free;
+    assert_eq!(free(&stage), 2);
+    stage.must(admit("fans", &["ann"]));
+    stage.buy("ann", &[0]);
+    assert_eq!(free(&stage), 0);
+    stage.now = release;
+    assert_eq!(free(&stage), 1);
+}
+
+#[test]
+fn figures_tell_whether_a_buyer_could_join_a_waitlist() {
+    let mut stage = stage();
+    stage.must(admit("fans", &["ann", "ben"]));
+    assert!(!figures(&stage, "fans").has_open_waitlist, "no seat is taken");
+    stage.hold("ann", &[1]);
+    assert!(figures(&stage, "fans").has_open_waitlist);
+    stage.wait("ben", 1);
+    assert_eq!(figures(&stage, "fans").choosing, 0);
+    change_terms(&mut stage, |settings| settings.phases[0].waitlist_open = false);
+    assert!(!figures(&stage, "fans").has_open_waitlist);
 }

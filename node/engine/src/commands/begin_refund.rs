@@ -4,7 +4,7 @@ use smallvec::smallvec;
 
 use super::refund_account::{self, RefundWish};
 use crate::event::Events;
-use crate::promote::give_back;
+use crate::promote::give_back_refunded;
 use crate::state::orders::Order;
 use crate::{Chance, Event, Form, OrderId, RefundQuote, RefundReason, Rejection, State, Timestamp};
 
@@ -41,7 +41,7 @@ pub(super) fn refund(
         reason == RefundReason::PaidOutside && (order.settle_by.is_some() || state.next_form() < Form::V5);
     let completion = (amount_minor == 0 || is_believed).then(|| {
         let refunded = Event::Refunded { refund, order: id };
-        give_back(state, now, chance, refunded, &seats, order.buyer)
+        give_back_refunded(state, now, chance, (refunded, reason), &seats, order.buyer)
     });
     let note = note.into();
     let mut events: Events =

@@ -1,7 +1,7 @@
 //! A refund was paid: its seats come back.
 
 use crate::event::Events;
-use crate::promote::give_back;
+use crate::promote::give_back_refunded;
 use crate::state::orders::{Order, Refund};
 use crate::{
     Chance, Event, Form, OrderStateName, RefundId, RefundReason, RefundState, Rejection, SeatIndex, State,
@@ -16,7 +16,7 @@ pub(super) fn decide(
 ) -> Result<Events, Rejection> {
     let (refund, order) = pending_refund(state, id).or_else(|why| refused_outside(state, id).ok_or(why))?;
     let refunded = Event::Refunded { refund: id, order: refund.order };
-    Ok(give_back(state, now, chance, refunded, &refund.seats, order.buyer))
+    Ok(give_back_refunded(state, now, chance, (refunded, refund.reason), &refund.seats, order.buyer))
 }
 
 /// A refund that a service of the business has refused, and its order, if the money can have gone back after all: nothing else has become

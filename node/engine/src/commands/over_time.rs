@@ -1,7 +1,8 @@
 //! What a buyer may take after what they gave back: a pause for each seat, and limits over a minute and a day.
 //!
 //! Only what takes something is refused. Giving back, extending and paying are always possible, and are limited by what the buyer
-//! has. Offers are made regardless: nobody can join the waitlist of a seat that they may not hold yet, or is drawn for it.
+//! has. Offers are made regardless of the limits. They do respect the pause: nobody can join the waitlist of a seat that they may not
+//! hold yet, or is drawn for it, and `promote.rs` passes such a waiter of a standing area over.
 
 use crate::state::buyers::Buyer;
 use crate::state::track_records::{DAY, TrackRecord};

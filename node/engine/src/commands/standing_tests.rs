@@ -137,8 +137,11 @@ fn places_are_drawn_after_their_resale_delay() {
 }
 
 #[test]
-fn waiter_at_the_limit_is_drawn_for_a_place_that_they_give_back() {
-    let mut stage = stage(&[4], |settings| settings.returns.is_drawn = true);
+fn waiter_at_the_limit_is_drawn_for_a_place_that_they_may_hold_again_at_once() {
+    let mut stage = stage(&[4], |settings| {
+        settings.returns.is_drawn = true;
+        settings.limits.over_time.hold_again_after_ms = Millis(0);
+    });
     let ann = stage.hold("ann", &[4, 5, 6, 7]);
     stage.wait("ann", 4);
     assert_eq!(offers(&release(&mut stage, "ann", ann)), [("ann", 4)]);
@@ -158,4 +161,78 @@ fn late_sale_of_a_place_leaves_its_buyer_in_the_waitlist() {
     });
     assert!(matches!(events[..], [Event::LateSold { .. }]), "{events:?}");
     assert_eq!(stage.state.waiter_count(SeatIndex(4)), 1);
+}
+
+/// Each way in which ann gives up place 4, her hold 1, unpaid.
+const UNPAID_ENDS: [fn(&mut Stage) -> Vec<Event>; 3] = [
+    |stage| release(stage, "ann", HoldId(1)),
+    |stage| {
+        stage.pass(Millis(600_000));
+        stage.must(Action::ExpireHold { hold: HoldId(1) })
+    },
+    |stage| {
+        let order = stage.begin_to_pay("ann", HoldId(1), 100);
+        stage.pass(Millis(600_000));
+        stage.must(Action::DeclinePayment { order, reason: "no cover".into() })
+    },
+];
+
+#[test]
+fn place_goes_past_the_waiter_who_gave_it_back() {
+    for (end, is_drawn) in UNPAID_ENDS.into_iter().flat_map(|end| [(end, false), (end, true)]) {
+        let mut stage = stage(&[1], |settings| settings.returns.is_drawn = is_drawn);
+        stage.hold("ann", &[4]);
+        ["ann", "bob"].into_iter().for_each(|buyer| stage.wait(buyer, 4));
+        assert_eq!(offers(&end(&mut stage)), [("bob", 4)]);
+        assert_eq!(stage.state.waitlist_position(&"ann".into(), SeatIndex(4)), Some(1));
+        stage.pass(Millis(5_000));
+        assert_eq!(offers(&release(&mut stage, "bob", HoldId(2))), [("ann", 4)], "the delay is over");
+    }
+}
+
+#[test]
+fn only_waiter_leaves_the_waitlist_with_the_place_that_stays_free() {
+    for (end, is_drawn) in UNPAID_ENDS.into_iter().flat_map(|end| [(end, false), (end, true)]) {
+        let mut stage = stage(&[1], |settings| settings.returns.is_drawn = is_drawn);
+        stage.hold("ann", &[4]);
+        stage.wait("ann", 4);
+        assert_eq!(end(&mut stage)[1..], [Event::WaitlistLeft { seat: SeatIndex(4), buyer: "ann".into() }]);
+        stage.hold("bob", &[4]);
+    }
+}
+
+#[test]
+fn barred_waiter_is_first_for_another_place_after_a_resale_delay() {
+    let delay = Millis(1_000);
+    let returns = ReturnPolicy { rest_ms_min: delay, rest_ms_max: delay, is_drawn: false };
+    let mut stage = stage(&[2], |settings| settings.returns = returns);
+    let (ann, dan) = (stage.hold("ann", &[4]), stage.hold("dan", &[5]));
+    ["ann", "bob", "cat"].into_iter().for_each(|buyer| stage.wait(buyer, 4));
+    release(&mut stage, "ann", ann);
+    release(&mut stage, "dan", dan);
+    stage.pass(delay);
+    assert_eq!(offers(&stage.must(Action::ExpireHold { hold: HoldId(3) })), [("bob", 4)]);
+    assert_eq!(offers(&stage.must(Action::ExpireHold { hold: HoldId(4) })), [("ann", 5)]);
+}
+
+#[test]
+fn format_9_offers_a_place_to_the_waiter_who_gave_it_back() {
+    let mut stage = stage(&[1], |_| ());
+    stage.state.write_in_form(Form::V9);
+    let ann = stage.hold("ann", &[4]);
+    ["ann", "bob"].into_iter().for_each(|buyer| stage.wait(buyer, 4));
+    assert_eq!(offers(&release(&mut stage, "ann", ann)), [("ann", 4)]);
+}
+
+#[test]
+fn refunded_place_goes_past_its_buyer_only_after_their_own_refund() {
+    for (by, offered_to) in
+        [(RefundBy::Buyer("ann".into()), "bob"), (RefundBy::Admin { fee_minor: 0 }, "ann")]
+    {
+        let mut stage = stage(&[1], |_| ());
+        stage.buy("ann", &[4]);
+        ["ann", "bob"].into_iter().for_each(|buyer| stage.wait(buyer, 4));
+        stage.must(refund_all(by, 1));
+        assert_eq!(offers(&stage.must(Action::CompleteRefund { refund: RefundId(1) })), [(offered_to, 4)]);
+    }
 }

@@ -16,11 +16,19 @@ use crate::{BuyerId, Millis, Timestamp};
 pub(crate) struct AdmissionRecord {
     pub(crate) buyer: BuyerId,
     pub(crate) room: CompactString,
-    /// A pause moves this time and the deadline by its length.
+    /// A pause moves this time and the deadline by its length. A postponement moves it to the new opening, and until then the
+    /// admission's time stands still.
     pub(crate) admitted_at: Timestamp,
     pub(crate) deadline: Timestamp,
     /// Whether the buyer has made a hold since the admission.
     pub(crate) has_held: bool,
+}
+
+impl AdmissionRecord {
+    /// The time that is left at `time`.
+    pub(crate) fn remaining(&self, time: Timestamp) -> Millis {
+        self.deadline.since(time.max(self.admitted_at))
+    }
 }
 
 /// At most one admission for each buyer. Some may have expired.
@@ -90,12 +98,29 @@ impl Admissions {
         }
     }
 
-    /// Moves the times of all admissions by the length of a pause.
-    pub(crate) fn prolong(&mut self, pause: Millis) {
+    /// Moves the times of each admission by the part of a pause that it has lost.
+    pub(crate) fn prolong(&mut self, lost: impl Fn(&AdmissionRecord) -> Millis) {
         for &slot in &self.queue {
             let admission = self.records.get_mut(slot);
+            let pause = lost(admission);
             admission.admitted_at = admission.admitted_at.plus(pause);
             admission.deadline = admission.deadline.plus(pause);
+        }
+    }
+
+    /// Lets the rest of each admission that is valid at `time` begin at its new start, if it has one.
+    pub(crate) fn restart(
+        &mut self,
+        time: Timestamp,
+        new_start: impl Fn(&AdmissionRecord) -> Option<Timestamp>,
+    ) {
+        for &slot in &self.queue {
+            if let Some(start) =
+                new_start(self.records.get(slot)).filter(|_| time < self.records.get(slot).deadline)
+            {
+                let admission = self.records.get_mut(slot);
+                (admission.admitted_at, admission.deadline) = (start, start.plus(admission.remaining(time)));
+            }
         }
     }
 

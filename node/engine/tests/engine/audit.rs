@@ -59,6 +59,8 @@ pub(crate) struct Audit {
     queue: Vec<(SeatIndex, BuyerId)>,
     answered: BTreeMap<RequestId, u64>,
     passed_over: u64,
+    /// When a buyer last gave a seat back.
+    given_back: BTreeMap<(BuyerId, SeatIndex), Timestamp>,
     /// So says the last entry.
     store_was_away: bool,
     /// Whether the last entry sells seats to late money, which may end their rest.
@@ -83,6 +85,7 @@ impl Audit {
         let origin = entry.extension.as_ref().and_then(|extension| extension.hold_origin.as_ref());
         self.is_box_office = origin.is_some_and(|origin| origin.is_box_office);
         for event in &entry.events {
+            self.note_return(entry.at, event);
             self.event(entry.at, event, settings);
         }
         if entry.form >= Form::V9 && settings.phases.iter().all(|phase| phase.closes_at <= entry.at) {
@@ -112,6 +115,28 @@ impl Audit {
         self.answered.get(&request.hashed()).or(self.answered.get(&request)).copied()
     }
 
+    fn note_return(&mut self, at: Timestamp, event: &Event) {
+        let of_hold = |hold: &HoldId| (&self.holds[hold].buyer, &self.holds[hold].seats[..]);
+        let (buyer, seats) = match event {
+            Event::Released { hold } | Event::Expired { hold } => of_hold(hold),
+            Event::PaymentDeclined { order, freed: true, .. } => of_hold(&self.orders[order].hold),
+            Event::Refunded { refund, order } => (&self.orders[order].buyer, &self.refunds[refund].seats[..]),
+            Event::SeatsExchanged { order, old_seats, .. } => (&self.orders[order].buyer, &old_seats[..]),
+            _ => return,
+        };
+        let returned: Vec<_> = seats.iter().map(|&seat| ((buyer.clone(), seat), at)).collect();
+        self.given_back.extend(returned);
+    }
+
+    /// Whether a waiter may be passed over for a standing place.
+    fn is_barred(&self, at: Timestamp, buyer: &BuyerId, seat: SeatIndex, settings: &Settings) -> bool {
+        let pause = settings.limits.over_time.hold_again_after_ms;
+        let until = |since: &Timestamp| since.plus(pause).plus(settings.returns.rest_ms_max);
+        pause > Millis(0)
+            && self.layout.standing_area_of(seat).is_some()
+            && self.given_back.get(&(buyer.clone(), seat)).is_some_and(|since| at < until(since))
+    }
+
     fn event(&mut self, at: Timestamp, event: &Event, settings: &Settings) {
         let hold_time = self.holds_wait_since.unwrap_or(at);
         match event {
@@ -128,7 +153,11 @@ impl Audit {
                 let place = place.expect("I6: an offer goes to a waiter");
                 let before = self.queue[..place].iter().filter(|(other, _)| *other == left && draw.is_none());
                 for (_, overtaken) in before {
-                    assert!(!self.is_eligible(overtaken, settings), "I6, I7: {overtaken:?} is overtaken");
+                    let is_barred = self.is_barred(at, overtaken, *seat, settings);
+                    assert!(
+                        is_barred || !self.is_eligible(overtaken, settings),
+                        "I6, I7: {overtaken:?} is overtaken"
+                    );
                     self.passed_over += 1;
                 }
                 assert!(self.is_eligible(buyer, settings), "I7: {buyer:?} has all seats that they may have");

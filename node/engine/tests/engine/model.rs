@@ -489,6 +489,7 @@ impl Model {
         }
         again.sort();
         self.offer(now, again);
+        self.dismiss_barred_waiters(now);
     }
 
     /// Offers each of these free seats to the first who waits for it and may have it.
@@ -499,7 +500,9 @@ impl Model {
         let max = self.settings.limits.seats_per_buyer_max as usize;
         for seat in candidates {
             let first = self.queue.iter().position(|(other, buyer)| {
-                *other == self.layout.waitlist_of(seat) && self.claims(buyer) < max
+                *other == self.layout.waitlist_of(seat)
+                    && self.claims(buyer) < max
+                    && !self.is_barred_from_place(now, buyer, seat)
             });
             if let Some(place) = first {
                 let (_, buyer) = self.queue.remove(place);

@@ -133,13 +133,16 @@ impl Model {
             Action::ChangeTerms { terms } => {
                 self.revision += 1;
                 self.begins_at = terms.start_time;
+                let room_on_sale = self.room_at(now).map(str::to_owned);
                 self.settings = Arc::new(terms.settings.clone());
+                self.postpone_turns(now, room_on_sale.as_deref());
                 let mut waited_for: Vec<_> =
                     self.queue.iter().flat_map(|(seat, _)| seats_of_waitlist(&self.layout, *seat)).collect();
                 waited_for.retain(|seat| self.seats[seat.as_usize()] == Seat::Free);
                 waited_for.sort();
                 waited_for.dedup();
                 self.offer(now, waited_for);
+                self.dismiss_barred_waiters(now);
                 Ok(Answer::Done)
             }
             Action::PauseSale { reason, holds_wait } => match &self.pause {
@@ -183,7 +186,8 @@ impl Model {
             hold.was_paused = self.form >= Form::V6;
         }
         for turn in &mut self.turns {
-            turn.deadline.0 += now.0 - pause.since.0;
+            let lost = now.since(pause.since.max(turn.runs_from));
+            (turn.runs_from, turn.deadline) = (turn.runs_from.plus(lost), turn.deadline.plus(lost));
         }
         if pause.holds_wait {
             let length = now.0 - pause.since.0;

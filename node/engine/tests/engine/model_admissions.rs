@@ -13,6 +13,8 @@ const ROOMS: [&str; 2] = ["fans", "public"];
 pub(crate) struct Turn {
     pub(crate) buyer: BuyerId,
     pub(crate) room: Box<str>,
+    /// Its time stands still until then.
+    pub(crate) runs_from: Timestamp,
     pub(crate) deadline: Timestamp,
 }
 
@@ -56,6 +58,7 @@ impl Model {
                 self.turns.push(Turn {
                     buyer: buyer.clone(),
                     room: batch.room.clone(),
+                    runs_from: now,
                     deadline: now.plus(batch.ttl),
                 });
             }
@@ -72,19 +75,38 @@ impl Model {
     }
 
     pub(crate) fn require_admission(&self, now: Timestamp, buyer: &BuyerId) -> Result<(), Rejection> {
-        match self.rooms().find(|(phase, _)| phase.opens_at <= now && now < phase.closes_at) {
-            Some((_, room)) if self.remaining(now, room, buyer).is_none() => {
+        match self.room_at(now) {
+            Some(room) if self.remaining(now, room, buyer).is_none() => {
                 Err(Rejection::NotAdmitted { room: room.into() })
             }
             _ => Ok(()),
         }
     }
 
+    pub(crate) fn room_at(&self, now: Timestamp) -> Option<&str> {
+        self.rooms().find(|(phase, _)| phase.opens_at <= now && now < phase.closes_at).map(|(_, room)| room)
+    }
+
+    /// After new terms, the turns of the room that was on sale, and those that wait already, wait for their room's next opening.
+    pub(crate) fn postpone_turns(&mut self, now: Timestamp, room_on_sale: Option<&str>) {
+        let time = self.pause.as_ref().map_or(now, |pause| pause.since);
+        let mut turns = self.turns.clone();
+        for turn in turns.iter_mut().filter(|_| self.form >= Form::V10) {
+            let Some(remaining) = self.remaining(now, &turn.room, &turn.buyer) else { continue };
+            if time < turn.runs_from || room_on_sale == Some(&*turn.room) {
+                let next = self.rooms().find(|(phase, room)| *room == &*turn.room && now < phase.closes_at);
+                turn.runs_from = next.map(|(phase, _)| phase.opens_at).filter(|at| now < *at).unwrap_or(time);
+                turn.deadline = turn.runs_from.plus(remaining);
+            }
+        }
+        self.turns = turns;
+    }
+
     fn remaining(&self, now: Timestamp, room: &str, buyer: &BuyerId) -> Option<Millis> {
         let now = self.pause.as_ref().map_or(now, |pause| pause.since);
         let turn = self.turns.iter().find(|turn| turn.buyer == *buyer && *turn.room == *room)?;
         (now < turn.deadline && self.cancelled_at.is_none() && !self.deleted)
-            .then(|| turn.deadline.since(now))
+            .then(|| turn.deadline.since(now.max(turn.runs_from)))
     }
 
     fn rooms(&self) -> impl Iterator<Item = (&SalePhase, &str)> {

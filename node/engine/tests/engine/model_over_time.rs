@@ -2,7 +2,8 @@
 
 use earlybird_engine::*;
 
-use crate::model::{Model, Order};
+use crate::model::{Model, Order, Seat};
+use crate::model_standing::seats_of_waitlist;
 
 const MINUTE: Millis = Millis(60_000);
 const DAY: Millis = Millis(24 * 3_600_000);
@@ -149,6 +150,26 @@ impl Model {
         let given_back = self.record_of(buyer).into_iter().flat_map(|record| &record.given_back);
         let until = given_back.map(|(seat, since)| (*seat, since.plus(pause)));
         until.filter(|(_, until)| now < *until).collect()
+    }
+
+    /// Whether a waiter is passed over for a standing place.
+    pub(crate) fn is_barred_from_place(&self, now: Timestamp, buyer: &BuyerId, place: SeatIndex) -> bool {
+        self.form >= Form::V10
+            && self.layout.standing_area_of(place).is_some()
+            && self.barred(now, buyer).iter().any(|(barred, _)| *barred == place)
+    }
+
+    /// Nobody waits for an area with a free place, except at the seat limit or after the sale.
+    pub(crate) fn dismiss_barred_waiters(&mut self, now: Timestamp) {
+        let stays = |(seat, buyer): &(SeatIndex, BuyerId)| {
+            let is_free_and_barred = |place: &SeatIndex| {
+                self.seats[place.as_usize()] == Seat::Free && self.is_barred_from_place(now, buyer, *place)
+            };
+            self.is_sale_over(now)
+                || self.room(buyer, 1).is_err()
+                || !seats_of_waitlist(&self.layout, *seat).iter().any(is_free_and_barred)
+        };
+        self.queue = self.queue.iter().filter(|place| stays(place)).cloned().collect();
     }
 
     /// Rejects for the wanted seats that the buyer is barred from, if there are any and they are too many.

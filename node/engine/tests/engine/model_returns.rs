@@ -51,6 +51,7 @@ impl Model {
             let may_have = |other: SeatIndex, buyer: &BuyerId| {
                 let gave_back = || self.barred(now, buyer).iter().any(|(barred, _)| *barred == seat);
                 self.claims(buyer) < self.settings.limits.seats_per_buyer_max as usize
+                    && !self.is_barred_from_place(now, buyer, seat)
                     && (other == own || (former != Some(buyer) && !gave_back()))
             };
             let mut places: Vec<_> = self.queue.iter().filter(|(other, _)| is_near(other)).collect();

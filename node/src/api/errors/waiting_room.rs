@@ -21,6 +21,9 @@ impl From<WaitingRoomError> for Problem {
             WaitingRoomError::Full { limit } => {
                 Self::limit_reached("queue_numbers", message).with_fact("max", limit.to_string())
             }
+            WaitingRoomError::TooManyRejoins { limit, wait } => {
+                Self::limit_reached("rejoins", message).with_fact("max", limit.to_string()).retry_after(wait)
+            }
             WaitingRoomError::EntrantNotFound => Self::new(Reason::EntrantNotFound, message),
             WaitingRoomError::NotOnSale => Self::new(Reason::SaleNotOpen, message),
             WaitingRoomError::DrawNotDue => Self::new(Reason::DrawNotDue, message),

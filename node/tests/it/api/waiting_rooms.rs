@@ -324,6 +324,92 @@ async fn buyers_keep_their_numbers_while_the_sale_is_postponed_or_paused() {
 }
 
 #[tokio::test]
+async fn an_admitted_buyer_keeps_the_turn_for_a_postponed_opening() {
+    let (mut house, queue) = open_sale(quick_room()).await;
+    queue.enter(&["ann"]).await.expect("she enters");
+    queue.until_buyer_is("ann", State::Admitted).await;
+    let postponed = v1::SalePhase { open_time: Some(from_now(86_400)), ..phase_with_room() };
+    queue.set_phase(postponed).await.expect("a later opening");
+    let before = queue.take_turn("ann").await.expect("she has a turn");
+    house = house.kill_and_restart().await;
+    let queue = queue_of(&house);
+    assert_eq!(queue.until_buyer_is("ann", State::Admitted).await, before, "her time stands still");
+    queue.set_phase(phase_with_room()).await.expect("it opens");
+    assert!(queue.take_turn("ann").await.unwrap().remaining.is_some_and(|left| left.seconds < 600));
+    house.hold("ann", &[0]).await.expect("she is admitted");
+    assert_audit_is_clean(&mut house).await;
+}
+
+#[tokio::test]
+async fn a_new_buyer_reaches_the_waitlist_of_a_date_without_free_seats() {
+    for is_sold in [true, false] {
+        let mut house = House::open().await;
+        for first in (0..20).step_by(2) {
+            let hold = house.hold(&format!("early-{first}"), &[first, first + 1]).await.expect("free seats");
+            if is_sold {
+                house.pay(&hold).await.expect("it is paid");
+            }
+        }
+        let queue = queue_of(&house);
+        queue.open(quick_room()).await;
+        queue.enter(&["ann"]).await.expect("she enters");
+        assert_eq!(
+            failure(house.waitlist.join_waitlist(join_request("ann", 0)).await).1,
+            Reason::NotAdmitted
+        );
+        queue.until_buyer_is("ann", State::Admitted).await;
+        house.waitlist.join_waitlist(join_request("ann", 0)).await.expect("she is admitted");
+        let status =
+            queue.until_room_is(if is_sold { RoomState::SoldOut } else { RoomState::Admitting }).await;
+        assert!(status.dates[0].waitlist_open);
+        assert_audit_is_clean(&mut house).await;
+    }
+}
+
+#[tokio::test]
+async fn a_fan_room_admits_for_the_fans_allotment() {
+    let (mut house, queue) = open_sale(quick_room()).await;
+    let hall = v1::Allotment {
+        id: "fans".into(),
+        seats: (0..20).collect(),
+        grades: vec!["fan".into()],
+        ..Default::default()
+    };
+    let update = v1::UpdatePerformanceRequest {
+        performance: Some(v1::Performance {
+            name: NAME.into(),
+            allotments: vec![hall],
+            ..Default::default()
+        }),
+        update_mask: Some(prost_types::FieldMask { paths: vec!["allotments".into()] }),
+        request_id: request_id(),
+    };
+    house.admin.update_performance(update).await.expect("an allotment");
+    queue.enter(&["ann"]).await.expect("she enters");
+    queue.until_room_is(RoomState::SoldOut).await;
+    queue
+        .update("grades", v1::WaitingRoom { grades: vec!["Fan".into()], ..quick_room() })
+        .await
+        .expect("a grade");
+    queue.until_buyer_is("ann", State::Admitted).await;
+    let status = queue.until_room_is(RoomState::Admitting).await;
+    assert_eq!(status.dates[0].categories.iter().map(|seats| seats.free).sum::<u32>(), 20);
+}
+
+#[tokio::test]
+async fn leaving_and_rejoining_is_limited() {
+    let (_house, queue) = open_sale(v1::WaitingRoom::default()).await;
+    let rejoin = v1::EnterWaitingRoomRequest { rejoin: true, ..enter_request(&["bob"]) };
+    for _ in 0..=10 {
+        queue.enter_with(rejoin.clone()).await.expect("below the limit");
+        let leave = v1::LeaveWaitingRoomRequest { name: ROOM.into(), buyer_id: "bob".into() };
+        queue.rooms().leave_waiting_room(leave).await.expect("he has entered");
+    }
+    let (_, reason, details) = failure(queue.enter_with(rejoin).await);
+    assert_eq!((reason, details.retry_info().is_some()), (Reason::LimitReached, true));
+}
+
+#[tokio::test]
 async fn the_number_of_an_erased_buyer_stays_unused() {
     const GUEST: &str = "somebody-who-leaves";
     const OTHER: &str = "somebody-who-stays";

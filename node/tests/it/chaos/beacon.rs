@@ -23,7 +23,7 @@ struct Signer {
 }
 
 pub(super) struct LoopbackBeacon {
-    url: String,
+    pub(super) url: String,
     signer: Arc<Signer>,
     _server: AbortOnDropHandle<()>,
 }
@@ -48,6 +48,8 @@ impl LoopbackBeacon {
     pub(super) fn configure(&self, site: Site) -> Site {
         site.with("WAITING_ROOMS__BEACON_URL", &self.url)
             .with("WAITING_ROOMS__BEACON_PUBLIC_KEY", &self.public_key())
+            .with("WAITING_ROOMS__BEACON_GENESIS_TIME", &self.signer.genesis_s.to_string())
+            .with("WAITING_ROOMS__BEACON_PERIOD", "1s")
     }
 
     /// From now on, every request fails.

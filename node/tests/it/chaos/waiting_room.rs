@@ -109,3 +109,24 @@ async fn the_draw_waits_for_a_beacon_that_is_down_until_a_local_one_is_ordered()
         house::audit(site.store()).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_draw_is_refused_if_the_relay_could_never_decide_it() {
+    let beacon = LoopbackBeacon::start().await;
+    for (key, value, cause) in [
+        ("WAITING_ROOMS__BEACON_URL", format!("{}/v2/beacons/own", beacon.url), "version 2"),
+        ("WAITING_ROOMS__BEACON_URL", format!("{}/typo", beacon.url), "404"),
+        ("WAITING_ROOMS__BEACON_PERIOD", "3s".to_owned(), "period 1, but"),
+    ] {
+        let site = beacon.configure(Site::on_sqlite()).with(key, &value);
+        let _server = site.start().await;
+        let queue = QueueCrowd::new(&site.endpoint(), "carmen").queue;
+        let with_draw = v1::WaitingRoom { draw_time: in_an_hour(), ..capped_room() };
+        let at_creation = queue.create(with_draw.clone()).await.expect_err(cause);
+        queue.create(capped_room()).await.expect("a room without a draw needs no beacon");
+        for refusal in [at_creation, queue.update("draw_time", with_draw).await.expect_err(cause)] {
+            assert_eq!(refusal.code(), tonic::Code::InvalidArgument);
+            assert!(refusal.message().contains(cause), "{refusal}");
+        }
+    }
+}

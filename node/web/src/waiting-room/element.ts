@@ -110,10 +110,10 @@ export class EarlybirdWaitingRoom extends BaseElement {
     this.tell("earlybird-error", { reason: failure.reason, message: failure.message });
   }
 
-  private follow({ entrant }: Queue) {
+  private follow({ entrant, isPostponed }: Queue) {
     this.render();
     // An admission for another date, as from a second device, waits for the buyer to press its button.
-    const isAdmitted = entrant?.state === "ADMITTED" && entrant.performance === this.read("performance");
+    const isAdmitted = entrant?.state === "ADMITTED" && !isPostponed && entrant.performance === this.read("performance");
     const isNew = isAdmitted && !this.wasAdmitted;
     this.wasAdmitted = isAdmitted;
     if (isNew) this.tellAdmitted();
@@ -155,6 +155,7 @@ export class EarlybirdWaitingRoom extends BaseElement {
     if (!action) return;
     this.isAskingToLeave = action === "ask";
     if (action === "leave" || action === "rejoin") this.queue?.request(action);
+    if (action === "waitlist") this.queue?.askForWaitlist();
     if (action === "date") this.selectDate(key);
     if (action === "admitted") this.tellAdmitted();
     this.render();

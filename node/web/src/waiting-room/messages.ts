@@ -26,6 +26,7 @@ export interface RoomDate {
   currency?: string;
   categories?: SeatsLeft[];
   timeZone?: string;
+  waitlistOpen?: boolean;
 }
 
 export interface SeatsLeft {

@@ -40,6 +40,8 @@ export class Queue {
   failure: Failure | null = null;
   /** The buyer's request that has no answer yet. */
   wish: "leave" | "rejoin" | null = null;
+  /** The sold-out date whose waitlists the buyer has asked for, although other dates are not sold out. */
+  private waitlistDate = "";
   /** By `performance.now()`, as all times here. */
   private statusAt = -Infinity;
   private statusDueAt = 0;
@@ -61,8 +63,20 @@ export class Queue {
     return state === "READY" || (state === "WAITING" && number <= (this.status?.called ?? 0));
   }
 
+  /** Whether the buyer's admission waits for a new opening of the sale. Its time stands still until then. */
+  get isPostponed(): boolean {
+    const { status, entrant } = this;
+    return entrant?.state === "ADMITTED" && !!status && findDate(status, entrant.performance ?? "")?.state === "BEFORE_SALE";
+  }
+
+  /** Whether only the selected date is sold out, and the buyer has yet to decide between its waitlists and another date. */
+  get offersWaitlist(): boolean {
+    const date = this.status && findDate(this.status, this.host.readPerformance());
+    return date?.state === "SOLD_OUT" && !!date.waitlistOpen && this.status?.state !== "SOLD_OUT" && this.waitlistDate !== date.performance;
+  }
+
   get remainingMs(): number {
-    return Math.max(0, parseDuration(this.entrant?.remaining) - (performance.now() - this.entrantAt));
+    return Math.max(0, parseDuration(this.entrant?.remaining) - (this.isPostponed ? 0 : performance.now() - this.entrantAt));
   }
 
   /** The node's time in milliseconds since 1970. */
@@ -89,6 +103,11 @@ export class Queue {
 
   request(wish: "leave" | "rejoin") {
     this.wish = wish;
+    this.wake();
+  }
+
+  askForWaitlist() {
+    this.waitlistDate = this.host.readPerformance();
     this.wake();
   }
 
@@ -130,14 +149,16 @@ export class Queue {
   }
 
   private async readStatus(): Promise<Status> {
+    const wasPostponed = this.isPostponed;
     this.status = await fetchJson<Status>(`${this.host.server}/v1/${this.host.room}`);
+    this.isEntrantStale ||= wasPostponed !== this.isPostponed;
     this.statusAt = performance.now();
     this.isStatusStale = false;
     return this.status;
   }
 
   private wantsTurn(status: Status): boolean {
-    return this.isCalled && findDate(status, this.host.readPerformance())?.state !== "CLOSED";
+    return this.isCalled && !this.offersWaitlist && findDate(status, this.host.readPerformance())?.state !== "CLOSED";
   }
 
   private async updateEntrant(status: Status) {

@@ -23,19 +23,20 @@ export interface View {
 const COUNTDOWN_MS_MAX = 3_600_000;
 const PRICE_COLORS = 4;
 /** In these scenes the buyer has a number and waits for a turn. */
-const NUMBERED: Scene[] = ["beforeSale", "waiting", "called", "paused", "soldOut", "dateSoldOut", "dateClosed"];
+const NUMBERED: Scene[] = ["beforeSale", "waiting", "called", "paused", "soldOut", "dateSoldOut", "dateClosed", "waitlist"];
 const IN_QUEUE: Scene[] = [...NUMBERED, "beforeDraw", "drawing"];
 
-function chooseScene({ queue: { status, entrant, isCalled }, performance, failure }: View): Scene {
+function chooseScene({ queue: { status, entrant, isCalled, isPostponed, offersWaitlist }, performance, failure }: View): Scene {
   if (status?.state === "CLOSED") return "closed";
   if (status?.state === "NOT_OPEN") return "notOpen";
   if (!status || !entrant) return failure ? "failed" : "joining";
   if (entrant.state === "NOT_ELIGIBLE") return "notEligible";
-  if (entrant.state === "ADMITTED") return "admitted";
+  if (entrant.state === "ADMITTED") return isPostponed ? "beforeSale" : "admitted";
   if (entrant.state === "OVER") return entrant.performance ? "over" : "left";
   if (entrant.state === "BEFORE_DRAW") return status.state === "BEFORE_DRAW" ? "beforeDraw" : "drawing";
-  const ofDate = findDate(status, performance)?.state;
+  const { state: ofDate, waitlistOpen } = findDate(status, performance) ?? {};
   if (ofDate === "CLOSED") return "dateClosed";
+  if (ofDate === "SOLD_OUT" && waitlistOpen && !offersWaitlist) return "waitlist";
   if (status.state === "SOLD_OUT") return "soldOut";
   if (ofDate === "SOLD_OUT") return "dateSoldOut";
   if (ofDate === "BEFORE_SALE") return "beforeSale";
@@ -78,6 +79,7 @@ export function describeRoom(view: View): HTMLElement[] {
       h("h3", { tabindex: -1 }, title), text && h("p", {}, text), describeClock(view, scene), NUMBERED.includes(scene) && describePlace(view, scene)),
     ...listWarnings(view, scene).map(warning => h("p", { class: "warning", part: "warning", "data-key": warning }, warning)),
     scene === "admitted" && button("admitted", words.chooseSeats, true),
+    scene === "dateSoldOut" && view.queue.offersWaitlist && button("waitlist", words.waitForWaitlist),
     (scene === "over" || scene === "left") && button("rejoin", words.rejoin, true),
     status && scene !== "admitted" && scene !== "closed" && describeDates(view, status),
     scene !== "closed" && describeSeats(view),
@@ -129,9 +131,9 @@ function describePlace({ queue: { status, entrant, isCalled }, words }: View, sc
   const minutes = (number - called) / callsPerMinute;
   const wait = !callsPerMinute ? words.waitUnknown : minutes < 1 ? words.waitShort : words.about(Math.round(minutes));
   // Until the first call, the position is the number.
-  const hasPosition = called > 0 && !isCalled;
+  const hasPosition = called > 0 && !isCalled && number > called;
   const figure = (name: string, value: string, kind = "") => h("div", { class: kind, "data-key": name }, h("dt", {}, name), h("dd", {}, value));
-  return h("dl", { class: "place", part: "place", "data-key": "place", "--part": `${isCalled ? 100 : (100 * called) / number}%` },
+  return h("dl", { class: "place", part: "place", "data-key": "place", "--part": `${isCalled ? 100 : Math.min(100, (100 * called) / number)}%` },
     hasPosition && figure(words.position, groupDigits(number - called), "position"),
     figure(words.number, groupDigits(number), hasPosition ? "" : "position"),
     scene === "waiting" && figure(words.wait, wait));

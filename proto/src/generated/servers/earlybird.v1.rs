@@ -8748,7 +8748,8 @@ pub mod waiting_rooms_server {
     pub trait WaitingRooms: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a room. Repeating the call with the same values returns the room.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the configured chain;
+        /// `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn create_waiting_room(
             &self,
             request: tonic::Request<crate::v1::CreateWaitingRoomRequest>,
@@ -8795,7 +8796,8 @@ pub mod waiting_rooms_server {
         >> + Send;
         /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full.
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full, or the only buyer
+        /// has left and rejoined 10 times within 600 ticks. In a call with several buyers, such a buyer stays `OVER`.
         fn enter_waiting_room(
             &self,
             request: tonic::Request<crate::v1::EnterWaitingRoomRequest>,
@@ -8807,6 +8809,9 @@ pub mod waiting_rooms_server {
         /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
         /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
         /// state `ADMITTED` is durable.
+        ///
+        /// A performance without free seats admits buyers for its waitlists, if they are open. That turn does not cost the number: the buyer
+        /// can still take a turn for another performance, or for this one if seats are free after the admission has ended.
         ///
         /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
         fn take_turn(

@@ -32,6 +32,7 @@ def wait_for_turn(
     performance: str,
     rejoin: bool = False,
     access_code: str = "",
+    waitlist: bool = False,
     on_progress: Progress | None = None,
 ) -> Turn:
     """Enters a waiting room, and polls until the buyer is admitted or cannot be.
@@ -45,6 +46,7 @@ def wait_for_turn(
         performance: `performances/{performance}` that the buyer wants.
         rejoin: Whether a buyer whose turn is over gets a new number at the end of the queue.
         access_code: A code that stands for one of the room's grades.
+        waitlist: Whether to keep waiting while the performance is sold out and its waitlists are open.
         on_progress: Called before each pause, for showing the buyer's position. Its exception ends the wait.
     """
     rooms = client.waiting_rooms
@@ -58,7 +60,7 @@ def wait_for_turn(
         if turn := end_of_queue(entrant):
             return turn
         status = rooms.get_waiting_room_status(name=name)
-        if turn := end_of_sale(entrant, status, performance):
+        if turn := end_of_sale(entrant, status, performance, waitlist=waitlist):
             return turn
         if on_progress:
             on_progress(entrant, status)
@@ -73,6 +75,7 @@ async def wait_for_turn_async(
     performance: str,
     rejoin: bool = False,
     access_code: str = "",
+    waitlist: bool = False,
     on_progress: Progress | None = None,
 ) -> Turn:
     """`wait_for_turn` for asyncio. If the task is cancelled, the buyer keeps the number."""
@@ -88,7 +91,7 @@ async def wait_for_turn_async(
         if turn := end_of_queue(entrant):
             return turn
         status = await rooms.get_waiting_room_status(name=name)
-        if turn := end_of_sale(entrant, status, performance):
+        if turn := end_of_sale(entrant, status, performance, waitlist=waitlist):
             return turn
         if on_progress:
             on_progress(entrant, status)
@@ -101,11 +104,13 @@ def end_of_queue(entrant: Entrant) -> Turn | None:
     return Turn("OVER", entrant) if entrant.state == Entrant.OVER else None
 
 
-def end_of_sale(entrant: Entrant, status: WaitingRoomStatus, performance: str) -> Turn | None:
-    state = next((date.state for date in status.dates if date.performance == performance), None)
-    if state == WaitingRoomStatus.SOLD_OUT:
+def end_of_sale(entrant: Entrant, status: WaitingRoomStatus, performance: str, *, waitlist: bool) -> Turn | None:
+    date = next((date for date in status.dates if date.performance == performance), None)
+    if date is None:
+        return None
+    if date.state == WaitingRoomStatus.SOLD_OUT and not (waitlist and date.waitlist_open):
         return Turn("SOLD_OUT", entrant)
-    return Turn("CLOSED", entrant) if state == WaitingRoomStatus.CLOSED else None
+    return Turn("CLOSED", entrant) if date.state == WaitingRoomStatus.CLOSED else None
 
 
 def pause_seconds(entrant: Entrant, status: WaitingRoomStatus) -> float:

@@ -1,6 +1,6 @@
 //! Admissions by waiting rooms (I20).
 
-use earlybird_engine::{AdmissionView, BuyerId, Millis, Timestamp};
+use earlybird_engine::{AdmissionView, BuyerId, Form, Settings, Timestamp};
 use hashbrown::HashMap;
 
 use super::Ledger;
@@ -9,18 +9,50 @@ use crate::audit::rule::Rule;
 
 #[derive(Debug, Default)]
 pub(super) struct AdmissionBook {
-    /// The room and the deadline of each buyer's last admission.
-    latest: HashMap<BuyerId, (Box<str>, Timestamp)>,
+    /// The last admission of each buyer.
+    latest: HashMap<BuyerId, AdmissionTerm>,
 }
 
-impl AdmissionBook {
-    /// Adds the length of a pause to all admissions.
-    pub(super) fn prolong(&mut self, pause: Millis) {
-        self.latest.values_mut().for_each(|(_, deadline)| *deadline = deadline.plus(pause));
-    }
+#[derive(Debug)]
+struct AdmissionTerm {
+    room: Box<str>,
+    /// Its time stands still until then, which is in the future after a postponement.
+    runs_from: Timestamp,
+    deadline: Timestamp,
 }
 
 impl Ledger {
+    /// Gives all admissions the time back that they have lost in the pause that ends.
+    pub(super) fn prolong_admissions(&mut self, paused_at: Timestamp) {
+        for admission in self.admissions.latest.values_mut() {
+            let since = if self.form >= Form::V10 { paused_at.max(admission.runs_from) } else { paused_at };
+            let lost = self.at.since(since);
+            (admission.runs_from, admission.deadline) =
+                (admission.runs_from.plus(lost), admission.deadline.plus(lost));
+        }
+    }
+
+    /// Lets the admissions of a sale that `new` terms put off wait for its opening. Call it while the old terms hold.
+    pub(super) fn postpone_admissions(&mut self, new: &Settings) {
+        if self.form < Form::V10 {
+            return;
+        }
+        let time = self.pause.as_ref().map_or(self.at, |pause| pause.since);
+        let room_on_sale = self.open_room().map(str::to_owned);
+        for admission in self.admissions.latest.values_mut().filter(|admission| time < admission.deadline) {
+            let next_phase =
+                new.phases_of_room(&admission.room).find(|phase| self.true_time < phase.closes_at);
+            let opening =
+                next_phase.map(|phase| phase.opens_at).filter(|opens_at| self.true_time < *opens_at);
+            let is_put_off = opening.is_some() && room_on_sale.as_deref() == Some(&*admission.room);
+            if is_put_off || time < admission.runs_from {
+                let remaining = admission.deadline.since(time.max(admission.runs_from));
+                admission.runs_from = opening.map_or(time, |opening| opening.max(time));
+                admission.deadline = admission.runs_from.plus(remaining);
+            }
+        }
+    }
+
     pub(super) fn admit_buyer(
         &mut self,
         buyer: &BuyerId,
@@ -35,7 +67,9 @@ impl Ledger {
         findings.require(Rule::Admissions, !self.is_admitted(buyer, room), || {
             format!("{} is admitted again before the deadline", buyer.0)
         });
-        self.admissions.latest.insert(buyer.clone(), (room.into(), deadline));
+        self.admissions
+            .latest
+            .insert(buyer.clone(), AdmissionTerm { room: room.into(), runs_from: self.at, deadline });
     }
 
     /// Checks a buyer who holds seats or joins a waitlist.
@@ -48,7 +82,7 @@ impl Ledger {
 
     /// A buyer's last admission, valid or not.
     pub(in crate::audit) fn admission_of(&self, buyer: &BuyerId) -> Option<AdmissionView<'_>> {
-        let (buyer, (room, deadline)) = self.admissions.latest.get_key_value(buyer)?;
+        let (buyer, AdmissionTerm { room, deadline, .. }) = self.admissions.latest.get_key_value(buyer)?;
         Some(AdmissionView { buyer, room, deadline: *deadline })
     }
 
@@ -58,7 +92,11 @@ impl Ledger {
     }
 
     pub(in crate::audit) fn count_valid_admissions(&self) -> usize {
-        self.admissions.latest.values().filter(|(_, deadline)| self.is_admission_valid(*deadline)).count()
+        self.admissions
+            .latest
+            .values()
+            .filter(|admission| self.is_admission_valid(admission.deadline))
+            .count()
     }
 
     fn is_admitted(&self, buyer: &BuyerId, room: &str) -> bool {

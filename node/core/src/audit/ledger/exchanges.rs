@@ -44,6 +44,9 @@ impl Ledger {
         self.buyers.get_mut(buyer).claims += new_seats.len() as u32;
         self.seats.transfer_all(old_seats, SeatOwner::Order(id), SeatOwner::Nobody, findings);
         self.count_returned_seats(buyer, old_seats);
+        if !is_box_office {
+            self.record_places_given_back(buyer, old_seats);
+        }
     }
 
     /// A buyer has a limited number of exchanges, and only for seats of the same price.

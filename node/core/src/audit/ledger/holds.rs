@@ -21,6 +21,7 @@ pub(super) struct Hold {
     pub(super) extensions: u32,
     /// The order whose payment is in progress.
     pub(super) order: Option<OrderId>,
+    pub(super) is_box_office: bool,
     /// The number of payments that were begun.
     pub(super) payments: u32,
     /// Those that it was made under: it keeps its price.
@@ -86,7 +87,9 @@ impl Ledger {
         self.buyers.get_mut(buyer).claims += seats.len() as u32;
         let (seats, created_at) = (Seats::from_slice(seats), self.at);
         let (extensions, order, payments, settings) = (0, None, 0, Arc::clone(&self.settings));
-        let hold = Hold { buyer, seats, deadline, created_at, extensions, order, payments, settings };
+        let is_box_office = self.allotments.origin.is_box_office;
+        let hold =
+            Hold { buyer, seats, deadline, created_at, extensions, order, is_box_office, payments, settings };
         self.holds.insert(id, hold);
     }
 
@@ -178,6 +181,9 @@ impl Ledger {
         let from = if hold.order.is_some() { SeatOwner::Payment(id) } else { SeatOwner::Hold(id) };
         self.seats.transfer_all(&hold.seats, from, SeatOwner::Nobody, findings);
         self.count_returned_seats(hold.buyer, &hold.seats);
+        if !hold.is_box_office {
+            self.record_places_given_back(hold.buyer, &hold.seats);
+        }
     }
 
     /// All holds that have not ended, by number.

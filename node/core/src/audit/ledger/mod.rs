@@ -275,6 +275,7 @@ impl Ledger {
             }
             Event::TermsChanged { terms } => {
                 self.require_open(findings);
+                self.postpone_admissions(&terms.settings);
                 self.settings = Arc::new(terms.settings.clone());
                 self.allotments.follow_terms(&self.settings);
                 self.begins_at = terms.start_time;
@@ -365,7 +366,7 @@ impl Ledger {
         let pause = self.pause.take();
         findings.require(Rule::Journal, pause.is_some(), || "the sale was not paused".to_owned());
         if let Some(pause) = &pause {
-            self.admissions.prolong(self.at.since(pause.since));
+            self.prolong_admissions(pause.since);
         }
         if let Some(SalePause { since, holds_wait: true, .. }) = pause {
             self.prolong_holds(self.at.since(since));

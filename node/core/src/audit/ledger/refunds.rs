@@ -228,6 +228,9 @@ impl Ledger {
         }
         let returned: Seats = before.into_iter().filter(|seat| refund.seats.contains(seat)).collect();
         self.count_returned_seats(buyer, &returned);
+        if refund.reason == RefundReason::Buyer {
+            self.record_places_given_back(buyer, &returned);
+        }
     }
 
     /// Checks that a refund waits for the account that was given. Nothing else changes.

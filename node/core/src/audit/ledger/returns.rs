@@ -20,6 +20,8 @@ pub(super) struct ReturnBook {
     places: HashMap<CategoryIndex, HashMap<BuyerNumber, u32>>,
     /// The number of buyers who waited in a category before the current entry drew somebody.
     waiters: HashMap<CategoryIndex, usize>,
+    /// When a buyer last gave a standing place back, under a `hold_again_after`.
+    places_given_back: HashMap<(BuyerNumber, SeatIndex), Timestamp>,
 }
 
 impl ReturnBook {
@@ -37,6 +39,37 @@ impl Ledger {
         let lets_rest = self.settings.returns.rest_ms_max > Millis(0) && self.form >= Form::V4;
         self.returns.freed.extend_from_slice(seats);
         self.returns.must_rest |= by_buyer && lets_rest && !self.cancelled && !seats.is_empty();
+    }
+
+    pub(super) fn record_places_given_back(&mut self, buyer: BuyerNumber, seats: &[SeatIndex]) {
+        if self.settings.limits.over_time.hold_again_after_ms > Millis(0) {
+            let places = seats.iter().filter(|seat| self.layout.standing_area_of(**seat).is_some());
+            self.returns.places_given_back.extend(places.map(|place| ((buyer, *place), self.at)));
+        }
+    }
+
+    /// Whether `hold_again_after` keeps a waiter from a standing place, which it does from format 10 on.
+    pub(super) fn is_barred(&self, buyer: BuyerNumber, place: SeatIndex) -> bool {
+        let pause = self.settings.limits.over_time.hold_again_after_ms;
+        let is_recent =
+            |since: &Timestamp| self.at < since.plus(pause).plus(self.settings.returns.rest_ms_max);
+        self.form >= Form::V10
+            && pause > Millis(0)
+            && self.returns.places_given_back.get(&(buyer, place)).is_some_and(is_recent)
+    }
+
+    /// Checks that a standing place is not offered to the buyer who gives it back in this entry. The engine may have evicted older
+    /// returns from its memory.
+    pub(super) fn require_not_returned(&self, place: SeatIndex, buyer: BuyerNumber, findings: &mut Findings) {
+        let is_returned = self.is_barred(buyer, place)
+            && self.returns.places_given_back.get(&(buyer, place)) == Some(&self.at)
+            && self.settings.phases.iter().any(|phase| self.at < phase.closes_at);
+        findings.require(Rule::NobodyPassedOver, !is_returned, || {
+            format!(
+                "place {place} is offered to {}, who has just given it back",
+                self.buyers.get(buyer).name.0
+            )
+        });
     }
 
     /// Gives the seats that came back to nobody. Checks that it is all of them, and for a time that the performance allows.

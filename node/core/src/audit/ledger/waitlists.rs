@@ -119,7 +119,7 @@ impl Ledger {
         self.require_eligible(seat, buyer, findings);
         let before = self.queues.waiters_before(waitlist, joining.unwrap_or(u64::MAX));
         let mut overtaken = 0;
-        for waiter in before.filter(|&waiter| self.is_eligible(waiter)) {
+        for waiter in before.filter(|&waiter| self.is_eligible(waiter) && !self.is_barred(waiter, seat)) {
             overtaken += 1;
             let first = &self.buyers.get(waiter).name.0;
             findings.add_violation(Rule::JoinOrder, || {
@@ -138,6 +138,7 @@ impl Ledger {
             let Buyer { name, claims, .. } = self.buyers.get(buyer);
             format!("seat {seat} is offered to {}, who has {claims} seats already", name.0)
         });
+        self.require_not_returned(seat, buyer, findings);
     }
 
     /// Whether offers have ended. Before format 9 they never do.

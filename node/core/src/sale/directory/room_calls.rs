@@ -25,7 +25,8 @@ impl Directory {
     pub(crate) async fn read_date(&self, request: ReadDateRequest) -> ReadDateResponse {
         let read = async {
             let shard = self.find_date(request.performance, Instant::now() + ROOM_CALL_MAX).await?;
-            let figures = shard.room_figures(&request.room, Millis(request.choosing_span_ms));
+            let figures =
+                shard.room_figures(&request.room, &request.grades, Millis(request.choosing_span_ms));
             let response = describe_date(&shard, &figures);
             require_open(&shard).map(|()| response)
         };
@@ -129,5 +130,6 @@ fn describe_date(shard: &Shard, figures: &RoomFigures) -> ReadDateResponse {
         choosing: figures.choosing,
         holds: figures.holds,
         held_seats: figures.held_seats,
+        waitlist_open: figures.has_open_waitlist,
     }
 }

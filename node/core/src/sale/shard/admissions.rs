@@ -34,9 +34,9 @@ impl Shard {
 
     /// The figures that a room decides by. `choosing_span` is how long an admitted buyer without a hold counts as choosing.
     #[must_use]
-    pub fn room_figures(&self, room: &str, choosing_span: Millis) -> RoomFigures {
+    pub fn room_figures(&self, room: &str, grades: &[String], choosing_span: Millis) -> RoomFigures {
         let now = self.now();
         let true_time = Timestamp(now.0.saturating_sub(self.clock_lead().0));
-        self.read_state(|state| state.room_figures(now, true_time, room, choosing_span))
+        self.read_state(|state| state.room_figures(now, true_time, room, grades, choosing_span))
     }
 }
