@@ -391,7 +391,7 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
             Action::CancelDeposit { buyer, order, note: "changed my mind".into() }
         }
         // Late, or the rest of the history says little.
-        107 if model.sequence > 250 && random.random_bool(0.65) => Action::CancelPerformance,
+        107 if model.sequence > 250 && random.random_bool(0.85) => Action::CancelPerformance,
         _ => {
             let count = random.random_range(1..=3);
             Action::Unblock { seats: some_seats(random, model, |seat| seat == Seat::Blocked, count) }
