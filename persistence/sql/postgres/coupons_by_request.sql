@@ -1,5 +1,14 @@
--- Asked as a JSON array of request ids in hexadecimal digits.
-SELECT coupon_id, campaign_id, member_id, request_id, fingerprint, state, returns_on_refund, issued_at_ms, expires_at_ms,
-    reserved_performance, reserved_hold, reserved_at_ms, order_performance, order_id
-FROM coupon
-WHERE request_id IN (SELECT decode(value, 'hex') FROM json_array_elements_text($1::json) AS asked (value))
+-- Asked as a JSON array of request ids in hexadecimal digits. Each coupon comes as its request got it: unused, and with the date of then.
+SELECT coupon_id, campaign_id, member_id, request_id, fingerprint, 'ISSUED', returns_on_refund, issued_at_ms, expires_at_ms,
+    CAST(NULL AS text), CAST(NULL AS bigint), CAST(NULL AS bigint), CAST(NULL AS text), CAST(NULL AS bigint)
+FROM (
+    SELECT coupon_id, campaign_id, member_id, request_id, fingerprint, returns_on_refund, issued_at_ms,
+        coalesce(first_expires_at_ms, expires_at_ms) AS expires_at_ms
+    FROM coupon
+    WHERE request_id = ANY (ARRAY(SELECT decode(value, 'hex') FROM json_array_elements_text($1::json) AS asked (value)))
+    UNION ALL
+    SELECT coupon_id, campaign_id, member_id, claim.request_id, claim.fingerprint, returns_on_refund, issued_at_ms, claim.expires_at_ms
+    FROM coupon_claim claim
+    JOIN coupon USING (coupon_id)
+    WHERE claim.request_id = ANY (ARRAY(SELECT decode(value, 'hex') FROM json_array_elements_text($1::json) AS asked (value)))
+) AS answered

@@ -1,7 +1,8 @@
-//! Access codes, and the buyers who have redeemed them.
+//! Access codes, and the buyers who have redeemed them. Each method accepts any spelling of a key that has the same folded form.
 
 pub(crate) mod queries;
 mod redeem;
+mod spellings;
 
 use std::fmt::{self, Debug};
 use std::sync::Arc;
@@ -59,7 +60,7 @@ pub struct NewAccessCodes {
     pub set: AccessCodeSetId,
     pub terms: AccessCodeTerms,
     pub buyers_max: u32,
-    /// Each key once, with the code as it is shown.
+    /// Each key with the code as it is shown. Of several spellings of one code, the first counts.
     pub codes: Vec<(AccessCodeKey, Box<str>)>,
     /// Whether a retry brings other `codes`, which are then ignored.
     pub are_generated: bool,
@@ -67,7 +68,7 @@ pub struct NewAccessCodes {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum AccessCodesOutcome {
-    /// The codes as they are now, also for a retry. Generated ones are ordered by key, the others as they were given.
+    /// The codes, for a retry as they were in the first answer. Generated ones are ordered by key, the others as they were given.
     Stored(Vec<AccessCodeRow>),
     /// Nothing was written: another set has this code.
     InOtherSet(AccessCodeKey, AccessCodeSetId),
@@ -103,6 +104,12 @@ pub trait AccessCodeStore: Debug + Send + Sync {
     /// # Errors
     /// [`StoreError::Unavailable`]: it may be repeated. [`StoreError::Corrupt`].
     async fn create_access_codes(&self, new: &NewAccessCodes) -> Result<AccessCodesOutcome, StoreError>;
+
+    /// Whether a request with this id has added codes.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn has_access_code_request(&self, request: RequestId) -> Result<bool, StoreError>;
 
     /// Up to `limit` codes of a set, ordered by key, that follow the given one.
     ///

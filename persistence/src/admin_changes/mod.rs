@@ -59,6 +59,12 @@ pub trait AdminChangeStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`].
     async fn earlier_change(&self, request: &ChangeRequest) -> Result<Option<ChangeOutcome>, StoreError>;
 
+    /// The answer that was recorded with a change. None for changes that record none, and for those of older releases.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn change_answer(&self, request: RequestId) -> Result<Option<Vec<u8>>, StoreError>;
+
     /// What has changed of the venues from `first` to `last`, by id, at most [`PAGE_ROWS_MAX`](crate::PAGE_ROWS_MAX).
     ///
     /// # Errors
@@ -104,6 +110,7 @@ pub trait AdminChangeStore: Debug + Send + Sync {
 
     /// Changes the name, terms, limits and times of a campaign that had last changed at `read_at`. Its stock must be enough for the coupons
     /// that were issued, and no other campaign may have its promo key. Otherwise the outcome is [`ChangeOutcome::Outdated`].
+    /// The `answer` is recorded for retries.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]: repeat it with the same request.
@@ -112,9 +119,10 @@ pub trait AdminChangeStore: Debug + Send + Sync {
         request: &ChangeRequest,
         campaign: &CampaignRow,
         read_at: UnixMillis,
+        answer: &[u8],
     ) -> Result<ChangeOutcome, StoreError>;
 
-    /// Ends a coupon that could still be used, and that no payment has.
+    /// Ends a coupon that no payment has. For one that has expired, it only records the request.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]: repeat it with the same request.

@@ -21,6 +21,23 @@ macro_rules! admin_change_queries {
             Ok(noted.map(outcome))
         }
 
+        pub(crate) async fn change_answer(
+            connection: &mut $connection,
+            request: RequestId,
+        ) -> Result<Option<Vec<u8>>, StoreError> {
+            let query = sqlx::query_scalar(include_str!("../../sql/shared/change_answer.sql"));
+            query.bind(&request.0[..]).fetch_optional(connection).await.map_err(store_error)
+        }
+
+        pub(crate) async fn put_change_answer(
+            connection: &mut $connection,
+            request: RequestId,
+            answer: &[u8],
+        ) -> Result<(), StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/put_change_answer.sql"));
+            query.bind(&request.0[..]).bind(answer).execute(connection).await.map(drop).map_err(store_error)
+        }
+
         /// Begins the transaction of a change, unless its request was noted before.
         async fn begin_change<'c>(
             connection: &'c mut $connection,
@@ -156,6 +173,7 @@ macro_rules! admin_change_queries {
             request: &ChangeRequest,
             row: &CampaignRow,
             read_at: UnixMillis,
+            answer: &[u8],
         ) -> Result<ChangeOutcome, StoreError> {
             let mut transaction = match begin_change(connection, request).await? {
                 Ok(transaction) => transaction,
@@ -180,6 +198,9 @@ macro_rules! admin_change_queries {
                 Err(sqlx::Error::Database(refusal)) if refusal.is_unique_violation() => 0,
                 changed => changed.map_err(store_error)?.rows_affected(),
             };
+            if rows_changed > 0 {
+                put_change_answer(&mut transaction, request.id, answer).await?;
+            }
             end_change(transaction, rows_changed).await
         }
 
@@ -206,7 +227,7 @@ use crate::admin_changes::{ChangeOutcome, ChangeRequest, VenueChangesRow};
 use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, store_error, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
-use crate::base::requests::CreateOutcome;
+use crate::base::requests::{CreateOutcome, RequestId};
 use crate::catalog::{NewPerformance, PerformanceRow};
 use crate::coupons::CampaignRow;
 

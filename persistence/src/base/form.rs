@@ -80,7 +80,9 @@ macro_rules! additions {
             "promo_codes",
             "access_codes",
             "ticket_keys",
-            "waiting_rooms"
+            "waiting_rooms",
+            "folded_codes",
+            "first_answers"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

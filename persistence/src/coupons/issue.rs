@@ -38,8 +38,12 @@ pub(crate) fn decide(campaign: &CampaignRow, before: &Before, batch: &IssueBatch
     let mut by_member: HashMap<&BuyerId, usize> = HashMap::new();
     let mut verdicts = Vec::with_capacity(batch.wishes.len());
     for (place, wish) in batch.wishes.iter().enumerate() {
-        let verdict = repeated(before, batch, wish, &by_request, &by_occasion);
-        if let Some(verdict) = verdict.or_else(|| find_unused(before, wish, &by_member)) {
+        if let Some(verdict) = repeated(before, batch, wish, &by_request, &by_occasion) {
+            verdicts.push(verdict);
+            continue;
+        }
+        if let Some(verdict) = find_unused(before, wish, &by_member) {
+            by_request.extend(wish.request.map(|(request, _)| (request, place)));
             verdicts.push(verdict);
             continue;
         }

@@ -41,7 +41,7 @@ pub struct NewCampaign {
     pub returns_on_refund: bool,
     /// Whether members are issued one on their birthday.
     pub is_birthday: bool,
-    /// Finds the campaign by its promo code. It is unique among campaigns, and opaque to the store.
+    /// Finds the campaign by its promo code. It is unique among campaigns.
     pub promo_key: Option<Box<str>>,
     /// When it was created.
     pub created_at: UnixMillis,
@@ -143,7 +143,8 @@ pub struct IssueBatch {
 pub enum IssueOutcome {
     /// Here it is.
     Issued(Box<CouponRow>),
-    /// It was issued before: for the same occasion, or to the same request. Or the wish [reuses](IssueWish::reuses_unused) it.
+    /// It was issued before: for the same occasion, or to the same request. Or the wish [reuses](IssueWish::reuses_unused) it. A
+    /// retry gets the coupon as it was in the first answer.
     Repeated(Box<CouponRow>),
     /// The request id belongs to another request.
     RequestIdReused,
@@ -179,7 +180,13 @@ pub trait CouponStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn campaign(&self, id: &CampaignId) -> Result<Option<CampaignRow>, StoreError>;
 
-    /// The campaign with that [`NewCampaign::promo_key`].
+    /// The campaign that a request has created.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn campaign_by_request(&self, request: RequestId) -> Result<Option<CampaignRow>, StoreError>;
+
+    /// The campaign with that [`NewCampaign::promo_key`], or else one whose key has the same folded form.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
@@ -207,16 +214,11 @@ pub trait CouponStore: Debug + Send + Sync {
         limit: usize,
     ) -> Result<Vec<CampaignRow>, StoreError>;
 
-    /// Sets when a campaign ends, and returns it; none when there is none.
+    /// The campaign of the coupon that a request has got.
     ///
     /// # Errors
-    /// [`StoreError::Unavailable`]; it may be repeated. [`StoreError::Corrupt`].
-    async fn end_campaign(
-        &self,
-        id: &CampaignId,
-        ends_at: Option<UnixMillis>,
-        now: UnixMillis,
-    ) -> Result<Option<CampaignRow>, StoreError>;
+    /// [`StoreError::Unavailable`].
+    async fn campaign_of_claim(&self, request: RequestId) -> Result<Option<CampaignId>, StoreError>;
 
     /// Issues coupons: all that are due, in one transaction. One outcome for each wish, in their order.
     ///

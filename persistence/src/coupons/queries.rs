@@ -1,7 +1,7 @@
 //! Coupons and campaigns: statements for both databases. Lists go in as one JSON array, which both can take apart.
 
 macro_rules! campaign_queries {
-    ($connection:ty) => {
+    ($connection:ty, $dialect:literal) => {
         pub(crate) async fn create_campaign(
             connection: &mut $connection,
             new: &NewCampaign,
@@ -27,10 +27,7 @@ macro_rules! campaign_queries {
             if done.rows_affected() == 1 {
                 return Ok(CreateOutcome::Created);
             }
-            let query = sqlx::query_as(include_str!("../../sql/shared/campaign_by_request.sql"))
-                .bind(&new.request_id.0[..]);
-            let earlier = query.fetch_optional(connection).await.map_err(store_error)?;
-            Ok(match earlier.map(rows::campaign).transpose()? {
+            Ok(match campaign_by_request(connection, new.request_id).await? {
                 Some(row) if row.campaign.fingerprint == new.fingerprint => CreateOutcome::Replayed(row),
                 Some(_) => CreateOutcome::RequestIdReused,
                 None => CreateOutcome::AlreadyExists,
@@ -45,11 +42,21 @@ macro_rules! campaign_queries {
             query.fetch_optional(connection).await.map_err(store_error)?.map(rows::campaign).transpose()
         }
 
+        pub(crate) async fn campaign_by_request(
+            connection: &mut $connection,
+            request: RequestId,
+        ) -> Result<Option<CampaignRow>, StoreError> {
+            let sql = include_str!("../../sql/shared/campaign_by_request.sql");
+            let query = sqlx::query_as(sql).bind(&request.0[..]);
+            query.fetch_optional(connection).await.map_err(store_error)?.map(rows::campaign).transpose()
+        }
+
         pub(crate) async fn campaign_by_promo_key(
             connection: &mut $connection,
             key: &str,
         ) -> Result<Option<CampaignRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/campaign_by_promo_key.sql")).bind(key);
+            let sql = include_str!(concat!("../../sql/", $dialect, "/campaign_by_promo_key.sql"));
+            let query = sqlx::query_as(sql).bind(key).bind(fold_code_key(key));
             query.fetch_optional(connection).await.map_err(store_error)?.map(rows::campaign).transpose()
         }
 
@@ -77,17 +84,13 @@ macro_rules! campaign_queries {
             query.fetch_all(connection).await.map_err(store_error)?.into_iter().map(rows::campaign).collect()
         }
 
-        pub(crate) async fn end_campaign(
+        pub(crate) async fn campaign_of_claim(
             connection: &mut $connection,
-            id: &CampaignId,
-            ends_at: Option<UnixMillis>,
-            now: UnixMillis,
-        ) -> Result<Option<CampaignRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/end_campaign.sql"))
-                .bind(id.as_str())
-                .bind(ends_at.map(|at| saturating(at.0)))
-                .bind(saturating(now.0));
-            query.fetch_optional(connection).await.map_err(store_error)?.map(rows::campaign).transpose()
+            request: RequestId,
+        ) -> Result<Option<CampaignId>, StoreError> {
+            let sql = include_str!("../../sql/shared/campaign_of_claim.sql");
+            let query = sqlx::query_scalar::<_, String>(sql).bind(&request.0[..]);
+            Ok(query.fetch_optional(connection).await.map_err(store_error)?.map(Into::into))
         }
     };
 }
@@ -119,8 +122,13 @@ macro_rules! issue_queries {
                     .await
                     .map_err(store_error)?;
             }
+            let outcomes = outcomes(batch, returns, verdicts, &ids);
+            if let Some(claims) = rows::reusing_claims(batch, &outcomes) {
+                let sql = include_str!(concat!("../../sql/", $dialect, "/insert_coupon_claims.sql"));
+                sqlx::query(sql).bind(claims).execute(&mut *transaction).await.map_err(store_error)?;
+            }
             transaction.commit().await.map_err(store_error)?;
-            Ok(outcomes(batch, returns, verdicts, &ids))
+            Ok(outcomes)
         }
 
         pub(crate) async fn number_coupons_from(
@@ -289,6 +297,7 @@ macro_rules! all_queries {
     ($connection:ty, $dialect:literal) => {
         use std::collections::{BTreeSet, HashMap};
 
+        use earlybird_text::codes::fold_code_key;
         use serde_json::json;
         use sqlx::Connection as _;
 
@@ -296,12 +305,12 @@ macro_rules! all_queries {
         use $crate::base::columns::{page_limit, saturating, store_error, unsigned};
         use $crate::base::error::StoreError;
         use $crate::base::ids::{BuyerId, CampaignId, CouponId, UnixMillis};
-        use $crate::base::requests::CreateOutcome;
+        use $crate::base::requests::{CreateOutcome, RequestId};
         use $crate::coupons::issue::{Before, Verdict, decide};
         use $crate::coupons::rows;
         use $crate::coupons::{CampaignRow, CouponRow, HoldToken, IssueBatch, IssueOutcome, NewCampaign};
 
-        campaign_queries!($connection);
+        campaign_queries!($connection, $dialect);
         issue_queries!($connection, $dialect);
         coupon_queries!($connection);
     };

@@ -9,7 +9,8 @@ use crate::base::ids::{CouponId, HoldId, OrderId, UnixMillis};
 use crate::base::requests::{Fingerprint, RequestId};
 use crate::coupons::issue::Verdict;
 use crate::coupons::{
-    CampaignRow, CouponRow, CouponState, HoldToken, ISSUE_MAX, IssueBatch, IssueWish, NewCampaign,
+    CampaignRow, CouponRow, CouponState, HoldToken, ISSUE_MAX, IssueBatch, IssueOutcome, IssueWish,
+    NewCampaign,
 };
 use crate::journal::coupon_changes::CouponPlan;
 
@@ -185,6 +186,18 @@ pub(crate) fn granted(batch: &IssueBatch, verdicts: &[Verdict]) -> Option<String
     };
     let granted = batch.wishes.iter().zip(verdicts).filter(|(_, verdict)| **verdict == Verdict::Issue);
     let rows: Vec<serde_json::Value> = granted.map(|(wish, _)| row(wish)).collect();
+    (!rows.is_empty()).then(|| serde_json::Value::from(rows).to_string())
+}
+
+/// The requests that got the coupon of another request, as the statement takes them; none if there are none.
+pub(crate) fn reusing_claims(batch: &IssueBatch, outcomes: &[IssueOutcome]) -> Option<String> {
+    let row = |(wish, outcome): (&IssueWish, &IssueOutcome)| match (wish.request, outcome) {
+        (Some((request, fingerprint)), IssueOutcome::Repeated(coupon)) if coupon.request != wish.request => {
+            Some(json!([hexadecimal(request), fingerprint.0.cast_signed(), coupon.id.0, coupon.expires_at.0]))
+        }
+        _ => None,
+    };
+    let rows: Vec<serde_json::Value> = batch.wishes.iter().zip(outcomes).filter_map(row).collect();
     (!rows.is_empty()).then(|| serde_json::Value::from(rows).to_string())
 }
 

@@ -182,6 +182,8 @@ macro_rules! erasure_queries {
             let mut transaction = connection.begin().await.map_err(store_error)?;
             let member = sqlx::query(include_str!("../../sql/shared/delete_member.sql")).bind(person);
             execute_with_cause(&mut transaction, member, &job.as_cause()).await?;
+            let claims = sqlx::query(include_str!("../../sql/shared/forget_claims_of_member.sql"));
+            claims.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
             let coupons = include_str!("../../sql/shared/rename_member_of_coupons.sql");
             let coupons = sqlx::query(coupons).bind(person).bind(alias);
             coupons.execute(&mut *transaction).await.map_err(store_error)?;

@@ -12,7 +12,7 @@ use crate::base::error::StoreError;
 use crate::base::ids::{
     AccessCodeSetId, BuyerId, CampaignId, CouponId, PerformanceId, ReceiverId, Sequence, ShowId, UnixMillis,
 };
-use crate::base::requests::CreateOutcome;
+use crate::base::requests::{CreateOutcome, RequestId};
 use crate::coupons::{CampaignRow, CouponRow, CouponStore, HoldToken, IssueBatch, IssueOutcome, NewCampaign};
 use crate::journal::hashes::Hash;
 use crate::receivers::{DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};
@@ -54,13 +54,12 @@ impl CouponStore for MemoryStore {
         Ok(Vec::new())
     }
 
-    async fn end_campaign(
-        &self,
-        _: &CampaignId,
-        _: Option<UnixMillis>,
-        _: UnixMillis,
-    ) -> Answer<Option<CampaignRow>> {
-        refuse_write("coupon_campaign")
+    async fn campaign_by_request(&self, _: RequestId) -> Answer<Option<CampaignRow>> {
+        Ok(None)
+    }
+
+    async fn campaign_of_claim(&self, _: RequestId) -> Answer<Option<CampaignId>> {
+        Ok(None)
     }
 
     async fn issue_coupons(&self, _: &IssueBatch) -> Answer<Vec<IssueOutcome>> {
@@ -107,6 +106,10 @@ impl CouponStore for MemoryStore {
 impl AccessCodeStore for MemoryStore {
     async fn create_access_codes(&self, _: &NewAccessCodes) -> Answer<AccessCodesOutcome> {
         refuse_write("access_code")
+    }
+
+    async fn has_access_code_request(&self, _: RequestId) -> Answer<bool> {
+        Ok(false)
     }
 
     async fn list_access_codes(

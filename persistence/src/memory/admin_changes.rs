@@ -8,7 +8,7 @@ use crate::admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, Venue
 use crate::base::columns::PAGE_ROWS_MAX;
 use crate::base::error::StoreError;
 use crate::base::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
-use crate::base::requests::Fingerprint;
+use crate::base::requests::{Fingerprint, RequestId};
 use crate::coupons::CampaignRow;
 
 use super::MemoryStore;
@@ -58,6 +58,11 @@ fn put_venue_changes(catalog: &mut CatalogTables, new: &VenueChangesRow) -> Resu
 impl AdminChangeStore for MemoryStore {
     async fn earlier_change(&self, request: &ChangeRequest) -> Result<Option<ChangeOutcome>, StoreError> {
         self.read("earlier_change", |tables, _| Ok(tables.change_requests.find_outcome(request))).await
+    }
+
+    /// Only changes of campaigns and access codes record an answer.
+    async fn change_answer(&self, _: RequestId) -> Result<Option<Vec<u8>>, StoreError> {
+        Ok(None)
     }
 
     async fn venue_changes(
@@ -117,6 +122,7 @@ impl AdminChangeStore for MemoryStore {
         _: &ChangeRequest,
         _: &CampaignRow,
         _: UnixMillis,
+        _: &[u8],
     ) -> Result<ChangeOutcome, StoreError> {
         refuse_write("coupon_campaign")
     }

@@ -9,12 +9,17 @@ use crate::access_codes::{
 };
 use crate::base::error::StoreError;
 use crate::base::ids::{AccessCodeSetId, UnixMillis};
+use crate::base::requests::RequestId;
 
 for_both_stores!(
     #[async_trait]
     impl AccessCodeStore for SqlStore {
         async fn create_access_codes(&self, new: &NewAccessCodes) -> Result<AccessCodesOutcome, StoreError> {
             on!(self.workers, |connection| queries::create_access_codes(connection, new))
+        }
+
+        async fn has_access_code_request(&self, request: RequestId) -> Result<bool, StoreError> {
+            Ok(on!(self.readers, |connection| queries::find_request(connection, request))?.is_some())
         }
 
         async fn list_access_codes(

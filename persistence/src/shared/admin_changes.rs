@@ -6,6 +6,7 @@ use crate::admin_changes::queries;
 use crate::admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
 use crate::base::error::StoreError;
 use crate::base::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
+use crate::base::requests::RequestId;
 use crate::coupons::CampaignRow;
 use crate::shared::replays::confirm_change;
 
@@ -17,6 +18,10 @@ for_both_stores!(
                 Some(outcome) => confirm_change(self, outcome).await.map(Some),
                 None => Ok(None),
             }
+        }
+
+        async fn change_answer(&self, request: RequestId) -> Result<Option<Vec<u8>>, StoreError> {
+            on!(self.readers, |connection| queries::change_answer(connection, request))
         }
 
         async fn venue_changes(
@@ -62,9 +67,10 @@ for_both_stores!(
             request: &ChangeRequest,
             campaign: &CampaignRow,
             read_at: UnixMillis,
+            answer: &[u8],
         ) -> Result<ChangeOutcome, StoreError> {
             let outcome = on!(self.workers, |connection| {
-                queries::update_campaign(connection, request, campaign, read_at)
+                queries::update_campaign(connection, request, campaign, read_at, answer)
             })?;
             confirm_change(self, outcome).await
         }

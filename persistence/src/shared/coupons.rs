@@ -4,7 +4,7 @@ use async_trait::async_trait;
 
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, CampaignId, CouponId, UnixMillis};
-use crate::base::requests::CreateOutcome;
+use crate::base::requests::{CreateOutcome, RequestId};
 use crate::coupons::queries;
 use crate::coupons::{CampaignRow, CouponRow, CouponStore, HoldToken, IssueBatch, IssueOutcome, NewCampaign};
 
@@ -43,13 +43,12 @@ for_both_stores!(
             on!(self.readers, |connection| queries::birthday_campaigns(connection, now, after, limit))
         }
 
-        async fn end_campaign(
-            &self,
-            id: &CampaignId,
-            ends_at: Option<UnixMillis>,
-            now: UnixMillis,
-        ) -> Result<Option<CampaignRow>, StoreError> {
-            on!(self.workers, |connection| queries::end_campaign(connection, id, ends_at, now))
+        async fn campaign_by_request(&self, request: RequestId) -> Result<Option<CampaignRow>, StoreError> {
+            on!(self.readers, |connection| queries::campaign_by_request(connection, request))
+        }
+
+        async fn campaign_of_claim(&self, request: RequestId) -> Result<Option<CampaignId>, StoreError> {
+            on!(self.readers, |connection| queries::campaign_of_claim(connection, request))
         }
 
         async fn issue_coupons(&self, batch: &IssueBatch) -> Result<Vec<IssueOutcome>, StoreError> {

@@ -6,6 +6,7 @@ use earlybird_persistence::{
     AccessCodeKey, AccessCodeRow, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
     Fingerprint, NewAccessCodes, UnixMillis, new_alias,
 };
+use earlybird_text::codes::FOLDED_LETTERS;
 use tokio::task::JoinSet;
 
 use crate::support::{Fixture, request_id};
@@ -142,4 +143,36 @@ pub(crate) async fn racing_batches_keep_to_buyers_max(fixture: &Fixture) {
     let winners: std::collections::BTreeSet<_> = winners.map(|(_, one)| (one.key, one.buyer)).collect();
     assert_eq!(winners.len(), 50);
     assert_eq!(list(fixture, "fans").await.iter().map(|row| row.buyers).collect::<Vec<_>>(), [25, 25]);
+}
+
+pub(crate) async fn retry_returns_access_codes_as_they_were(fixture: &Fixture) {
+    let store = &fixture.store;
+    let requests = [new_codes(1, "fans", 5, &["abc"]), new_codes(2, "fans", 5, &["abc", "xyz"])];
+    let first = create(fixture, &requests[0]).await;
+    store.use_access_codes(&[redeem("abc", "ann")]).await.unwrap();
+    let second = create(fixture, &requests[1]).await;
+    assert_eq!((second[0].buyers, second[1].buyers), (1, 0));
+    store.use_access_codes(&[redeem("abc", "ben"), redeem("xyz", "ben")]).await.unwrap();
+    store.revoke_access_code(&"fans".into(), &key("abc"), UnixMillis(9)).await.unwrap();
+    assert_eq!([create(fixture, &requests[0]).await, create(fixture, &requests[1]).await], [first, second]);
+    for (request, is_known) in [(2, true), (3, false)] {
+        assert_eq!(store.has_access_code_request(request_id(request)).await.unwrap(), is_known);
+    }
+}
+
+pub(crate) async fn spellings_with_one_folded_form_are_one_access_code(fixture: &Fixture) {
+    let store = &fixture.store;
+    let (letters, plain): (String, String) = FOLDED_LETTERS.into_iter().unzip();
+    let rows = create(fixture, &new_codes(1, "fans", 1, &[&letters, &plain, "kirmizi"])).await;
+    assert_eq!(rows.len(), 2);
+    assert_eq!(create(fixture, &new_codes(2, "fans", 1, &[&plain, "kırmızı"])).await, rows);
+    let clash = store.create_access_codes(&new_codes(3, "press", 1, &["kırmızı"])).await.unwrap();
+    assert_eq!(clash, AccessCodesOutcome::InOtherSet(key("kirmizi"), "fans".into()));
+
+    let uses = [redeem(&plain, "ann"), redeem(&letters, "ben"), redeem("kırmızı", "ann")];
+    let verdicts = store.use_access_codes(&uses).await.unwrap();
+    assert_eq!(verdicts[1], AccessCodeVerdict::Used);
+    assert!(list(fixture, "fans").await.iter().all(|row| row.buyers == 1));
+    let revoked = store.revoke_access_code(&"fans".into(), &key(&plain), UnixMillis(9)).await.unwrap();
+    assert_eq!(revoked.map(|row| row.key), Some(key(&letters)));
 }

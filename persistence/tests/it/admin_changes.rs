@@ -127,18 +127,18 @@ pub(crate) async fn a_campaign_changes_unless_somebody_was_faster(fixture: &Fixt
     let none =
         CampaignRow { campaign: NewCampaign { stock: Some(0), ..wanted.campaign.clone() }, ..wanted.clone() };
     assert_eq!(
-        store.update_campaign(&request(7), &none, read.updated_at).await.unwrap(),
+        store.update_campaign(&request(7), &none, read.updated_at, b"answer").await.unwrap(),
         ChangeOutcome::Outdated
     );
-    let update = async || store.update_campaign(&request(7), &wanted, read.updated_at).await.unwrap();
+    let update =
+        async || store.update_campaign(&request(7), &wanted, read.updated_at, b"answer").await.unwrap();
     assert_eq!(update().await, ChangeOutcome::Made);
     assert_eq!(update().await, ChangeOutcome::Repeated);
     assert_eq!(store.campaign(&issued.campaign).await.unwrap(), Some(wanted.clone()));
-    let late = store.update_campaign(&request(8), &wanted, read.updated_at).await.unwrap();
+    let late = store.update_campaign(&request(8), &wanted, read.updated_at, b"answer").await.unwrap();
     assert_eq!(late, ChangeOutcome::Outdated);
-    // The time of the last change grows, also when the clock has not.
-    let ended = store.end_campaign(&issued.campaign, None, NOW).await.unwrap().unwrap();
-    assert_eq!(ended.updated_at, UnixMillis(wanted.updated_at.0 + 1));
+    assert_eq!(store.change_answer(request(7).id).await.unwrap().as_deref(), Some(&b"answer"[..]));
+    assert_eq!(store.change_answer(request(8).id).await.unwrap(), None);
 }
 
 pub(crate) async fn a_coupon_is_revoked_unless_a_payment_has_it(fixture: &Fixture) {
@@ -153,5 +153,9 @@ pub(crate) async fn a_coupon_is_revoked_unless_a_payment_has_it(fixture: &Fixtur
     let revoked = store.coupon(id).await.unwrap().unwrap();
     assert_eq!((revoked.state, revoked.expires_at), (CouponState::Expired, NOW));
     assert_eq!(store.reserve_coupon(id, &"ann".into(), &hold, NOW).await.unwrap(), None);
-    assert_eq!(store.revoke_coupon(&request(8), id, "admin:kim").await.unwrap(), ChangeOutcome::Outdated);
+    for outcome in [ChangeOutcome::Made, ChangeOutcome::Repeated] {
+        let later = ChangeRequest { at: LATER, ..request(8) };
+        assert_eq!(store.revoke_coupon(&later, id, "admin:kim").await.unwrap(), outcome);
+        assert_eq!(store.coupon(id).await.unwrap().as_ref(), Some(&revoked), "only the request is recorded");
+    }
 }

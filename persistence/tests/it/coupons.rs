@@ -6,8 +6,9 @@ use std::slice;
 use bytes::Bytes;
 use earlybird_persistence::{
     CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponId, CouponRow, CouponState, CreateOutcome,
-    Fingerprint, HoldId, HoldToken, IssueBatch, IssueOutcome, IssueWish, NewCampaign, UnixMillis,
+    Fingerprint, HoldId, HoldToken, IssueBatch, IssueOutcome, IssueWish, NewCampaign, UnixMillis, new_alias,
 };
+use earlybird_text::codes::FOLDED_LETTERS;
 
 use crate::support::{Fixture, request_id};
 
@@ -94,11 +95,12 @@ pub(crate) async fn a_campaign_is_created_once(fixture: &Fixture) {
 pub(crate) async fn a_campaign_ends_when_it_is_told_to(fixture: &Fixture) {
     let store = &fixture.store;
     store.create_campaign(&campaign("summer", 1)).await.unwrap();
-    let ended = store.end_campaign(&"summer".into(), Some(NOW), LATER).await.unwrap().unwrap();
-    assert_eq!((ended.campaign.ends_at, ended.updated_at), (Some(NOW), LATER));
+    let ended = NewCampaign { ends_at: Some(NOW), ..campaign("summer", 1) };
+    let request = ChangeRequest { id: request_id(9), fingerprint: Fingerprint(9), at: LATER };
+    let row = CampaignRow { campaign: ended, issued: 0, updated_at: LATER };
+    assert_eq!(store.update_campaign(&request, &row, NOW, b"").await.unwrap(), ChangeOutcome::Made);
     let told = store.issue_coupons(&batch("summer", vec![wish("a", 2)])).await.unwrap();
     assert_eq!(told, [IssueOutcome::Ended]);
-    assert_eq!(store.end_campaign(&"winter".into(), None, NOW).await.unwrap(), None);
     let told = store.issue_coupons(&batch("winter", vec![wish("a", 2)])).await.unwrap();
     assert_eq!(told, [IssueOutcome::NoCampaign]);
 }
@@ -271,7 +273,7 @@ pub(crate) async fn promo_key_belongs_to_one_campaign(fixture: &Fixture) {
     let request = ChangeRequest { id: request_id(4), fingerprint: Fingerprint(4), at: NOW };
     for (key, expected) in [("/SPRING", ChangeOutcome::Outdated), ("/FALL", ChangeOutcome::Made)] {
         let row = CampaignRow { campaign: with_key("autumn", 2, key), issued: 0, updated_at: LATER };
-        assert_eq!(store.update_campaign(&request, &row, NOW).await.unwrap(), expected);
+        assert_eq!(store.update_campaign(&request, &row, NOW, b"").await.unwrap(), expected);
     }
     assert_eq!((owner("/AUTUMN").await, owner("/FALL").await), (None, Some(with_key("autumn", 2, "/FALL"))));
 }
@@ -301,4 +303,40 @@ pub(crate) async fn unused_coupon_is_returned_again(fixture: &Fixture) {
     assert_ne!(issue(NOW, &[("ann", 7)]).await, [first[0]]);
     assert_ne!(issue(LATER, &[("ben", 8)]).await, [first[1]]);
     assert_eq!(store.campaign(&"summer".into()).await.unwrap().unwrap().issued, 4);
+}
+
+pub(crate) async fn retry_of_a_claim_gets_its_first_coupon(fixture: &Fixture) {
+    let store = &fixture.store;
+    store.create_campaign(&NewCampaign { per_member_max: Some(3), ..campaign("summer", 1) }).await.unwrap();
+    let claim = async |request| {
+        let wishes = vec![IssueWish { reuses_unused: true, ..wish("ann", request) }];
+        match store.issue_coupons(&batch("summer", wishes)).await.unwrap().remove(0) {
+            IssueOutcome::Issued(row) | IssueOutcome::Repeated(row) => {
+                Ok((row.id, row.state, row.expires_at))
+            }
+            refusal => Err(refusal),
+        }
+    };
+    let first = claim(2).await.unwrap();
+    assert_eq!(claim(3).await, Ok(first));
+    let revocation = ChangeRequest { id: request_id(4), fingerprint: Fingerprint(4), at: NOW };
+    store.revoke_coupon(&revocation, first.0, "admin:kim").await.unwrap();
+    for request in [2, 3] {
+        assert_eq!(claim(request).await, Ok(first));
+        assert_eq!(store.campaign_of_claim(request_id(request)).await.unwrap(), Some("summer".into()));
+    }
+    store.erase_person(&"ann".into(), &new_alias(uuid::Uuid::new_v4()), &"erasure".into()).await.unwrap();
+    assert_eq!(claim(3).await, Err(IssueOutcome::RequestIdReused));
+    assert_eq!(store.campaign(&"summer".into()).await.unwrap().unwrap().issued, 1);
+}
+
+pub(crate) async fn promo_key_is_found_by_its_folded_form(fixture: &Fixture) {
+    let store = &fixture.store;
+    let (letters, plain): (String, String) = FOLDED_LETTERS.into_iter().unzip();
+    let owner = async |key: &str| store.campaign_by_promo_key(key).await.unwrap().map(|row| row.campaign.id);
+    for (id, request, key) in [("first", 1, &letters), ("second", 2, &plain)] {
+        let new = NewCampaign { promo_key: Some(key.as_str().into()), ..campaign(id, request) };
+        store.create_campaign(&new).await.unwrap();
+        assert_eq!([owner(&letters).await, owner(&plain).await], [Some("first".into()), Some(id.into())]);
+    }
 }

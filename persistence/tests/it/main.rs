@@ -247,6 +247,8 @@ conformance! {
             retry_returns_the_access_codes_that_were_generated_first,
             access_code_is_bound_to_its_first_buyers,
             racing_batches_keep_to_buyers_max,
+            retry_returns_access_codes_as_they_were,
+            spellings_with_one_folded_form_are_one_access_code,
         },
         admin_changes::{
             a_campaign_changes_unless_somebody_was_faster,
@@ -276,6 +278,8 @@ conformance! {
             a_campaign_ends_when_it_is_told_to,
             promo_key_belongs_to_one_campaign,
             unused_coupon_is_returned_again,
+            retry_of_a_claim_gets_its_first_coupon,
+            promo_key_is_found_by_its_folded_form,
             a_coupon_is_issued_once_per_request,
             numbers_of_coupons_can_be_left_out,
             an_occasion_has_one_coupon,

@@ -104,7 +104,12 @@ impl<'a> Write<'a> {
             "campaign" => {
                 store.create_campaign(&NewCampaign { request_id, ..crate::coupons::campaign(id, 0) }).await?;
             }
-            "end of campaign" => drop(store.end_campaign(&id.into(), Some(LATER), NOW).await?),
+            "end of campaign" => {
+                let request = ChangeRequest { id: request_id, fingerprint: Fingerprint(1), at: NOW };
+                let campaign = NewCampaign { ends_at: Some(LATER), ..crate::coupons::campaign(id, 0) };
+                let row = earlybird_persistence::CampaignRow { campaign, issued: 0, updated_at: LATER };
+                store.update_campaign(&request, &row, crate::coupons::NOW, b"").await?;
+            }
             "coupon" => drop(store.issue_coupons(&self.issue_batch()).await?),
             "coupon reservation" => {
                 let coupon = store.list_coupons(&id.into(), None, 1).await?[0].id;

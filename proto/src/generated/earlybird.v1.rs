@@ -5627,6 +5627,9 @@ pub struct EndCampaignRequest {
     /// When it ends, which may be past; not set for no end.
     #[prost(message, optional, tag = "2")]
     pub end_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Optional; a UUID. With it, a late retry does not undo a later change of the end.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
 }
 /// Request of `IssueCoupon`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -68,7 +68,7 @@ async fn guesses_that_are_sent_together_meet_the_limit() {
     assert!(
         results[10..].iter().all(|result| matches!(result, Err(AccessCodeError::TooManyAttempts { .. })))
     );
-    node.cache.evict_code(&stored_code_key("fans", "fan2027"));
+    node.cache.evict_codes();
     assert_eq!(redeem(&node, "ann", "fan2027").await, Ok(Grade("fan".into())), "her own code still works");
 }
 

@@ -52,10 +52,10 @@ impl RedemptionCache {
         (is_valid && self.is_bound(wanted, now)).then(|| Grade(terms.grade.clone()))
     }
 
-    /// Call it after the code was revoked in the store.
-    pub(super) fn evict_code(&self, key: &AccessCodeKey) {
+    /// Call it after a code has changed in the store. All codes go, because one can be cached under several spellings.
+    pub(super) fn evict_codes(&self) {
         self.evictions.fetch_add(1, Ordering::AcqRel);
-        self.codes.remove(key);
+        self.codes.clear();
     }
 
     pub(super) fn begin_reading(&self, now: Instant) -> CacheReading {
@@ -125,7 +125,7 @@ mod tests {
     fn read_that_a_revocation_overtook_is_not_cached() {
         let (cache, wanted, now) = (RedemptionCache::new(), use_by("ann", "carmen"), Instant::now());
         let reading = cache.begin_reading(now);
-        cache.evict_code(&wanted.key);
+        cache.evict_codes();
         keep(&cache, reading, "ann");
         assert_eq!(cache.find_grade(&wanted, now), None);
     }

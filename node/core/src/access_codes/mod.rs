@@ -154,7 +154,7 @@ impl AccessCodes {
     ) -> Result<Option<AccessCodeRow>, StoreError> {
         let revoked = self.store.revoke_access_code(set, key, now).await;
         // Also after an error, since the row may have been written.
-        self.cache.evict_code(key);
+        self.cache.evict_codes();
         revoked
     }
 

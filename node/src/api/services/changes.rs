@@ -16,6 +16,7 @@ pub(super) enum ChangeMethod {
     DeleteVenue,
     UpdateCampaign,
     RevokeCoupon,
+    EndCampaign,
     CreateShow,
     UpdateShow,
     DeleteShow,
@@ -29,6 +30,7 @@ impl ChangeMethod {
             Self::DeleteVenue | Self::UpdateShow => 2,
             Self::UpdateCampaign | Self::DeleteShow => 3,
             Self::RevokeCoupon => 4,
+            Self::EndCampaign => 20,
         }
     }
 }

@@ -1,13 +1,16 @@
 //! Campaigns that change while they run, and coupons that are taken back.
 
+use earlybird_persistence::{self as store, CouponStore as _, Store as _};
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::campaign::Discount;
 use earlybird_proto::v1::coupons_client::CouponsClient;
+use prost::Message as _;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
-use super::house::{House, NAME, failure, pay_request, payment_key, request_id};
+use super::house::{House, NAME, Plan, failure, from_now, pay_request, payment_key, request_id};
+use crate::support::Options;
 
 const CAMPAIGN: &str = "campaigns/summer";
 
@@ -143,4 +146,94 @@ async fn a_coupon_is_taken_back_until_it_is_used() {
     assert_eq!(failure(client(&house).revoke_coupon(other).await).1, Reason::RequestIdReused);
     let missing = v1::RevokeCouponRequest { name: "coupons/999999".into(), request_id: request_id() };
     assert_eq!(failure(client(&house).revoke_coupon(missing).await).1, Reason::CouponNotFound);
+}
+
+#[tokio::test]
+async fn retries_get_their_first_answers_after_later_changes() {
+    let house = House::open().await;
+    let campaign = v1::Campaign {
+        display_name: "Summer".into(),
+        discount: Some(Discount::PercentBasisPoints(1_000)),
+        valid_days: 30,
+        per_member_max: 1,
+        claimable: true,
+        ..Default::default()
+    };
+    let creation = v1::CreateCampaignRequest {
+        campaign_id: "summer".into(),
+        campaign: Some(campaign),
+        request_id: request_id(),
+    };
+    let stock = |stock| update_request(v1::Campaign { stock: Some(stock), ..Default::default() }, &["stock"]);
+    let end = |seconds, request_id| v1::EndCampaignRequest {
+        name: CAMPAIGN.into(),
+        end_time: Some(from_now(seconds)),
+        request_id,
+    };
+    let (update, ending) = (stock(5), end(3_600, request_id()));
+    let send_all = async || {
+        [
+            client(&house).create_campaign(creation.clone()).await.expect("a campaign").into_inner(),
+            client(&house).update_campaign(update.clone()).await.expect("an update").into_inner(),
+            client(&house).end_campaign(ending.clone()).await.expect("an end").into_inner(),
+        ]
+    };
+    let first = send_all().await;
+    claim(&house, "ann").await.expect("a coupon");
+    client(&house).update_campaign(stock(9)).await.expect("another stock");
+    let without_id = end(-1, String::new());
+    let ended = client(&house).end_campaign(without_id.clone()).await.expect("another end").into_inner();
+    assert_eq!(send_all().await, first);
+    assert_eq!(client(&house).end_campaign(without_id).await.expect("a repetition").into_inner(), ended);
+    assert_eq!((ended.stock, ended.issued), (Some(9), 1));
+}
+
+#[tokio::test]
+async fn retry_of_a_campaign_from_before_organisers_is_recognised() {
+    let folder = tempfile::TempDir::new().expect("a folder");
+    let file = folder.path().join("store.db");
+    let old = store::SqliteStore::open(&file, store::StoreOptions::default()).await.expect("a store");
+    let mut requests = Vec::new();
+    // Today the first would be confined to `summer`, the second refused for its performance, and the third for its end.
+    for (id, performances, end_time) in [
+        ("summer--all", vec![], None),
+        ("summer--one", vec![NAME.to_owned()], None),
+        ("over", vec![], Some(from_now(-60))),
+    ] {
+        let campaign = Some(v1::Campaign { performances, end_time, valid_days: 30, ..Default::default() });
+        let request =
+            v1::CreateCampaignRequest { campaign_id: id.into(), campaign, request_id: String::new() };
+        let request_id = uuid::Uuid::new_v4();
+        let terms = r#"{"discount": {"percent": {"basis_points": 1000}}, "spend_min_minor": 0,
+            "validity": {"days": 30}, "categories": [], "performances": []}"#;
+        let row = store::NewCampaign {
+            id: id.into(),
+            request_id: store::RequestId(request_id.into_bytes()),
+            fingerprint: store::Fingerprint(xxhash_rust::xxh3::xxh3_64_with_seed(
+                &request.encode_to_vec(),
+                1,
+            )),
+            display_name: "Summer".into(),
+            terms: terms.into(),
+            stock: None,
+            per_member_max: None,
+            opens_at: store::UnixMillis(1),
+            ends_at: None,
+            returns_on_refund: false,
+            is_birthday: false,
+            promo_key: None,
+            created_at: store::UnixMillis(1),
+        };
+        old.create_campaign(&row).await.expect("it is stored");
+        requests.push(v1::CreateCampaignRequest { request_id: request_id.to_string(), ..request });
+    }
+    old.close().await;
+    let server = Options { store: Some(format!("sqlite://{}", file.display())), ..Options::default() };
+    let house = House::build(Plan { server, ..Plan::default() }).await;
+    for request in requests {
+        let answer = client(&house).create_campaign(request.clone()).await.expect("a retry").into_inner();
+        assert_eq!(answer.name, format!("campaigns/{}", request.campaign_id));
+        let other = v1::CreateCampaignRequest { campaign_id: "other".into(), ..request };
+        assert_eq!(failure(client(&house).create_campaign(other).await).1, Reason::RequestIdReused);
+    }
 }

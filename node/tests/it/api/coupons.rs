@@ -142,7 +142,8 @@ async fn a_campaign_lives_and_ends() {
     let coupon = claim(&house, "ann").await.expect("there are some");
     let shown = client.get_campaign(v1::GetCampaignRequest { name: CAMPAIGN.into() }).await;
     assert_eq!(shown.expect("it is there").into_inner().issued, 1);
-    let ended = v1::EndCampaignRequest { name: CAMPAIGN.into(), end_time: created.create_time };
+    let ended =
+        v1::EndCampaignRequest { name: CAMPAIGN.into(), end_time: created.create_time, ..Default::default() };
     let ended = client.end_campaign(ended).await.expect("it ends").into_inner();
     assert_eq!(ended.end_time, created.create_time);
     assert_eq!(failure(claim(&house, "ben").await).1, Reason::CampaignEnded);

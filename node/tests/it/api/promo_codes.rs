@@ -151,3 +151,37 @@ async fn wrong_codes_are_rate_limited_for_each_buyer() {
     assert!(reason == Reason::LimitReached && details.retry_info().is_some(), "{details:?}");
     claim(&house, typed("bob", "SPRING10")).await.expect("another buyer is not limited");
 }
+
+#[tokio::test]
+async fn retry_gets_its_first_coupon_after_it_was_used_and_the_code_has_moved() {
+    let house = House::open().await;
+    create(&house, "spring", promotion("SPRING10")).await.expect("a good campaign");
+    let requests = [typed("alice", "SPRING10"), typed("alice", "SPRING10")];
+    let first = claim(&house, requests[0].clone()).await.expect("a coupon");
+    assert_eq!(claim(&house, requests[1].clone()).await.expect("the unused coupon"), first);
+    let hold = house.hold("alice", &[0]).await.expect("a free seat");
+    let request = pay(&hold, STALLS_MINOR * 9 / 10, &first.name, &payment_key());
+    house.orders.clone().pay_hold(request).await.expect("it is paid");
+    let retry_both = async || {
+        for request in &requests {
+            assert_eq!(claim(&house, request.clone()).await.expect("a retry"), first);
+        }
+    };
+    retry_both().await;
+    change_code(&house, "spring", "").await.expect("a code can be removed");
+    retry_both().await;
+    create(&house, "autumn", promotion("SPRING10")).await.expect("the code is free");
+    retry_both().await;
+    let other = v1::ClaimCouponRequest { member_id: "bob".into(), ..requests[1].clone() };
+    assert_eq!(failure(claim(&house, other).await).1, Reason::RequestIdReused);
+}
+
+#[tokio::test]
+async fn turkish_code_is_accepted_in_either_case() {
+    let house = House::open().await;
+    for (id, code, spelling) in [("a", "İNDİRİM10", "indirim10"), ("b", "KIRMIZI", "kırmızı")] {
+        let campaign = create(&house, id, promotion(code)).await.expect("a good campaign");
+        assert_eq!(claim(&house, typed("alice", spelling)).await.expect("a coupon").campaign, campaign.name);
+        assert_eq!(failure(create(&house, "c", promotion(spelling)).await).1, Reason::CodeExists);
+    }
+}

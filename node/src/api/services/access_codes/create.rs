@@ -1,7 +1,5 @@
 //! `CreateAccessCodes`. Its errors name a code by its position, because messages can reach logs and traces.
 
-use std::collections::HashSet;
-
 use earlybird_core::access_codes::{generate_code, stored_code_key};
 use earlybird_core::runtime::time::to_store;
 use earlybird_engine::{Form, Rejection};
@@ -11,7 +9,7 @@ use earlybird_persistence::{
 };
 use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1;
-use earlybird_text::codes::code_key;
+use earlybird_text::codes::{code_key, fold_code_key};
 use earlybird_text::names::is_invisible;
 use prost::Message as _;
 use xxhash_rust::xxh3::xxh3_64;
@@ -37,25 +35,16 @@ impl Api {
         let grade = validate::grade(request.grade.trim().to_owned())?;
         let grade = grade.ok_or_else(|| Problem::invalid_field("grade", "required"))?.0;
         let performances = check_performances(&set, &request.performances)?;
-        let all_codes = check_codes(&set, &request)?;
-        // An older node would ignore the code of a request.
-        if self.node.cluster.journal_form().form_to_write() < Form::V9 {
-            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
+        let codes = check_codes(&set, &request)?;
+        if !self.node.store.has_access_code_request(request_id).await? {
+            self.check_new_codes(&performances).await?;
         }
-        // Codes for a mistyped performance would be sent to buyers before anyone noticed.
-        for id in &performances {
-            if self.node.store.performance(id).await?.is_none() {
-                let message = format!("no such performance: {}", names::of_performance(id));
-                return Err(Problem::new(Reason::PerformanceNotFound, message));
-            }
-        }
-        let mut seen = HashSet::new();
         let new = NewAccessCodes {
             request: (request_id, fingerprint),
             set,
             terms: AccessCodeTerms { grade, performances, created_at: to_store(self.node.clock.now()) },
             buyers_max: request.buyers_max.max(1),
-            codes: all_codes.iter().filter(|(key, _)| seen.insert(key.clone())).cloned().collect(),
+            codes,
             are_generated: request.codes.is_empty(),
         };
         match self.node.store.create_access_codes(&new).await? {
@@ -65,7 +54,9 @@ impl Api {
                 Ok(v1::CreateAccessCodesResponse { access_codes })
             }
             AccessCodesOutcome::InOtherSet(key, other) => {
-                let index = all_codes.iter().position(|(given, _)| *given == key).unwrap_or_default();
+                let folded = fold_code_key(&key.0);
+                let index = new.codes.iter().position(|(given, _)| fold_code_key(&given.0) == folded);
+                let index = index.unwrap_or_default();
                 let other = format!("accessCodeSets/{other}");
                 let problem = Problem::new(Reason::CodeExists, "");
                 Err(problem
@@ -74,6 +65,22 @@ impl Api {
             }
             AccessCodesOutcome::RequestIdReused => Err(Problem::request_id_reused()),
         }
+    }
+
+    /// The checks whose result can change. A retry skips them (I8).
+    async fn check_new_codes(&self, performances: &[PerformanceId]) -> Result<(), Problem> {
+        // An older node would ignore the code of a request.
+        if self.node.cluster.journal_form().form_to_write() < Form::V9 {
+            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
+        }
+        // Codes for a mistyped performance would be sent to buyers before anyone noticed.
+        for id in performances {
+            if self.node.store.performance(id).await?.is_none() {
+                let message = format!("no such performance: {}", names::of_performance(id));
+                return Err(Problem::new(Reason::PerformanceNotFound, message));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -9,9 +9,11 @@ use earlybird_persistence::{
 use earlybird_proto::v1::{self, campaign::Discount as WireDiscount};
 use tonic::Status;
 
+use super::organiser::{check_own_performances, confine_campaign};
 use super::promo_code::check_promo_code;
 use super::{CouponMethod, hash_request};
 use crate::api::Api;
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time, wire_time};
@@ -26,6 +28,7 @@ const NAMES_MAX: usize = 100;
 impl Api {
     pub(super) async fn create_campaign(
         &self,
+        caller: &Caller,
         mut request: v1::CreateCampaignRequest,
     ) -> Result<v1::Campaign, Status> {
         let now = to_store(self.node.clock.now());
@@ -36,13 +39,21 @@ impl Api {
             (campaign.issued, campaign.create_time, campaign.update_time) = (0, None, None);
             campaign.etag.clear();
         }
-        let fingerprint = hash_request(CouponMethod::CreateCampaign, &request);
-        let new = new_campaign(request, (request_id, fingerprint), now)?;
+        let sent = request.clone();
+        confine_campaign(&request.campaign_id, request.campaign.as_mut());
+        let hash = |request: &v1::CreateCampaignRequest| hash_request(CouponMethod::CreateCampaign, request);
+        if let Some(row) = self.node.store.campaign_by_request(request_id).await.map_err(Problem::from)? {
+            let first = [request, sent].into_iter().find(|first| hash(first) == row.campaign.fingerprint);
+            return Ok(wire_first_answer(first.ok_or_else(Problem::request_id_reused)?, row)?);
+        }
+        check_own_performances(caller, &sent.campaign_id, sent.campaign.as_ref())?;
+        let new = new_campaign(request.clone(), (request_id, hash(&request)), now)?;
         let row = CampaignRow { campaign: new, issued: 0, updated_at: now };
         self.check_campaign_format(&row)?;
+        self.check_code_is_free(&row.campaign).await?;
         match self.node.coupons.create_campaign(&row.campaign).await.map_err(Problem::from)? {
             CreateOutcome::Created => Ok(wire_campaign(&row)?),
-            CreateOutcome::Replayed(row) => Ok(wire_campaign(&row)?),
+            CreateOutcome::Replayed(row) => Ok(wire_first_answer(request, row)?),
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
             CreateOutcome::AlreadyExists => {
                 self.check_code_is_free(&row.campaign).await?;
@@ -60,6 +71,18 @@ impl Api {
         }
         Ok(())
     }
+}
+
+/// The campaign as `request` has created it. After an update only the request has the first terms. If today's checks refuse it, the
+/// stored terms take their place.
+fn wire_first_answer(request: v1::CreateCampaignRequest, row: CampaignRow) -> Result<v1::Campaign, Problem> {
+    let NewCampaign { request_id, fingerprint, created_at, .. } = row.campaign;
+    let campaign = if row.updated_at == created_at {
+        row.campaign
+    } else {
+        new_campaign(request, (request_id, fingerprint), created_at).unwrap_or(row.campaign)
+    };
+    wire_campaign(&CampaignRow { campaign, issued: 0, updated_at: created_at })
 }
 
 /// Checks every field, and lists all invalid ones in one error.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use earlybird_core::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS, IssueError};
 use earlybird_core::jobs::Arguments;
 use earlybird_core::members::stored_buyer_id;
+use earlybird_core::runtime::time::from_store;
 use earlybird_persistence::{BuyerId, CampaignId, CouponRow, JobRow};
 use earlybird_proto::names::organiser_prefix;
 use earlybird_proto::v1::{self, issue_coupons_request::Audience};
@@ -44,7 +45,13 @@ impl Api {
         let stamp = (request_id, hash_request(CouponMethod::ClaimCoupon, &request));
         if !request.promo_code.is_empty() {
             let member = validate::member(request.member_id.clone())?;
-            let campaign = self.find_promo_campaign(caller, &member, &request).await?;
+            // The code may have moved since the first attempt, so a retry goes to the campaign that has answered it (I8).
+            let earlier = self.node.store.campaign_of_claim(request_id);
+            let earlier = tokio::time::timeout(self.config.request_timeout, earlier).await;
+            let campaign = match earlier.map_err(|_| IssueError::Unavailable)?? {
+                Some(campaign) if caller.sees(campaign.as_str()) => campaign,
+                _ => self.find_promo_campaign(caller, &member, &request).await?,
+            };
             let by = caller.name_as_cause(Some(member.as_str()));
             return self
                 .await_coupon(self.node.coupons.claim_promo_coupon(campaign, member, stamp, by))
@@ -63,7 +70,9 @@ impl Api {
         let issued = tokio::time::timeout(self.config.request_timeout, issue)
             .await
             .unwrap_or(Err(IssueError::Unavailable));
-        Ok(wire_coupon(&issued?, self.node.clock.now()))
+        // A retry gets the first answer, in which the coupon had not expired.
+        let coupon = issued?;
+        Ok(wire_coupon(&coupon, from_store(coupon.issued_at)))
     }
 
     pub(super) async fn issue_coupons(

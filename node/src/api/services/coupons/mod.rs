@@ -3,14 +3,12 @@
 mod campaign;
 mod coupon;
 mod issue;
+mod organiser;
 mod promo_code;
 mod quote;
 mod update;
 
-use earlybird_core::coupons::organiser_of_campaign;
-use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{CampaignId, Fingerprint};
-use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1::{self, coupons_server::Coupons};
 use prost::Message;
 use tonic::{Request, Response, Status};
@@ -22,7 +20,6 @@ use super::jobs;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
-use crate::api::wire::time::parse_time;
 use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
 
@@ -60,13 +57,6 @@ impl Api {
         wire_campaign(&row)
     }
 
-    /// Whether a stored campaign has `--` in its id, but is not confined to the organiser that this would name.
-    async fn predates_organisers(&self, id: &str) -> Result<bool, Problem> {
-        let Some(organiser) = organiser_of_campaign(id) else { return Ok(false) };
-        let terms = self.node.coupons.terms(&id.into()).await?;
-        Ok(terms.is_some_and(|terms| !terms.is_confined_to(organiser)))
-    }
-
     async fn list_campaigns(
         &self,
         caller: &Caller,
@@ -79,16 +69,6 @@ impl Api {
         let next_page_token = CAMPAIGNS.cut_page("", &mut rows, size, |row| row.campaign.id.to_string());
         let campaigns = rows.iter().map(wire_campaign).collect::<Result<_, _>>()?;
         Ok(v1::ListCampaignsResponse { campaigns, next_page_token })
-    }
-
-    async fn end_campaign(&self, request: v1::EndCampaignRequest) -> Result<v1::Campaign, Problem> {
-        let id = CampaignId::from(names::campaign("name", &request.name)?);
-        let ends_at = request.end_time.as_ref().map(parse_time).transpose();
-        let ends_at = ends_at.map_err(|what| Problem::invalid_field("end_time", what))?;
-        let now = to_store(self.node.clock.now());
-        let ends_at = ends_at.map(to_store);
-        let row = self.node.store.end_campaign(&id, ends_at, now).await?.ok_or_else(no_campaign)?;
-        wire_campaign(&row)
     }
 
     async fn get_coupon(&self, caller: &Caller, name: &str) -> Result<v1::Coupon, Status> {
@@ -122,23 +102,6 @@ fn see_campaign(caller: &Caller, field: &'static str, name: &str) -> Result<(), 
     caller.may_see(names::campaign(field, name)?)
 }
 
-/// Has the coupons of an organiser's campaign be good for its own performances alone, whoever makes or changes it.
-fn keep_to_own(caller: &Caller, id: &str, campaign: &mut v1::Campaign) -> Result<(), Problem> {
-    let Some(organiser) = organiser_of_campaign(id) else { return Ok(()) };
-    for name in &campaign.performances {
-        let performance = name.strip_prefix("performances/").unwrap_or_default();
-        caller.may_see(performance)?;
-        if organiser_of(performance) != Some(organiser) {
-            let what = format!("must belong to {organiser}, the campaign's organiser");
-            return Err(Problem::new(Reason::InvalidCampaign, "").with_field("campaign.performances", what));
-        }
-    }
-    if campaign.performances.is_empty() {
-        campaign.performances.push(names::of_performance(names::organiser_prefix(organiser)));
-    }
-    Ok(())
-}
-
 impl Coupons for Services {
     async fn create_campaign(
         &self,
@@ -146,12 +109,8 @@ impl Coupons for Services {
     ) -> Result<Response<v1::Campaign>, Status> {
         let caller = Caller::of_request(&request);
         caller.require_admin()?;
-        let mut request = request.into_inner();
-        caller.may_see(&request.campaign_id)?;
-        if let Some(campaign) = &mut request.campaign {
-            keep_to_own(&caller, &request.campaign_id, campaign)?;
-        }
-        self.0.create_campaign(request).await.map(Response::new)
+        caller.may_see(&request.get_ref().campaign_id)?;
+        self.0.create_campaign(&caller, request.into_inner()).await.map(Response::new)
     }
 
     async fn get_campaign(
@@ -179,15 +138,10 @@ impl Coupons for Services {
     ) -> Result<Response<v1::Campaign>, Status> {
         let caller = Caller::of_request(&request);
         caller.require_admin()?;
-        let mut request = request.into_inner();
-        if let Some(campaign) = &mut request.campaign {
-            let id = names::campaign("campaign.name", &campaign.name)?.to_owned();
-            caller.may_see(&id)?;
-            if caller.organiser().is_some() || !self.0.predates_organisers(&id).await? {
-                keep_to_own(&caller, &id, campaign)?;
-            }
+        if let Some(campaign) = &request.get_ref().campaign {
+            see_campaign(&caller, "campaign.name", &campaign.name)?;
         }
-        self.0.update_campaign(request).await.map(Response::new)
+        self.0.update_campaign(&caller, request.into_inner()).await.map(Response::new)
     }
 
     async fn end_campaign(

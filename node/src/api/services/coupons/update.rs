@@ -2,17 +2,23 @@
 
 use earlybird_core::coupons::CouponError;
 use earlybird_core::runtime::time::to_store;
-use earlybird_persistence::{CampaignId, CampaignRow, ChangeOutcome, CouponState, NewCampaign, UnixMillis};
+use earlybird_persistence::{
+    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, StoreError, UnixMillis,
+};
 use earlybird_proto::v1;
+use prost::Message as _;
 use tonic::Status;
+use uuid::Uuid;
 
 use super::campaign::{new_campaign, wire_campaign};
 use super::coupon::wire_coupon;
+use super::organiser::{check_own_performances, confine_campaign};
 use super::{no_campaign, no_coupon};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
+use crate::api::wire::time::parse_time;
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
@@ -34,27 +40,107 @@ const FIELDS: [&str; 11] = [
 impl Api {
     pub(super) async fn update_campaign(
         &self,
-        mut request: v1::UpdateCampaignRequest,
+        caller: &Caller,
+        mut sent: v1::UpdateCampaignRequest,
     ) -> Result<v1::Campaign, Status> {
-        let request_id = std::mem::take(&mut request.request_id);
-        let now = self.node.clock.now();
-        let change = changes::read_request(ChangeMethod::UpdateCampaign, &request_id, &request, now)?;
+        let (request_id, now) = (std::mem::take(&mut sent.request_id), self.node.clock.now());
+        let name = sent.campaign.as_ref().map(|campaign| campaign.name.clone()).unwrap_or_default();
+        let id = names::campaign("campaign.name", &name)?;
+        let mut confined = sent.clone();
+        confine_campaign(id, confined.campaign.as_mut());
+        let read = |request: &v1::UpdateCampaignRequest| {
+            changes::read_request(ChangeMethod::UpdateCampaign, &request_id, request, now)
+        };
+        if let Some(answer) = self.find_first_answer(&name, &[read(&confined)?, read(&sent)?]).await? {
+            return Ok(answer);
+        }
+        let request = if caller.organiser().is_some() || !self.predates_organisers(id).await? {
+            check_own_performances(caller, id, sent.campaign.as_ref())?;
+            confined
+        } else {
+            sent
+        };
+        let change = read(&request)?;
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
         let wanted = request.campaign.unwrap_or_default();
-        let id = CampaignId::from(names::campaign("campaign.name", &wanted.name)?);
-        if changes::is_repeated(&*self.node.store, &change).await? {
-            return Ok(self.get_campaign(&wanted.name).await?);
-        }
-        loop {
-            let found = self.node.store.campaign(&id).await.map_err(Problem::from)?;
-            let present = found.ok_or_else(no_campaign)?;
-            changes::check_etag(&wanted.name, &wanted.etag, &wire_campaign(&present)?.etag)?;
-            let changed = change_fields(&present, &wanted, &fields, to_store(now))?;
+        let apply = |present: &CampaignRow| {
+            changes::check_etag(&name, &wanted.etag, &wire_campaign(present)?.etag)?;
+            let changed = change_fields(present, &wanted, &fields, change.at)?;
             self.check_campaign_format(&changed)?;
+            Ok(changed)
+        };
+        self.change_campaign(&name, &change, apply).await
+    }
+
+    pub(super) async fn end_campaign(
+        &self,
+        mut request: v1::EndCampaignRequest,
+    ) -> Result<v1::Campaign, Status> {
+        let request_id = match std::mem::take(&mut request.request_id) {
+            none if none.is_empty() => Uuid::new_v4().to_string(),
+            given => given,
+        };
+        let change =
+            changes::read_request(ChangeMethod::EndCampaign, &request_id, &request, self.node.clock.now())?;
+        if let Some(answer) = self.find_first_answer(&request.name, &[change]).await? {
+            return Ok(answer);
+        }
+        let ends_at = request.end_time.as_ref().map(parse_time).transpose();
+        let ends_at = ends_at.map_err(|what| Problem::invalid_field("end_time", what))?.map(to_store);
+        let apply = |present: &CampaignRow| {
+            let mut changed = present.clone();
+            // A repetition without a request id leaves the etag as it is.
+            if present.campaign.ends_at != ends_at {
+                (changed.campaign.ends_at, changed.updated_at) =
+                    (ends_at, next_update_time(present, change.at));
+            }
+            Ok(changed)
+        };
+        self.change_campaign(&request.name, &change, apply).await
+    }
+
+    /// The answer to the change of a campaign that was made before, under one of the fingerprints that its request can have.
+    async fn find_first_answer(
+        &self,
+        name: &str,
+        forms: &[ChangeRequest],
+    ) -> Result<Option<v1::Campaign>, Problem> {
+        for change in forms {
+            match self.node.store.earlier_change(change).await? {
+                None => return Ok(None),
+                Some(ChangeOutcome::Repeated) => return self.read_answer(name, change).await.map(Some),
+                Some(_) => {}
+            }
+        }
+        Err(Problem::request_id_reused())
+    }
+
+    /// Older releases have recorded no answer. Their requests get the campaign as it is now.
+    async fn read_answer(&self, name: &str, change: &ChangeRequest) -> Result<v1::Campaign, Problem> {
+        match self.node.store.change_answer(change.id).await? {
+            Some(answer) => v1::Campaign::decode(&*answer).map_err(|error| {
+                StoreError::Corrupt { what: format!("the answer to a change of {name}: {error}") }.into()
+            }),
+            None => self.get_campaign(name).await,
+        }
+    }
+
+    /// Stores what `apply` makes of a campaign, together with the answer. If another change comes first, it starts again.
+    async fn change_campaign(
+        &self,
+        name: &str,
+        change: &ChangeRequest,
+        apply: impl Fn(&CampaignRow) -> Result<CampaignRow, Status>,
+    ) -> Result<v1::Campaign, Status> {
+        let (id, store) = (CampaignId::from(names::campaign("name", name)?), &self.node.store);
+        loop {
+            let present = store.campaign(&id).await.map_err(Problem::from)?.ok_or_else(no_campaign)?;
+            let changed = apply(&present)?;
             self.check_code_is_free(&changed.campaign).await?;
-            let outcome = self.node.store.update_campaign(&change, &changed, present.updated_at).await;
+            let answer = wire_campaign(&changed)?.encode_to_vec();
+            let outcome = store.update_campaign(change, &changed, present.updated_at, &answer).await;
             if changes::is_made(outcome.map_err(Problem::from)?)? {
-                return Ok(self.get_campaign(&wanted.name).await?);
+                return Ok(self.read_answer(name, change).await?);
             }
         }
     }
@@ -78,7 +164,7 @@ impl Api {
                 CouponState::Reserved => return Err(CouponError::Reserved.into()),
                 CouponState::Redeemed => return Err(CouponError::Used.into()),
                 // A payment has had it until a moment ago.
-                CouponState::Issued if change.at < row.expires_at => {}
+                CouponState::Issued if outcome == ChangeOutcome::Outdated => {}
                 CouponState::Issued | CouponState::Expired => return Ok(wire_coupon(&row, now)),
             }
         }
@@ -125,8 +211,12 @@ fn change_fields(
     if keeps_times {
         campaign.ends_at = *ends_at;
     }
-    let updated_at = now.max(UnixMillis(present.updated_at.0 + 1));
-    Ok(CampaignRow { campaign, issued: present.issued, updated_at })
+    Ok(CampaignRow { campaign, issued: present.issued, updated_at: next_update_time(present, now) })
+}
+
+/// The time of the last change is the etag, so it grows even if the clock does not.
+fn next_update_time(present: &CampaignRow, now: UnixMillis) -> UnixMillis {
+    now.max(UnixMillis(present.updated_at.0 + 1))
 }
 
 /// Whoever has a coupon keeps what it is good for.

@@ -1,1 +1,0 @@
-SELECT fingerprint FROM access_code_batch WHERE batch_id = $1

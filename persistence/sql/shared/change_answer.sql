@@ -1,0 +1,1 @@
+SELECT answer FROM change_request WHERE request_id = $1 AND answer IS NOT NULL
