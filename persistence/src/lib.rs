@@ -55,7 +55,7 @@ mod waiting_rooms;
 
 pub use access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict,
-    AccessCodesOutcome, NewAccessCodes,
+    AccessCodesOutcome, CodeReservation, FreeCodeOutcome, NewAccessCodes,
 };
 pub use admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
 pub use admin_log::{AdminCallRow, AdminLogStore};
@@ -88,7 +88,9 @@ pub use differences::{DifferenceClosure, DifferenceCursor, DifferenceRow, Differ
 pub use erasures::{Erasure, ErasureStore, NamingRow, NamingRows};
 pub use jobs::{JobCursor, JobEnd, JobProgress, JobRow, JobState, JobStore, NewJob};
 pub use journal::JournalStore;
-pub use journal::batch::{AppendBatch, JournalRecord, JournalRow, SeatGuardChange, SnapshotRow};
+pub use journal::batch::{
+    AppendBatch, JournalRecord, JournalRow, ReservationChange, SeatGuardChange, SnapshotRow,
+};
 pub use journal::coupon_changes::{CouponChange, CouponStep};
 #[cfg(any(test, fuzzing))]
 pub use journal::fuzz::{check_stored_row, check_written_row};

@@ -31,7 +31,7 @@ pub struct Allotment {
     pub release_at_ms: Option<u64>,
 }
 
-/// How a hold was made, if not in the public sale.
+/// How a hold was made, if not in the public sale or with a reservation of an access code.
 #[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct HoldOrigin {
     /// The id of the allotment that its seats came from; empty for public seats.
@@ -40,6 +40,10 @@ pub struct HoldOrigin {
     /// Whether the box office made it, so that the buyer's limits do not apply.
     #[prost(bool, tag = "2")]
     pub is_box_office: bool,
+    /// The reservation under which its seats count towards an access code. From format 10 on.
+    #[prost(fixed64, optional, tag = "3")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub code_reservation: Option<u64>,
 }
 
 impl Allotment {

@@ -29,6 +29,10 @@ pub struct OrderOrigin {
     /// The reason for a complimentary order.
     #[prost(string, tag = "3")]
     pub note: String,
+    /// The reservations under which its seats count towards access codes: its hold's, and one for its ticket types. From format 10 on.
+    #[prost(fixed64, repeated, tag = "20")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub code_reservations: Vec<u64>,
 }
 
 /// One exchange of seats within an order.

@@ -91,7 +91,11 @@ mod tests {
         Action::BeginPayment {
             buyer: "ann".into(),
             hold,
-            tickets: Box::new(TicketChoice { tickets, grade: grade.map(|grade| Grade(grade.into())) }),
+            tickets: Box::new(TicketChoice {
+                tickets,
+                grade: grade.map(|grade| Grade(grade.into())),
+                code_reservation: None,
+            }),
             amount_minor,
             payment_key: "key".into(),
             coupon: None,

@@ -50,12 +50,14 @@ pub struct TicketChoice {
     pub tickets: Box<[Ticket]>,
     /// The buyer's grade, which a restricted type asks for.
     pub grade: Option<Grade>,
+    /// Set if the grade is that of an access code which counts its tickets. Needs format 10.
+    pub code_reservation: Option<u64>,
 }
 
 /// The choice of a buyer without a grade.
 impl FromIterator<Ticket> for Box<TicketChoice> {
     fn from_iter<I: IntoIterator<Item = Ticket>>(tickets: I) -> Self {
-        Self::new(TicketChoice { tickets: tickets.into_iter().collect(), grade: None })
+        Self::new(TicketChoice { tickets: tickets.into_iter().collect(), ..TicketChoice::default() })
     }
 }
 

@@ -10,10 +10,12 @@ use earlybird_core::members::GradesBusy;
 use earlybird_core::sale::reply::Unavailable;
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{Action, BuyerId, Grade, RequestId, is_remembered_by_order};
+use earlybird_persistence::AccessCodeUse;
 
 use super::Api;
 use super::auth::Caller;
-use super::errors::Problem;
+use super::code_reservation::{CountedSeats, PendingReservation};
+use super::errors::{Problem, Reason};
 use super::request::CheckedRequest;
 use super::wire::validate;
 
@@ -28,9 +30,48 @@ pub(super) struct GradeQuery {
     shard: Arc<Shard>,
     buyer: BuyerId,
     request: RequestId,
-    code_key: Option<Box<str>>,
+    /// The comparison key of the request's access code.
+    code: Option<(Box<str>, CodePurpose)>,
     /// Whether it has an access code, and repeats a request that an order remembers.
     is_late_retry: bool,
+}
+
+/// What a request needs its access code for. It matters only for a code that counts its tickets.
+#[derive(Clone, Copy)]
+enum CodePurpose {
+    /// The request does not need the grade, so its seats do not count.
+    Nothing,
+    Seats(CountedSeats),
+    /// The number of seats stays as it is.
+    Exchange,
+    /// An offer is made without a request, so it could not reserve its ticket.
+    Waitlist,
+}
+
+impl CodePurpose {
+    fn of_action(action: &Action, shard: &Shard) -> Self {
+        match action {
+            Action::ExchangeSeats(_) => Self::Exchange,
+            _ if !grade_matters(action, shard) => Self::Nothing,
+            Action::JoinWaitlist { .. } => Self::Waitlist,
+            _ => CountedSeats::of_action(action, shard).map_or(Self::Nothing, Self::Seats),
+        }
+    }
+}
+
+/// The result of a [`GradeQuery`].
+#[derive(Default)]
+pub(super) struct FoundGrade {
+    grade: Option<Grade>,
+    reservation: Option<Box<PendingReservation>>,
+}
+
+impl FoundGrade {
+    /// Gives the request its grade. Pass the result to [`Api::settle_reservation`] when the request has its reply.
+    pub(super) fn complete_request(self, checked: &mut CheckedRequest) -> Option<Box<PendingReservation>> {
+        checked.set_grade(self.grade);
+        self.reservation.inspect(|reservation| checked.set_code_reservation(reservation.id))
+    }
 }
 
 impl GradeQuery {
@@ -40,7 +81,9 @@ impl GradeQuery {
             shard: Arc::clone(shard),
             buyer: checked.buyer()?.clone(),
             request: checked.request_id(),
-            code_key: checked.access_code().map(Into::into),
+            code: checked
+                .access_code()
+                .map(|key| (key.into(), CodePurpose::of_action(&checked.action, shard))),
             is_late_retry: checked.access_code().is_some()
                 && shard.read_state(|state| is_remembered_by_order(state, checked.stamp(), &checked.action)),
         })
@@ -127,23 +170,49 @@ impl Api {
         GradeLookup::NotNeeded
     }
 
-    /// Looks up the grade of a mutation in the store, and redeems its access code.
+    /// Looks up the grade of a mutation in the store, redeems its access code, and reserves the code's tickets.
     ///
     /// # Errors
     /// As for [`Self::resolve_grade`]. The performance was not changed.
-    pub(super) async fn look_up_grade(&self, query: GradeQuery) -> Result<Option<Grade>, Problem> {
-        let GradeQuery { shard, buyer, request, code_key, is_late_retry } = query;
+    pub(super) async fn look_up_grade(&self, query: GradeQuery) -> Result<FoundGrade, Problem> {
+        let GradeQuery { shard, buyer, request, code, is_late_retry } = query;
         // A retry gets its first answer, whatever became of its code (I8).
         if is_late_retry || shard.read_state(|state| state.has_answered(request)) {
-            return Ok(None);
+            return Ok(FoundGrade::default());
         }
-        let Some(key) = code_key else { return self.look_up_member_grade(&buyer.0).await };
-        let wanted = describe_use(&shard.performance().id, &buyer.0, &key, true);
-        match self.node.access_codes.use_code(wanted).await {
-            Ok(grade) => Ok(Some(grade)),
+        let Some((key, purpose)) = code else {
+            return Ok(FoundGrade { grade: self.look_up_member_grade(&buyer.0).await?, reservation: None });
+        };
+        let reservation = match purpose {
+            CodePurpose::Seats(seats) => Some(self.describe_reservation(request, seats)),
+            _ => None,
+        };
+        let wanted =
+            AccessCodeUse { reservation, ..describe_use(&shard.performance().id, &buyer.0, &key, true) };
+        let terms = match self.node.access_codes.use_stored_code(wanted).await {
+            Ok(terms) => terms,
             // The first attempt was still undecided when this look-up began.
-            Err(_) if shard.preview_holds([request].into_iter()).is_retry(request) => Ok(None),
-            Err(error) => Err(error.into()),
+            Err(_) if shard.preview_holds([request].into_iter()).is_retry(request) => {
+                return Ok(FoundGrade::default());
+            }
+            Err(error) => return Err(error.into()),
+        };
+        let grade = Some(Grade(terms.grade.clone()));
+        if !terms.count_tickets() {
+            return Ok(FoundGrade { grade, reservation: None });
+        }
+        match purpose {
+            // Without the grade, the request cannot get uncounted seats if a presale opens before it is decided.
+            CodePurpose::Nothing => Ok(FoundGrade::default()),
+            CodePurpose::Waitlist => Err(Problem::new(
+                Reason::AccessCodeInvalid,
+                "an access code with tickets_max or frees_when_unused does not open the waitlists of a presale",
+            )),
+            CodePurpose::Seats(_) | CodePurpose::Exchange => {
+                let reservation =
+                    reservation.map(|made| Box::new(PendingReservation { id: made.id, shard, buyer }));
+                Ok(FoundGrade { grade, reservation })
+            }
         }
     }
 

@@ -18,6 +18,7 @@
 mod admin_log;
 mod audits;
 pub mod auth;
+mod code_reservation;
 mod commands;
 mod durable_reads;
 pub mod errors;

@@ -17,6 +17,7 @@ use tonic::{Request, Response, Status};
 
 use super::Api;
 use super::auth::Caller;
+use super::code_reservation::PendingReservation;
 use super::commands::{DecidedMutation, Mutation, WriteReply, is_listed};
 use super::errors::{Problem, Reason};
 use super::grade::{GradeLookup, GradeQuery};
@@ -42,7 +43,8 @@ impl Api {
         M::check_caller(&caller)?;
         let mut checked = request.into_inner().check_fields(&mut Fingerprinter::default())?;
         checked.authorise_caller(&caller)?;
-        let prepared = self.prepare_mutation(&mut checked, expires_at).await;
+        let mut reservation = None;
+        let prepared = self.prepare_mutation(&mut checked, &mut reservation, expires_at).await;
         let shard = prepared.as_ref().ok().cloned();
         let finished = match prepared {
             Ok(shard) => match self.decide_mutation(shard, checked, expires_at).await {
@@ -54,6 +56,10 @@ impl Api {
             },
             Err(problem) => Err(problem),
         };
+        // The buyer's next request may go to another node, and must find the code's tickets free.
+        if let Some(given_back) = reservation.and_then(|pending| self.settle_reservation(&pending)) {
+            let _ = tokio::time::timeout_at(expires_at, given_back).await;
+        }
         let (outcome, time) = (finished.as_ref().err().map(|problem| problem.reason), arrived.elapsed());
         self.meters.count_commands(M::KIND, outcome, 1);
         self.meters.record_latency(M::KIND, time);
@@ -78,6 +84,7 @@ impl Api {
     async fn prepare_mutation(
         &self,
         checked: &mut CheckedRequest,
+        reservation: &mut Option<Box<PendingReservation>>,
         expires_at: Instant,
     ) -> Result<Arc<Shard>, Problem> {
         self.check_payments_on(checked)?;
@@ -86,8 +93,7 @@ impl Api {
             if let GradeLookup::Needed = self.fill_grade(checked, &shard)
                 && let Some(query) = GradeQuery::new(checked, &shard)
             {
-                let grade = Box::pin(self.look_up_grade(query)).await?;
-                checked.set_grade(grade);
+                *reservation = Box::pin(self.look_up_grade(query)).await?.complete_request(checked);
             }
             Ok(shard)
         };

@@ -5,9 +5,10 @@
 //!                                  knows its performance and buyer   knows the indexes of the performance's layout
 //! ```
 
+use earlybird_engine::best_available::Wish;
 use earlybird_engine::{
-    Action, BuyerId, CategoryIndex, Command, Grade, Layout, Rejection, RequestId, RequestStamp, SeatChoice,
-    ZoneIndex,
+    AccessHold, Action, BuyerId, CategoryIndex, Command, Grade, HoldOrigin, Layout, Rejection, RequestId,
+    RequestStamp, SeatChoice, ZoneIndex,
 };
 use earlybird_persistence::{CouponId, RefundAccount};
 use tonic::Status;
@@ -193,6 +194,25 @@ impl CheckedRequest {
         } else if let Action::ExchangeSeats(swap) = &mut self.action {
             swap.grade = known;
         }
+    }
+
+    /// Makes the hold or the order count towards an access code under this reservation.
+    #[cold]
+    pub(super) fn set_code_reservation(&mut self, id: u64) {
+        let (buyer, grade, seats) = match &mut self.action {
+            Action::Hold { buyer, grade, seats } => (buyer, grade, SeatChoice::Named(std::mem::take(seats))),
+            Action::HoldBestAvailable { buyer, grade, count, category, zone } => {
+                (buyer, grade, SeatChoice::Best(Wish { count: *count, category: *category, zone: *zone }))
+            }
+            Action::HoldWithAccess { request, .. } => return request.origin.code_reservation = Some(id),
+            Action::BeginPayment { tickets, .. } | Action::BeginOutsidePayment { tickets, .. } => {
+                return tickets.code_reservation = Some(id);
+            }
+            _ => return,
+        };
+        let origin = HoldOrigin { code_reservation: Some(id), ..HoldOrigin::default() };
+        let request = Box::new(AccessHold { seats, origin, has_claim: false });
+        self.action = Action::HoldWithAccess { buyer: buyer.clone(), grade: grade.take(), request };
     }
 
     /// Makes the engine's command, with the category and zone looked up in the layout of the performance.

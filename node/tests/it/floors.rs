@@ -25,9 +25,9 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["open", "shared", "testing"],
     &["memory", "postgres", "sqlite"],
     &["store"],
-    &["shows"],
+    &["access_codes", "shows"],
     &["admin_changes"],
-    &["access_codes", "coupons", "erasures", "members"],
+    &["coupons", "erasures", "members"],
     &["commits", "seals"],
     &["journal"],
     &[

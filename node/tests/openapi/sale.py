@@ -240,6 +240,10 @@ class Sale:
             case "RedeemAccessCode" | "RevokeAccessCode":
                 [listed] = self.server.call("AccessCodes/ListAccessCodes", parent=self.set)["accessCodes"][:1]
                 return {"code": listed["code"]}
+            case "FreeAccessCode":
+                # A revoked code cannot be freed.
+                made = self.change("AccessCodes/CreateAccessCodes", parent=self.set, grade="fan", count=1)
+                return {"code": made["accessCodes"][0]["code"]}
             case "CreateWaitingRoom":
                 return {"name": f"waitingRooms/{new_id()}", "waitingRoom": {"displayName": "Lobby", "tick": "1s"}}
             case "UpdateWaitingRoom":

@@ -11,6 +11,7 @@
 --   $38 $39  what has changed of performances since they were created: performance, body
 --   $40      the names of buyers in each row, if it has any
 --   $41      the references of the orders
+--   $42 $43  reservations of access codes: id, and its tickets afterwards
 WITH owned AS MATERIALIZED (
     SELECT o.bucket
     FROM UNNEST($1::int[], $2::bigint[]) AS claim (bucket, epoch)
@@ -122,6 +123,17 @@ redeemed AS (
         END
         AND (c.state = 'REDEEMED') = (change.value ->> 4)::boolean
         AND c.returns_on_refund = (change.value ->> 5)::boolean
+),
+confirmed AS (
+    UPDATE access_code_reservation r
+    SET tickets = sent.tickets, pending_until_ms = NULL
+    FROM UNNEST($42::bigint[], $43::bigint[]) AS sent (reservation_id, tickets)
+    WHERE (SELECT is_good FROM verdict) AND r.reservation_id = sent.reservation_id AND sent.tickets > 0
+),
+ended AS (
+    DELETE FROM access_code_reservation r
+    USING UNNEST($42::bigint[], $43::bigint[]) AS sent (reservation_id, tickets)
+    WHERE (SELECT is_good FROM verdict) AND r.reservation_id = sent.reservation_id AND sent.tickets = 0
 ),
 named AS (
     INSERT INTO journal_names (performance_id, sequence, names)

@@ -1,4 +1,4 @@
 -- Keys as a JSON array. The only connection is lock enough.
-SELECT code_key, set_id, batch_id, code, buyers_max, buyers, revoked_at_ms
+SELECT code_key, set_id, batch_id, code, buyers_max, buyers, revoked_at_ms, times_freed
 FROM access_code
 WHERE code_key IN (SELECT value FROM json_each($1))

@@ -6,9 +6,11 @@ mod spellings;
 
 use std::fmt::{self, Debug};
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 
+use crate::admin_changes::ChangeRequest;
 use crate::base::error::StoreError;
 use crate::base::ids::{AccessCodeSetId, BuyerId, PerformanceId, UnixMillis};
 use crate::base::requests::{Fingerprint, RequestId};
@@ -30,9 +32,19 @@ pub struct AccessCodeTerms {
     /// Empty for all performances of the organiser.
     pub performances: Vec<PerformanceId>,
     pub created_at: UnixMillis,
+    /// The most tickets in the reservations of each code; 0 for no limit.
+    pub tickets_max: u32,
+    /// Whether a code is bound only to the buyers of its reservations.
+    pub frees_when_unused: bool,
 }
 
 impl AccessCodeTerms {
+    /// Whether holds and orders need a [`CodeReservation`].
+    #[must_use]
+    pub fn count_tickets(&self) -> bool {
+        self.tickets_max > 0 || self.frees_when_unused
+    }
+
     /// Whether they include a performance of the code's organiser.
     #[must_use]
     pub fn include(&self, performance: &PerformanceId) -> bool {
@@ -48,8 +60,11 @@ pub struct AccessCodeRow {
     pub code: Box<str>,
     pub terms: Arc<AccessCodeTerms>,
     pub buyers_max: u32,
-    /// The number of buyers who have redeemed it, erased ones included.
+    /// The number of buyers whom it is bound to, erased ones included.
     pub buyers: u32,
+    /// The number of tickets in its confirmed reservations.
+    pub tickets: u32,
+    pub times_freed: u32,
     pub revoked_at: Option<UnixMillis>,
 }
 
@@ -75,6 +90,30 @@ pub enum AccessCodesOutcome {
     RequestIdReused,
 }
 
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FreeCodeOutcome {
+    /// The code as it was right after the request has freed it, also for a retry.
+    Freed(AccessCodeRow),
+    NotFound,
+    Revoked,
+    RequestIdReused,
+}
+
+/// Tickets that a request is about to take with a code. The reservation is pending until a
+/// [`ReservationChange`](crate::ReservationChange) in the journal's transaction confirms it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct CodeReservation {
+    /// Random, and new for each attempt of a request.
+    pub id: u64,
+    /// Pending reservations of other attempts of this request do not count against this one.
+    pub request: RequestId,
+    pub tickets: u32,
+    /// How long it counts without a confirmation.
+    pub pending_for: Duration,
+    /// A reservation that may have these tickets already. If it belongs to the same code, no new one is made.
+    pub covered_by: Option<u64>,
+}
+
 /// A buyer's use of a code for a performance.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AccessCodeUse {
@@ -83,16 +122,20 @@ pub struct AccessCodeUse {
     pub performance: PerformanceId,
     /// False to check the code without binding it to the buyer.
     pub redeems: bool,
+    /// Ignored unless the code's terms [count tickets](AccessCodeTerms::count_tickets).
+    pub reservation: Option<CodeReservation>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum AccessCodeVerdict {
-    /// The code is bound to the buyer, since this call or an earlier one.
-    Redeemed(Arc<AccessCodeTerms>),
+    /// The code is bound to the buyer, since this call or an earlier one. The number is [`AccessCodeRow::times_freed`].
+    Redeemed(Arc<AccessCodeTerms>, u32),
     /// The code was only checked, and has room for the buyer.
     Redeemable(Arc<AccessCodeTerms>),
-    /// The code has `buyers_max` other buyers.
+    /// The code has `buyers_max` other buyers, or other buyers have all its tickets.
     Used,
+    /// The reservation would exceed `tickets_max`.
+    OutOfTickets { max: u32, left: u32 },
     /// The code is unknown, revoked, or not for the performance.
     Invalid,
 }
@@ -132,6 +175,23 @@ pub trait AccessCodeStore: Debug + Send + Sync {
         key: &AccessCodeKey,
         now: UnixMillis,
     ) -> Result<Option<AccessCodeRow>, StoreError>;
+
+    /// Ends all bindings of a code, once for each request. Its reservations keep their tickets.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]: repeat it with the same request. [`StoreError::Corrupt`].
+    async fn free_access_code(
+        &self,
+        request: &ChangeRequest,
+        set: &AccessCodeSetId,
+        key: &AccessCodeKey,
+    ) -> Result<FreeCodeOutcome, StoreError>;
+
+    /// Ends those of these reservations that are pending.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]: it may be repeated.
+    async fn give_back_reservations(&self, ids: &[u64]) -> Result<(), StoreError>;
 
     /// Decides uses in their order, in one transaction that locks their codes (I16). Returns a verdict for each.
     ///

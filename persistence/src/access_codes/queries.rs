@@ -6,36 +6,40 @@ use std::sync::Arc;
 use earlybird_text::codes::fold_code_key;
 use serde::{Deserialize, Serialize};
 
-use crate::access_codes::redeem::decide_uses;
+use crate::access_codes::redeem::{ReservationColumns, decide_uses};
 use crate::access_codes::spellings::Spellings;
 use crate::access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
-    NewAccessCodes,
+    FreeCodeOutcome, NewAccessCodes,
 };
+use crate::admin_changes::{ChangeOutcome, ChangeRequest};
 use crate::base::columns::{corrupt, saturating, store_error, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{AccessCodeSetId, PerformanceId, UnixMillis};
 use crate::base::requests::RequestId;
 
-/// Key, set, batch, code, `buyers_max`, `buyers` and the time of revocation.
-type AccessCodeColumns = (String, String, String, String, i64, i64, Option<i64>);
-/// Batch, grade, performances and the time of creation.
-type AccessTermsColumns = (String, String, String, i64);
+/// Key, set, batch, code, `buyers_max`, `buyers`, the time of revocation and `times_freed`.
+type AccessCodeColumns = (String, String, String, String, i64, i64, Option<i64>, i64);
+/// Batch, grade, performances, the time of creation, `tickets_max` and `frees_when_unused`.
+type AccessTermsColumns = (String, String, String, i64, i64, bool);
 
 /// The fields of a code that change, as an answer had them. The default is a new code.
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 struct CodeFigures {
     buyers: u32,
+    #[serde(default)]
+    tickets: u32,
     revoked_at_ms: Option<u64>,
 }
 
 impl CodeFigures {
     fn of_row(row: &AccessCodeRow) -> Self {
-        Self { buyers: row.buyers, revoked_at_ms: row.revoked_at.map(|at| at.0) }
+        Self { buyers: row.buyers, tickets: row.tickets, revoked_at_ms: row.revoked_at.map(|at| at.0) }
     }
 
     fn restore_row(self, row: &mut AccessCodeRow) {
-        (row.buyers, row.revoked_at) = (self.buyers, self.revoked_at_ms.map(UnixMillis));
+        (row.buyers, row.tickets) = (self.buyers, self.tickets);
+        row.revoked_at = self.revoked_at_ms.map(UnixMillis);
     }
 }
 
@@ -76,19 +80,23 @@ fn to_json(list: &impl Serialize) -> String {
 }
 
 fn read_terms(columns: AccessTermsColumns) -> Result<(String, Arc<AccessCodeTerms>), StoreError> {
-    let (batch, grade, performances, created_at) = columns;
+    let (batch, grade, performances, created_at, tickets_max, frees_when_unused) = columns;
     let performances: Vec<String> = serde_json::from_str(&performances)
         .map_err(|_| corrupt("access_code_batch", format_args!("{batch} has damaged performances")))?;
     let terms = AccessCodeTerms {
         grade: grade.into(),
         performances: performances.into_iter().map(Into::into).collect(),
         created_at: UnixMillis(unsigned(created_at, "access_code_batch")?),
+        tickets_max: tickets_max
+            .try_into()
+            .map_err(|_| corrupt("access_code_batch", format_args!("{batch} has a damaged limit")))?,
+        frees_when_unused,
     };
     Ok((batch, Arc::new(terms)))
 }
 
 fn read_code(
-    (key, set, batch, code, buyers_max, buyers, revoked_at): AccessCodeColumns,
+    (key, set, batch, code, buyers_max, buyers, revoked_at, times_freed): AccessCodeColumns,
     terms: &HashMap<String, Arc<AccessCodeTerms>>,
 ) -> Result<AccessCodeRow, StoreError> {
     // The message names the set, because a code must stay out of logs.
@@ -99,6 +107,8 @@ fn read_code(
         terms: terms.get(&batch).cloned().ok_or_else(damaged)?,
         buyers_max: buyers_max.try_into().map_err(|_| damaged())?,
         buyers: buyers.try_into().map_err(|_| damaged())?,
+        tickets: 0,
+        times_freed: times_freed.try_into().map_err(|_| damaged())?,
         revoked_at: revoked_at.map(|at| unsigned(at, &set)).transpose()?.map(UnixMillis),
         set: set.into(),
     })
@@ -145,6 +155,40 @@ macro_rules! access_code_queries {
             codes.into_iter().map(|columns| read_code(columns, &terms)).collect()
         }
 
+        /// Counts the buyers and tickets of the codes that have reservations.
+        async fn add_tickets(
+            connection: &mut $connection,
+            rows: &mut [AccessCodeRow],
+            counts_pending: bool,
+        ) -> Result<(), StoreError> {
+            let counting = rows.iter_mut().filter(|row| row.terms.count_tickets());
+            let mut rows: HashMap<String, _> = counting.map(|row| (row.key.0.to_string(), row)).collect();
+            if rows.is_empty() {
+                return Ok(());
+            }
+            let sql = include_str!(concat!("../../sql/", $dialect, "/count_code_reservations.sql"));
+            let query = sqlx::query_as(sql).bind(to_json(&Vec::from_iter(rows.keys()))).bind(counts_pending);
+            let counts: Vec<(String, i64, i64)> = query.fetch_all(connection).await.map_err(store_error)?;
+            for (key, buyers, tickets) in counts {
+                let Some(row) = rows.get_mut(&key) else { continue };
+                row.tickets = tickets.try_into().unwrap_or(u32::MAX);
+                if row.terms.frees_when_unused {
+                    row.buyers = buyers.try_into().unwrap_or(u32::MAX);
+                }
+            }
+            Ok(())
+        }
+
+        /// Completes the rows of codes as administrators see them, without pending reservations.
+        async fn read_rows(
+            connection: &mut $connection,
+            codes: Result<Vec<AccessCodeColumns>, sqlx::Error>,
+        ) -> Result<Vec<AccessCodeRow>, StoreError> {
+            let mut rows = add_terms(&mut *connection, codes).await?;
+            add_tickets(connection, &mut rows, false).await?;
+            Ok(rows)
+        }
+
         async fn find_spellings(
             connection: &mut $connection,
             keys: Vec<&AccessCodeKey>,
@@ -181,7 +225,9 @@ macro_rules! access_code_queries {
                 .bind(fingerprint)
                 .bind(&*new.terms.grade)
                 .bind(to_json(&performances))
-                .bind(saturating(new.terms.created_at.0));
+                .bind(saturating(new.terms.created_at.0))
+                .bind(i64::from(new.terms.tickets_max))
+                .bind(new.terms.frees_when_unused);
             let is_retry = insert.execute(&mut *transaction).await.map_err(store_error)?.rows_affected() == 0;
             let spellings =
                 find_spellings(&mut transaction, new.codes.iter().map(|(key, _)| key).collect()).await?;
@@ -213,7 +259,7 @@ macro_rules! access_code_queries {
                 sqlx::query_as(sql).bind(to_json(&keys))
             };
             let found = query.fetch_all(&mut *transaction).await;
-            let mut rows = add_terms(&mut transaction, found).await?;
+            let mut rows = read_rows(&mut transaction, found).await?;
             if let Some(known) = known {
                 restore_known_codes(&known, &mut rows)?;
             } else if !is_retry {
@@ -242,7 +288,7 @@ macro_rules! access_code_queries {
                 .bind(after.map_or("", |key| &key.0))
                 .bind(saturating(limit as u64));
             let codes = query.fetch_all(&mut *connection).await;
-            add_terms(connection, codes).await
+            read_rows(connection, codes).await
         }
 
         pub(crate) async fn revoke_access_code(
@@ -257,7 +303,75 @@ macro_rules! access_code_queries {
                 .bind(set.as_str())
                 .bind(saturating(now.0));
             let codes = query.fetch_all(&mut *connection).await;
-            Ok(add_terms(connection, codes).await?.pop())
+            Ok(read_rows(connection, codes).await?.pop())
+        }
+
+        /// Reads and locks a code of a set.
+        async fn lock_code(
+            connection: &mut $connection,
+            set: &AccessCodeSetId,
+            key: &AccessCodeKey,
+        ) -> Result<Option<AccessCodeRow>, StoreError> {
+            let key = find_spellings(&mut *connection, vec![key]).await?.resolve_key(key);
+            let sql = include_str!(concat!("../../sql/", $dialect, "/lock_access_codes.sql"));
+            let codes = sqlx::query_as(sql).bind(to_json(&[&*key.0])).fetch_all(&mut *connection).await;
+            Ok(read_rows(connection, codes).await?.pop().filter(|row| row.set == *set))
+        }
+
+        pub(crate) async fn free_access_code(
+            connection: &mut $connection,
+            request: &ChangeRequest,
+            set: &AccessCodeSetId,
+            key: &AccessCodeKey,
+        ) -> Result<FreeCodeOutcome, StoreError> {
+            let earlier = match begin_change(&mut *connection, request).await? {
+                Ok(mut transaction) => {
+                    let outcome = free_code(&mut transaction, request.id, set, key).await?;
+                    end_change(transaction, matches!(outcome, FreeCodeOutcome::Freed(_)).into()).await?;
+                    return Ok(outcome);
+                }
+                Err(earlier) => earlier,
+            };
+            let answer = change_answer(&mut *connection, request.id).await?;
+            match (earlier, answer, lock_code(connection, set, key).await?) {
+                (ChangeOutcome::Repeated, Some(answer), Some(mut row)) => {
+                    restore_known_codes(&String::from_utf8_lossy(&answer), std::slice::from_mut(&mut row))?;
+                    Ok(FreeCodeOutcome::Freed(row))
+                }
+                _ => Ok(FreeCodeOutcome::RequestIdReused),
+            }
+        }
+
+        async fn free_code(
+            connection: &mut $connection,
+            request: RequestId,
+            set: &AccessCodeSetId,
+            key: &AccessCodeKey,
+        ) -> Result<FreeCodeOutcome, StoreError> {
+            let row = match lock_code(&mut *connection, set, key).await? {
+                None => return Ok(FreeCodeOutcome::NotFound),
+                Some(row) if row.revoked_at.is_some() => return Ok(FreeCodeOutcome::Revoked),
+                Some(row) => AccessCodeRow { buyers: 0, times_freed: row.times_freed + 1, ..row },
+            };
+            for sql in [
+                include_str!("../../sql/shared/free_access_code.sql"),
+                include_str!("../../sql/shared/delete_buyers_of_access_code.sql"),
+                include_str!("../../sql/shared/free_code_reservations.sql"),
+            ] {
+                sqlx::query(sql).bind(&*row.key.0).execute(&mut *connection).await.map_err(store_error)?;
+            }
+            put_change_answer(connection, request, write_known_codes(std::slice::from_ref(&row)).as_bytes())
+                .await?;
+            Ok(FreeCodeOutcome::Freed(row))
+        }
+
+        pub(crate) async fn give_back_reservations(
+            connection: &mut $connection,
+            ids: &[u64],
+        ) -> Result<(), StoreError> {
+            let ids: Vec<i64> = ids.iter().map(|id| id.cast_signed()).collect();
+            let sql = include_str!(concat!("../../sql/", $dialect, "/give_back_code_reservations.sql"));
+            sqlx::query(sql).bind(to_json(&ids)).execute(connection).await.map(drop).map_err(store_error)
         }
 
         pub(crate) async fn use_access_codes(
@@ -275,13 +389,25 @@ macro_rules! access_code_queries {
             let mut transaction = connection.begin().await.map_err(store_error)?;
             let sql = include_str!(concat!("../../sql/", $dialect, "/lock_access_codes.sql"));
             let codes = sqlx::query_as(sql).bind(to_json(&keys)).fetch_all(&mut *transaction).await;
-            let codes = add_terms(&mut transaction, codes).await?;
+            let mut codes = add_terms(&mut transaction, codes).await?;
+            add_tickets(&mut transaction, &mut codes, true).await?;
             // A statement of its own, after the lock: it must see the buyers that the lock's last holder has added.
             let sql = include_str!(concat!("../../sql/", $dialect, "/access_code_buyers.sql"));
             let query = sqlx::query_as(sql).bind(to_json(&pairs));
             let stored: Vec<(String, String)> =
                 query.fetch_all(&mut *transaction).await.map_err(store_error)?;
-            let decided = decide_uses(uses, &codes, &stored);
+            let mut reservations: Vec<ReservationColumns> = Vec::new();
+            if codes.iter().any(|code| code.terms.count_tickets()) {
+                let sql = include_str!(concat!("../../sql/", $dialect, "/code_reservations_of_buyers.sql"));
+                let query = sqlx::query_as(sql).bind(to_json(&pairs));
+                reservations = query.fetch_all(&mut *transaction).await.map_err(store_error)?;
+            }
+            let decided = decide_uses(uses, &codes, &stored, &reservations);
+            if !decided.reservations.is_empty() {
+                let sql = include_str!(concat!("../../sql/", $dialect, "/insert_code_reservations.sql"));
+                let insert = sqlx::query(sql).bind(to_json(&decided.reservations));
+                insert.execute(&mut *transaction).await.map_err(store_error)?;
+            }
             if !decided.pairs.is_empty() {
                 let sql = include_str!(concat!("../../sql/", $dialect, "/insert_access_code_buyers.sql"));
                 let insert = sqlx::query(sql).bind(to_json(&decided.pairs));
@@ -299,9 +425,15 @@ macro_rules! access_code_queries {
 }
 
 pub(crate) mod postgres {
+    use crate::admin_changes::queries::postgres::{
+        begin_change, change_answer, end_change, put_change_answer,
+    };
+
     access_code_queries!(sqlx::PgConnection, "postgres");
 }
 
 pub(crate) mod sqlite {
+    use crate::admin_changes::queries::sqlite::{begin_change, change_answer, end_change, put_change_answer};
+
     access_code_queries!(sqlx::SqliteConnection, "sqlite");
 }

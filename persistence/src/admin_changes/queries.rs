@@ -39,7 +39,7 @@ macro_rules! admin_change_queries {
         }
 
         /// Begins the transaction of a change, unless its request was noted before.
-        async fn begin_change<'c>(
+        pub(crate) async fn begin_change<'c>(
             connection: &'c mut $connection,
             request: &ChangeRequest,
         ) -> Result<Result<Transaction<'c, $database>, ChangeOutcome>, StoreError> {
@@ -60,7 +60,7 @@ macro_rules! admin_change_queries {
         }
 
         /// Commits a change that has changed a row.
-        async fn end_change(
+        pub(crate) async fn end_change(
             transaction: Transaction<'_, $database>,
             rows_changed: u64,
         ) -> Result<ChangeOutcome, StoreError> {

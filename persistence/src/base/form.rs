@@ -82,7 +82,8 @@ macro_rules! additions {
             "ticket_keys",
             "waiting_rooms",
             "folded_codes",
-            "first_answers"
+            "first_answers",
+            "code_reservations"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

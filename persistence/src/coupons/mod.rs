@@ -263,6 +263,25 @@ pub trait CouponStore: Debug + Send + Sync {
         now: UnixMillis,
     ) -> Result<Option<CouponRow>, StoreError>;
 
+    /// The number of a campaign's coupons that are reserved or used.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn count_coupon_orders(&self, campaign: &CampaignId) -> Result<u64, StoreError>;
+
+    /// Like [`CouponStore::reserve_coupon`], but none also if `orders_max` other coupons of the campaign are reserved or used. It
+    /// counts them while it holds the campaign's lock.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]; it may be repeated. [`StoreError::Corrupt`].
+    async fn reserve_limited_coupon(
+        &self,
+        coupon: &CouponRow,
+        orders_max: u32,
+        token: &HoldToken,
+        now: UnixMillis,
+    ) -> Result<Option<CouponRow>, StoreError>;
+
     /// Gives back a coupon that is reserved for this hold and bound to no order. Returns whether it was.
     ///
     /// # Errors

@@ -218,7 +218,7 @@ macro_rules! issue_queries {
 }
 
 macro_rules! coupon_queries {
-    ($connection:ty) => {
+    ($connection:ty, $dialect:literal) => {
         pub(crate) async fn coupon(
             connection: &mut $connection,
             id: CouponId,
@@ -254,6 +254,37 @@ macro_rules! coupon_queries {
                 .bind(saturating(token.hold.0))
                 .bind(saturating(now.0));
             query.fetch_optional(connection).await.map_err(store_error)?.map(rows::coupon).transpose()
+        }
+
+        pub(crate) async fn count_coupon_orders(
+            connection: &mut $connection,
+            campaign: &CampaignId,
+        ) -> Result<u64, StoreError> {
+            let sql = include_str!("../../sql/shared/count_coupon_orders.sql");
+            let query = sqlx::query_scalar(sql).bind(campaign.as_str());
+            unsigned(query.fetch_one(connection).await.map_err(store_error)?, campaign.as_str())
+        }
+
+        pub(crate) async fn reserve_limited_coupon(
+            connection: &mut $connection,
+            wanted: &CouponRow,
+            orders_max: u32,
+            token: &HoldToken,
+            now: UnixMillis,
+        ) -> Result<Option<CouponRow>, StoreError> {
+            let mut transaction = connection.begin().await.map_err(store_error)?;
+            let lock = sqlx::query(include_str!(concat!("../../sql/", $dialect, "/lock_campaign.sql")));
+            lock.bind(wanted.campaign.as_str()).execute(&mut *transaction).await.map_err(store_error)?;
+            let present = coupon(&mut transaction, wanted.id).await?;
+            let needs_place = present.is_some_and(|row| row.state == CouponState::Issued);
+            let mut reserved = None;
+            if !needs_place
+                || count_coupon_orders(&mut transaction, &wanted.campaign).await? < u64::from(orders_max)
+            {
+                reserved = reserve_coupon(&mut transaction, wanted.id, &wanted.member, token, now).await?;
+            }
+            transaction.commit().await.map_err(store_error)?;
+            Ok(reserved)
         }
 
         pub(crate) async fn give_back_coupon(
@@ -308,11 +339,13 @@ macro_rules! all_queries {
         use $crate::base::requests::{CreateOutcome, RequestId};
         use $crate::coupons::issue::{Before, Verdict, decide};
         use $crate::coupons::rows;
-        use $crate::coupons::{CampaignRow, CouponRow, HoldToken, IssueBatch, IssueOutcome, NewCampaign};
+        use $crate::coupons::{
+            CampaignRow, CouponRow, CouponState, HoldToken, IssueBatch, IssueOutcome, NewCampaign,
+        };
 
         campaign_queries!($connection, $dialect);
         issue_queries!($connection, $dialect);
-        coupon_queries!($connection);
+        coupon_queries!($connection, $dialect);
     };
 }
 

@@ -189,6 +189,9 @@ macro_rules! erasure_queries {
             coupons.execute(&mut *transaction).await.map_err(store_error)?;
             let codes = sqlx::query(include_str!("../../sql/shared/delete_access_codes_of_buyer.sql"));
             codes.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
+            let reservations = include_str!("../../sql/shared/rename_buyer_of_code_reservations.sql");
+            let reservations = sqlx::query(reservations).bind(person).bind(alias);
+            reservations.execute(&mut *transaction).await.map_err(store_error)?;
             // Last of these: that the member is gone was told by name as well.
             let told = include_str!("../../sql/shared/rename_member_of_outbox.sql");
             let told = sqlx::query(told).bind(person).bind(alias);

@@ -70,6 +70,14 @@ pub enum SeatGuardChange {
     },
 }
 
+/// The tickets that a [`CodeReservation`](crate::CodeReservation) has after an entry. It confirms a pending reservation, and 0
+/// tickets end it. An unknown id changes nothing.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ReservationChange {
+    pub reservation: u64,
+    pub tickets: u32,
+}
+
 /// One group commit: all of it or nothing.
 ///
 /// Entries of many performances may be mixed; those of one performance are in order and without a gap. A performance
@@ -87,6 +95,8 @@ pub struct AppendBatch {
     pub seat_changes: Vec<SeatGuardChange>,
     /// Coupon changes, in journal order; folded before they are written.
     pub coupon_changes: Vec<CouponChange>,
+    /// Changes of the reservations of access codes, in journal order; the last of a reservation counts.
+    pub reservation_changes: Vec<ReservationChange>,
     /// What has changed of performances since they were created, in journal order; the last of a performance counts.
     pub performance_changes: Vec<PerformanceChangesRow>,
 }

@@ -7,6 +7,7 @@
 //! orders ───────► the last state of each
 //! seat changes ─► per seat: who may have it now, who has it afterwards
 //! coupon changes ► per coupon and standing: how it stands afterwards
+//! reservation changes ► the last of each reservation
 //! performance changes ► the last of each performance
 //! ```
 
@@ -59,6 +60,8 @@ pub(crate) struct Plan<'a> {
     pub(crate) orders: Vec<&'a OrderRow>,
     pub(crate) seats: Vec<SeatPlan<'a>>,
     pub(crate) coupons: Vec<CouponPlan<'a>>,
+    /// The tickets of each reservation of an access code, by its id as the table has it.
+    pub(crate) reservations: BTreeMap<i64, i64>,
     /// At most one for each performance.
     pub(crate) performances: Vec<&'a PerformanceChangesRow>,
 }
@@ -113,7 +116,20 @@ impl<'a> Plan<'a> {
             }
         }
         let performances = performances.into_values().collect();
-        Ok(Self { writer: batch.writer, rows, claims, runs, orders, seats, coupons, performances })
+        let reservations = batch.reservation_changes.iter();
+        let reservations =
+            reservations.map(|change| (change.reservation.cast_signed(), change.tickets.into())).collect();
+        Ok(Self {
+            writer: batch.writer,
+            rows,
+            claims,
+            runs,
+            orders,
+            seats,
+            coupons,
+            reservations,
+            performances,
+        })
     }
 
     /// Whether it is entries alone: the common case, for which the stores have a shorter statement.
@@ -121,6 +137,7 @@ impl<'a> Plan<'a> {
         self.orders.is_empty()
             && self.seats.is_empty()
             && self.coupons.is_empty()
+            && self.reservations.is_empty()
             && self.performances.is_empty()
     }
 

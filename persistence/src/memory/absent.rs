@@ -5,9 +5,9 @@ use async_trait::async_trait;
 
 use crate::access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
-    NewAccessCodes,
+    FreeCodeOutcome, NewAccessCodes,
 };
-use crate::admin_changes::ChangeOutcome;
+use crate::admin_changes::{ChangeOutcome, ChangeRequest};
 use crate::base::error::StoreError;
 use crate::base::ids::{
     AccessCodeSetId, BuyerId, CampaignId, CouponId, PerformanceId, ReceiverId, Sequence, ShowId, UnixMillis,
@@ -89,6 +89,20 @@ impl CouponStore for MemoryStore {
         refuse_write("coupon")
     }
 
+    async fn count_coupon_orders(&self, _: &CampaignId) -> Answer<u64> {
+        Ok(0)
+    }
+
+    async fn reserve_limited_coupon(
+        &self,
+        _: &CouponRow,
+        _: u32,
+        _: &HoldToken,
+        _: UnixMillis,
+    ) -> Answer<Option<CouponRow>> {
+        refuse_write("coupon")
+    }
+
     async fn give_back_coupon(&self, _: CouponId, _: &HoldToken) -> Answer<bool> {
         refuse_write("coupon")
     }
@@ -128,6 +142,19 @@ impl AccessCodeStore for MemoryStore {
         _: UnixMillis,
     ) -> Answer<Option<AccessCodeRow>> {
         refuse_write("access_code")
+    }
+
+    async fn free_access_code(
+        &self,
+        _: &ChangeRequest,
+        _: &AccessCodeSetId,
+        _: &AccessCodeKey,
+    ) -> Answer<FreeCodeOutcome> {
+        refuse_write("access_code")
+    }
+
+    async fn give_back_reservations(&self, _: &[u64]) -> Answer<()> {
+        refuse_write("access_code_reservation")
     }
 
     async fn use_access_codes(&self, _: &[AccessCodeUse]) -> Answer<Vec<AccessCodeVerdict>> {

@@ -34,8 +34,8 @@ impl Tables {
                 return Err(seat.conflict(*holder));
             }
         }
-        if !plan.coupons.is_empty() {
-            return invalid("the store in memory has no coupons".into());
+        if !plan.coupons.is_empty() || !plan.reservations.is_empty() {
+            return invalid("the store in memory has no coupons and no access codes".into());
         }
         Ok(())
     }

@@ -26,7 +26,8 @@ pub(super) async fn append(connection: &mut PgConnection, plan: &Plan<'_>) -> Re
     };
     let mut statement = bind_names(statement, plan);
     if !plan.is_journal_only() {
-        statement = bind_references(statement, &plan.orders);
+        let (reservations, tickets): (Vec<i64>, Vec<i64>) = plan.reservations.iter().unzip();
+        statement = bind_references(statement, &plan.orders).bind(reservations).bind(tickets);
     }
     // `execute` reads on until the server is ready again. That matters: the row count comes before the commit.
     let written = statement.execute(&mut *connection).await.map_err(append_error)?.rows_affected();

@@ -6,10 +6,11 @@ use sqlx::PgConnection;
 const INDEX_LOCK: i64 = 0x6561_726c_7962_7269;
 
 /// The name of each index, and the statement that builds it.
-const INDEXES: [(&str, &str); 3] = [
+const INDEXES: [(&str, &str); 4] = [
     ("journal_by_commit", include_str!("../../sql/postgres/index_commits.sql")),
     ("orders_by_reference", include_str!("../../sql/postgres/index_references.sql")),
     ("access_code_by_folded_key", include_str!("../../sql/postgres/index_folded_codes.sql")),
+    ("coupon_in_order", include_str!("../../sql/postgres/index_coupon_orders.sql")),
 ];
 
 async fn has_index(connection: &mut PgConnection, name: &str) -> Result<bool, sqlx::Error> {

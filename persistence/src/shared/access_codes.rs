@@ -5,8 +5,9 @@ use async_trait::async_trait;
 use crate::access_codes::queries;
 use crate::access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
-    NewAccessCodes,
+    FreeCodeOutcome, NewAccessCodes,
 };
+use crate::admin_changes::ChangeRequest;
 use crate::base::error::StoreError;
 use crate::base::ids::{AccessCodeSetId, UnixMillis};
 use crate::base::requests::RequestId;
@@ -38,6 +39,19 @@ for_both_stores!(
             now: UnixMillis,
         ) -> Result<Option<AccessCodeRow>, StoreError> {
             on!(self.workers, |connection| queries::revoke_access_code(connection, set, key, now))
+        }
+
+        async fn free_access_code(
+            &self,
+            request: &ChangeRequest,
+            set: &AccessCodeSetId,
+            key: &AccessCodeKey,
+        ) -> Result<FreeCodeOutcome, StoreError> {
+            on!(self.workers, |connection| queries::free_access_code(connection, request, set, key))
+        }
+
+        async fn give_back_reservations(&self, ids: &[u64]) -> Result<(), StoreError> {
+            on!(self.workers, |connection| queries::give_back_reservations(connection, ids))
         }
 
         async fn use_access_codes(

@@ -82,6 +82,22 @@ for_both_stores!(
             on!(self.workers, |connection| queries::reserve_coupon(connection, id, member, token, now))
         }
 
+        async fn count_coupon_orders(&self, campaign: &CampaignId) -> Result<u64, StoreError> {
+            on!(self.readers, |connection| queries::count_coupon_orders(connection, campaign))
+        }
+
+        async fn reserve_limited_coupon(
+            &self,
+            coupon: &CouponRow,
+            orders_max: u32,
+            token: &HoldToken,
+            now: UnixMillis,
+        ) -> Result<Option<CouponRow>, StoreError> {
+            on!(self.workers, |connection| {
+                queries::reserve_limited_coupon(connection, coupon, orders_max, token, now)
+            })
+        }
+
         async fn give_back_coupon(&self, id: CouponId, token: &HoldToken) -> Result<bool, StoreError> {
             on!(self.workers, |connection| queries::give_back_coupon(connection, id, token))
         }

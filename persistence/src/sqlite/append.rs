@@ -1,7 +1,7 @@
 //! The group commit on SQLite.
 //!
 //! ```text
-//! BEGIN ─► owners match? ─► heads match? ─► rows ─► seats, orders, coupons, performances ─► COMMIT
+//! BEGIN ─► owners match? ─► heads match? ─► rows ─► seats, orders, coupons, codes, performances ─► COMMIT
 //! ```
 //!
 //! The checks are statements of their own, and still no check before the write: the file is locked for this process and
@@ -56,6 +56,7 @@ pub(super) async fn append(connection: &mut SqliteConnection, plan: &Plan<'_>) -
         change_seats(&mut transaction, &plan.seats).await?;
         put_orders(&mut transaction, &plan.orders).await.map_err(before_commit)?;
         change_coupons(&mut transaction, &plan.coupons).await.map_err(before_commit)?;
+        change_reservations(&mut transaction, &plan.reservations).await.map_err(before_commit)?;
         put_performance_changes(&mut transaction, &plan.performances).await.map_err(before_commit)?;
     }
     transaction.commit().await.map_err(at_commit)
@@ -246,6 +247,21 @@ async fn change_coupons(
         statement.bind(changes(plans)).execute(connection).await?;
     }
     Ok(())
+}
+
+async fn change_reservations(
+    connection: &mut SqliteConnection,
+    reservations: &BTreeMap<i64, i64>,
+) -> Result<(), sqlx::Error> {
+    let (mut confirmed, mut ended) = (Vec::new(), Vec::new());
+    for (id, tickets) in reservations {
+        match tickets {
+            0 => ended.push(json!(id)),
+            _ => confirmed.push(json!([id, tickets])),
+        }
+    }
+    write_rows(connection, include_str!("../../sql/sqlite/confirm_code_reservations.sql"), confirmed).await?;
+    write_rows(connection, include_str!("../../sql/sqlite/end_code_reservations.sql"), ended).await
 }
 
 /// A statement for each: there is hardly ever more than one.

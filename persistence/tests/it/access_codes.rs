@@ -11,11 +11,11 @@ use tokio::task::JoinSet;
 
 use crate::support::{Fixture, request_id};
 
-fn key(text: &str) -> AccessCodeKey {
+pub(crate) fn key(text: &str) -> AccessCodeKey {
     AccessCodeKey(text.into())
 }
 
-fn new_codes(request: u8, set: &str, buyers_max: u32, keys: &[&str]) -> NewAccessCodes {
+pub(crate) fn new_codes(request: u8, set: &str, buyers_max: u32, keys: &[&str]) -> NewAccessCodes {
     NewAccessCodes {
         request: (request_id(request), Fingerprint(u64::MAX)),
         set: set.into(),
@@ -23,6 +23,8 @@ fn new_codes(request: u8, set: &str, buyers_max: u32, keys: &[&str]) -> NewAcces
             grade: "fan".into(),
             performances: vec!["carmen".into(), "aida".into()],
             created_at: UnixMillis(request.into()),
+            tickets_max: 0,
+            frees_when_unused: false,
         },
         buyers_max,
         codes: keys.iter().map(|text| (key(text), text.to_uppercase().into())).collect(),
@@ -30,18 +32,24 @@ fn new_codes(request: u8, set: &str, buyers_max: u32, keys: &[&str]) -> NewAcces
     }
 }
 
-fn redeem(code: &str, buyer: &str) -> AccessCodeUse {
-    AccessCodeUse { key: key(code), buyer: buyer.into(), performance: "carmen".into(), redeems: true }
+pub(crate) fn redeem(code: &str, buyer: &str) -> AccessCodeUse {
+    AccessCodeUse {
+        key: key(code),
+        buyer: buyer.into(),
+        performance: "carmen".into(),
+        redeems: true,
+        reservation: None,
+    }
 }
 
-async fn create(fixture: &Fixture, new: &NewAccessCodes) -> Vec<AccessCodeRow> {
+pub(crate) async fn create(fixture: &Fixture, new: &NewAccessCodes) -> Vec<AccessCodeRow> {
     match fixture.store.create_access_codes(new).await.unwrap() {
         AccessCodesOutcome::Stored(rows) => rows,
         other => panic!("{other:?}"),
     }
 }
 
-async fn list(fixture: &Fixture, set: &str) -> Vec<AccessCodeRow> {
+pub(crate) async fn list(fixture: &Fixture, set: &str) -> Vec<AccessCodeRow> {
     let mut seen: Vec<AccessCodeRow> = Vec::new();
     loop {
         let after = seen.last().map(|row| &row.key);
@@ -90,7 +98,7 @@ pub(crate) async fn access_code_is_bound_to_its_first_buyers(fixture: &Fixture) 
     use AccessCodeVerdict::{Invalid, Redeemable, Redeemed, Used};
     let store = &fixture.store;
     let terms = Arc::clone(&create(fixture, &new_codes(1, "fans", 2, &["abc", "007"])).await[0].terms);
-    let (redeemed, redeemable) = (|| Redeemed(Arc::clone(&terms)), || Redeemable(Arc::clone(&terms)));
+    let (redeemed, redeemable) = (|| Redeemed(Arc::clone(&terms), 0), || Redeemable(Arc::clone(&terms)));
     let check = |buyer| AccessCodeUse { redeems: false, ..redeem("abc", buyer) };
     let (uses, expected): (Vec<_>, Vec<_>) = [
         (check("cid"), redeemable()),
@@ -139,7 +147,7 @@ pub(crate) async fn racing_batches_keep_to_buyers_max(fixture: &Fixture) {
         })
         .collect();
     let verdicts = batches.join_all().await.into_iter().flatten();
-    let winners = verdicts.filter(|(verdict, _)| matches!(verdict, AccessCodeVerdict::Redeemed(_)));
+    let winners = verdicts.filter(|(verdict, _)| matches!(verdict, AccessCodeVerdict::Redeemed(..)));
     let winners: std::collections::BTreeSet<_> = winners.map(|(_, one)| (one.key, one.buyer)).collect();
     assert_eq!(winners.len(), 50);
     assert_eq!(list(fixture, "fans").await.iter().map(|row| row.buyers).collect::<Vec<_>>(), [25, 25]);

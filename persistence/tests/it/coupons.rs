@@ -340,3 +340,26 @@ pub(crate) async fn promo_key_is_found_by_its_folded_form(fixture: &Fixture) {
         assert_eq!([owner(&letters).await, owner(&plain).await], [Some("first".into()), Some(id.into())]);
     }
 }
+
+pub(crate) async fn racing_reservations_keep_to_orders_max(fixture: &Fixture) {
+    let store = &fixture.store;
+    store.create_campaign(&campaign("summer", 1)).await.unwrap();
+    let wishes = (2..12).map(|number| wish(&format!("m{number}"), number)).collect();
+    let mut racing = tokio::task::JoinSet::new();
+    for outcome in store.issue_coupons(&batch("summer", wishes)).await.unwrap() {
+        let (IssueOutcome::Issued(row), store) = (outcome, store.clone()) else { panic!("the stock is 100") };
+        racing.spawn(
+            async move { store.reserve_limited_coupon(&row, 3, &token(row.id.0), NOW).await.unwrap() },
+        );
+    }
+    let winners: Vec<CouponRow> = racing.join_all().await.into_iter().flatten().collect();
+    assert_eq!((winners.len(), store.count_coupon_orders(&"summer".into()).await.unwrap()), (3, 3));
+    let (first, hold) = (&winners[0], token(winners[0].id.0));
+    assert!(
+        store.reserve_limited_coupon(first, 3, &hold, NOW).await.unwrap().is_some(),
+        "its hold may ask again"
+    );
+    store.give_back_coupon(first.id, &hold).await.unwrap();
+    assert_eq!(store.reserve_limited_coupon(first, 2, &hold, NOW).await.unwrap(), None);
+    assert!(store.reserve_limited_coupon(first, 3, &hold, NOW).await.unwrap().is_some());
+}

@@ -7,6 +7,7 @@ mod admin_changes;
 mod append;
 mod catalog;
 mod cluster;
+mod code_reservations;
 mod commits;
 mod coupon_orders;
 mod coupons;
@@ -254,6 +255,13 @@ conformance! {
             a_campaign_changes_unless_somebody_was_faster,
             a_coupon_is_revoked_unless_a_payment_has_it,
         },
+        code_reservations::{
+            reservations_follow_the_journal,
+            pending_reservation_lapses_and_can_be_confirmed_late,
+            racing_reservations_keep_to_tickets_max,
+            code_that_binds_for_good_is_freed_once_for_a_request,
+            code_that_orders_bind_is_freed_once_for_a_request,
+        },
         commits::{
             a_damaged_number_of_a_commit_is_named,
             a_damaged_row_of_the_outbox_is_named,
@@ -284,6 +292,7 @@ conformance! {
             numbers_of_coupons_can_be_left_out,
             an_occasion_has_one_coupon,
             racing_issues_never_oversell,
+            racing_reservations_keep_to_orders_max,
             a_coupon_is_reserved_for_one_hold,
             of_many_holds_one_gets_the_coupon,
             a_date_ends_a_coupon_but_not_one_being_paid_with,

@@ -5467,6 +5467,13 @@ pub struct Campaign {
     /// Whether the seats that a coupon discounts are sold without the booking fee.
     #[prost(bool, tag = "27")]
     pub waives_booking_fee: bool,
+    /// The most orders that may use its coupons; 0 for no limit. Unlike `stock`, it does not count coupons that are only claimed. At the
+    /// limit, claims, quotes and payments fail with `CAMPAIGN_OUT_OF_STOCK`.
+    #[prost(uint32, tag = "28")]
+    pub orders_max: u32,
+    /// The number of its coupons that an order has used or is being paid with. Counted only with `orders_max`. Set by the server.
+    #[prost(uint32, tag = "29")]
+    pub orders: u32,
     /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
     #[prost(oneof = "campaign::Discount", tags = "3, 4")]
     pub discount: ::core::option::Option<campaign::Discount>,
@@ -5610,8 +5617,8 @@ pub struct UpdateCampaignRequest {
     #[prost(message, optional, tag = "1")]
     pub campaign: ::core::option::Option<Campaign>,
     /// Which fields to change: `display_name`, `valid_until`, `valid_days`, `stock`, `per_member_max`, `performances`, `open_time`,
-    /// `end_time`, `claimable`, `claim_grades`. Each is replaced as a whole. `stock` cannot be less than `issued`, and `performances` must
-    /// name those that it has named, or none for all.
+    /// `end_time`, `claimable`, `claim_grades`, `promo_code`, `orders_max`. Each is replaced as a whole. `stock` cannot be less than
+    /// `issued`, and `performances` must name those that it has named, or none for all.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -5884,7 +5891,8 @@ pub mod coupons_client {
         /// Creates a campaign. Needs the role `admin`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`, `CODE_EXISTS`);
-        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9.
+        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9, and
+        /// `orders_max` needs version 10.
         pub async fn create_campaign(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateCampaignRequest>,
@@ -6154,7 +6162,7 @@ pub mod coupons_client {
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
         /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
         /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
-        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`).
+        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`); `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`).
         pub async fn quote_price(
             &mut self,
             request: impl tonic::IntoRequest<super::QuotePriceRequest>,
@@ -9971,7 +9979,7 @@ pub struct AccessCode {
     /// The most buyers who may redeem it.
     #[prost(uint32, tag = "4")]
     pub buyers_max: u32,
-    /// The number of buyers who have redeemed it.
+    /// The number of buyers whom it is bound to.
     #[prost(uint32, tag = "5")]
     pub buyers: u32,
     /// When it was created.
@@ -9980,6 +9988,15 @@ pub struct AccessCode {
     /// When it was revoked; not set while it is valid.
     #[prost(message, optional, tag = "7")]
     pub revoke_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The most tickets that its buyers may have together, over all performances; 0 for no limit.
+    #[prost(uint32, tag = "8")]
+    pub tickets_max: u32,
+    /// Whether only a hold or an order keeps it bound to a buyer.
+    #[prost(bool, tag = "9")]
+    pub frees_when_unused: bool,
+    /// The number of seats in the holds and orders that it has opened. Counted only with `tickets_max` or `frees_when_unused`.
+    #[prost(uint32, tag = "10")]
+    pub tickets: u32,
 }
 /// Request of `CreateAccessCodes`. It has either `count` or `codes`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10005,6 +10022,13 @@ pub struct CreateAccessCodesRequest {
     /// Makes a retry harmless; a UUID. A retry returns the same codes.
     #[prost(string, tag = "7")]
     pub request_id: ::prost::alloc::string::String,
+    /// The most seats in the holds and orders that each code has opened, over all its buyers and performances; 0 for no limit. Beyond it a
+    /// request fails with `LIMIT_REACHED`. Seats that are released, expire or are refunded no longer count.
+    #[prost(uint32, tag = "8")]
+    pub tickets_max: u32,
+    /// Whether only a hold or an order keeps a code bound to a buyer. If false, its first use binds it until `FreeAccessCode`.
+    #[prost(bool, tag = "9")]
+    pub frees_when_unused: bool,
 }
 /// Response of `CreateAccessCodes`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -10065,6 +10089,19 @@ pub struct RevokeAccessCodeRequest {
     /// The code.
     #[prost(string, tag = "2")]
     pub code: ::prost::alloc::string::String,
+}
+/// Request of `FreeAccessCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FreeAccessCodeRequest {
+    /// `accessCodeSets/{set}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The code.
+    #[prost(string, tag = "2")]
+    pub code: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod access_codes_client {
@@ -10163,7 +10200,8 @@ pub mod access_codes_client {
         /// Adds codes to a set, all or none. The set exists from its first codes on.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has one of the codes. A
-        /// code that this set already has stays as it is.
+        /// code that this set already has stays as it is. `FAILED_PRECONDITION` (`OLDER_NODES`): `tickets_max` and `frees_when_unused` need
+        /// format version 10.
         pub async fn create_access_codes(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateAccessCodesRequest>,
@@ -10215,8 +10253,9 @@ pub mod access_codes_client {
                 .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "ListAccessCodes"));
             self.inner.unary(req, path, codec).await
         }
-        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing. A request with an `access_code` does the same, so a shop
-        /// needs this method only to check a code before the buyer chooses seats.
+        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing until the code is freed. A request with an
+        /// `access_code` does the same, so a shop needs this method only to check a code before the buyer chooses seats. A code with
+        /// `frees_when_unused` is only checked.
         ///
         /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
         pub async fn redeem_access_code(
@@ -10265,6 +10304,31 @@ pub mod access_codes_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "RevokeAccessCode"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Frees a code from all its buyers, so that it has room for `buyers_max` new ones. Their holds and orders stay, and still count towards
+        /// `tickets_max`. Every node follows within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`); `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`): the code is revoked.
+        pub async fn free_access_code(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FreeAccessCodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.AccessCodes/FreeAccessCode",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "FreeAccessCode"));
             self.inner.unary(req, path, codec).await
         }
     }
@@ -11493,7 +11557,7 @@ pub enum Reason {
     /// A limit of the performance is reached; `QuotaFailure` names it. For one that holds for a minute or a day, `RetryInfo` says
     /// when it is over.
     LimitReached = 61,
-    /// All coupons of the campaign were issued.
+    /// All coupons of the campaign were issued, or it has `orders_max` orders.
     CampaignOutOfStock = 62,
     /// Too much waits already, such as commands of the performance or payments of its organiser; `RetryInfo` says when to try again.
     Overloaded = 63,
@@ -11523,7 +11587,7 @@ pub enum Reason {
     AllotmentClosed = 91,
     /// The access code is unknown, revoked, or not for this performance.
     AccessCodeInvalid = 92,
-    /// The access code has as many buyers as it allows.
+    /// The access code has as many buyers as it allows, or other buyers have all its tickets.
     AccessCodeUsed = 93,
     /// The set has no such access code, or there is no such set.
     AccessCodeNotFound = 94,

@@ -20,6 +20,10 @@ pub(crate) struct CampaignRow {
     issued: u64,
     /// None for no limit.
     stock: Option<u64>,
+    /// Counted only with `orders_max`.
+    orders: u32,
+    /// 0 for no limit.
+    orders_max: u32,
     per_member_max: u32,
     claimable: bool,
     promo_code: String,
@@ -53,6 +57,8 @@ impl From<Campaign> for CampaignRow {
             currency_code: campaign.currency_code,
             issued: campaign.issued,
             stock: campaign.stock,
+            orders: campaign.orders,
+            orders_max: campaign.orders_max,
             per_member_max: campaign.per_member_max,
             claimable: campaign.claimable,
             promo_code: campaign.promo_code,

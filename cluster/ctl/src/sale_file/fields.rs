@@ -81,7 +81,7 @@ impl FieldReader<'_> {
         let own_keys = if outer.is_empty() { self.own_keys } else { &[] };
         let unwritable: &[&str] = match descriptor.name() {
             "Venue" | "Performance" | "Show" => &SET_BY_SERVER,
-            "Campaign" => &["name", "issued", "create_time", "update_time", "etag"],
+            "Campaign" => &["name", "issued", "orders", "create_time", "update_time", "etag"],
             "CreateAccessCodesRequest" => &["parent", "count", "request_id"],
             // A pause is the operator's, so a file cannot undo it.
             "WaitingRoom" => &["name", "performances", "paused", "etag"],

@@ -15,7 +15,13 @@ async fn open_store(buyers_max: u32) -> (Arc<SqliteStore>, TempDir) {
     let new = NewAccessCodes {
         request: (RequestId([1; 16]), Fingerprint(1)),
         set: "fans".into(),
-        terms: AccessCodeTerms { grade: "fan".into(), performances: Vec::new(), created_at: UnixMillis(1) },
+        terms: AccessCodeTerms {
+            grade: "fan".into(),
+            performances: Vec::new(),
+            created_at: UnixMillis(1),
+            tickets_max: 0,
+            frees_when_unused: false,
+        },
         buyers_max,
         codes: vec![(stored_code_key("fans", "fan2027"), "FAN-2027".into())],
         are_generated: false,

@@ -63,7 +63,13 @@ mod tests {
 
     fn guess(buyer: &str, performance: &str, number: u64) -> AccessCodeUse {
         let key = AccessCodeKey(number.to_string().into());
-        AccessCodeUse { key, buyer: buyer.into(), performance: performance.into(), redeems: true }
+        AccessCodeUse {
+            key,
+            buyer: buyer.into(),
+            performance: performance.into(),
+            redeems: true,
+            reservation: None,
+        }
     }
 
     #[test]

@@ -13,15 +13,16 @@ use tokio::time::Instant;
 
 /// How long a code counts as not revoked. The API promises five seconds.
 const CODE_KEPT_FOR: Duration = Duration::from_secs(4);
-/// How long a buyer counts as bound to a code. Only an erasure ends a binding.
+/// How long a buyer counts as bound to a code. An erasure ends a binding, and so does a new `times_freed` of its code.
 const BINDING_KEPT_FOR: Duration = Duration::from_secs(60);
 const CODES_MAX: usize = 20_000;
 const BINDINGS_MAX: usize = 200_000;
 
 pub(super) struct RedemptionCache {
-    codes: Cache<AccessCodeKey, (Arc<AccessCodeTerms>, Instant)>,
-    bindings: Cache<(AccessCodeKey, BuyerId), Instant>,
-    /// Grows with each revocation through this node.
+    /// The number in both caches is the code's `times_freed`. Codes that count tickets are left out: each use needs the store.
+    codes: Cache<AccessCodeKey, (Arc<AccessCodeTerms>, u32, Instant)>,
+    bindings: Cache<(AccessCodeKey, BuyerId), (u32, Instant)>,
+    /// Grows whenever a code is revoked or freed through this node.
     evictions: AtomicU64,
 }
 
@@ -42,14 +43,18 @@ impl RedemptionCache {
     }
 
     pub(super) fn is_bound(&self, wanted: &AccessCodeUse, now: Instant) -> bool {
-        let since = self.bindings.get(&(wanted.key.clone(), wanted.buyer.clone()));
-        since.is_some_and(|since| now - since < BINDING_KEPT_FOR)
+        self.find_binding(wanted, now).is_some()
+    }
+
+    fn find_binding(&self, wanted: &AccessCodeUse, now: Instant) -> Option<u32> {
+        let (times_freed, since) = self.bindings.get(&(wanted.key.clone(), wanted.buyer.clone()))?;
+        (now - since < BINDING_KEPT_FOR).then_some(times_freed)
     }
 
     pub(super) fn find_grade(&self, wanted: &AccessCodeUse, now: Instant) -> Option<Grade> {
-        let (terms, since) = self.codes.get(&wanted.key)?;
+        let (terms, times_freed, since) = self.codes.get(&wanted.key)?;
         let is_valid = now - since < CODE_KEPT_FOR && terms.include(&wanted.performance);
-        (is_valid && self.is_bound(wanted, now)).then(|| Grade(terms.grade.clone()))
+        (is_valid && self.find_binding(wanted, now) == Some(times_freed)).then(|| Grade(terms.grade.clone()))
     }
 
     /// Call it after a code has changed in the store. All codes go, because one can be cached under several spellings.
@@ -69,9 +74,12 @@ impl RedemptionCache {
         verdicts: &[AccessCodeVerdict],
     ) {
         for (wanted, verdict) in uses.iter().zip(verdicts) {
-            if let AccessCodeVerdict::Redeemed(terms) = verdict {
-                self.codes.insert(wanted.key.clone(), (Arc::clone(terms), reading.since));
-                self.bindings.insert((wanted.key.clone(), wanted.buyer.clone()), reading.since);
+            if let AccessCodeVerdict::Redeemed(terms, times_freed) = verdict {
+                if !terms.count_tickets() {
+                    self.codes.insert(wanted.key.clone(), (Arc::clone(terms), *times_freed, reading.since));
+                }
+                self.bindings
+                    .insert((wanted.key.clone(), wanted.buyer.clone()), (*times_freed, reading.since));
             }
         }
         // A code may have been revoked since the read. This check follows the insert, and the eviction follows the
@@ -92,19 +100,31 @@ mod tests {
 
     fn use_by(buyer: &str, performance: &str) -> AccessCodeUse {
         let key = AccessCodeKey("fan2027".into());
-        AccessCodeUse { key, buyer: buyer.into(), performance: performance.into(), redeems: true }
+        AccessCodeUse {
+            key,
+            buyer: buyer.into(),
+            performance: performance.into(),
+            redeems: true,
+            reservation: None,
+        }
     }
 
     fn keep(cache: &RedemptionCache, reading: CacheReading, buyer: &str) {
+        keep_freed(cache, reading, buyer, 0);
+    }
+
+    fn keep_freed(cache: &RedemptionCache, reading: CacheReading, buyer: &str, times_freed: u32) {
         let terms = AccessCodeTerms {
             grade: "fan".into(),
             performances: vec!["carmen".into()],
             created_at: UnixMillis(0),
+            tickets_max: 0,
+            frees_when_unused: false,
         };
         cache.keep_verdicts(
             reading,
             &[use_by(buyer, "carmen")],
-            &[AccessCodeVerdict::Redeemed(terms.into())],
+            &[AccessCodeVerdict::Redeemed(terms.into(), times_freed)],
         );
     }
 
@@ -119,6 +139,15 @@ mod tests {
         assert!(!is_known("ann", "carmen", later));
         keep(&cache, cache.begin_reading(later), "ben");
         assert!(is_known("ann", "carmen", later));
+    }
+
+    #[test]
+    fn binding_ends_when_another_node_has_freed_the_code() {
+        let (cache, now) = (RedemptionCache::new(), Instant::now());
+        keep(&cache, cache.begin_reading(now), "ann");
+        keep_freed(&cache, cache.begin_reading(now), "ben", 1);
+        let is_known = |buyer| cache.find_grade(&use_by(buyer, "carmen"), now).is_some();
+        assert_eq!([is_known("ann"), is_known("ben")], [false, true]);
     }
 
     #[test]

@@ -7,6 +7,9 @@
 //!
 //! Only the store binds a code to a buyer, and only the store refuses one. A new code therefore works at once on every
 //! node, and no code is called invalid while the store is down.
+//!
+//! A code with `tickets_max` or `frees_when_unused` skips the cache. The store reserves its tickets before the shard decides, and the
+//! journal entry confirms the reservation. Reservations that no entry has taken go back through the same queue.
 
 mod attempts;
 mod cache;
@@ -17,8 +20,8 @@ use std::time::Duration;
 
 use earlybird_engine::Grade;
 use earlybird_persistence::{
-    AccessCodeKey, AccessCodeRow, AccessCodeSetId, AccessCodeStore, AccessCodeUse, AccessCodeVerdict,
-    BuyerId, PerformanceId, StoreError, UnixMillis,
+    AccessCodeKey, AccessCodeRow, AccessCodeSetId, AccessCodeStore, AccessCodeTerms, AccessCodeUse,
+    AccessCodeVerdict, BuyerId, ChangeRequest, FreeCodeOutcome, PerformanceId, StoreError, UnixMillis,
 };
 use earlybird_proto::names::{organiser_of, organiser_prefix};
 use parking_lot::Mutex;
@@ -38,8 +41,10 @@ const BATCH_MAX: usize = 1_024;
 pub enum AccessCodeError {
     #[error("the access code is unknown, revoked, or not for this performance")]
     Invalid,
-    #[error("the access code has as many buyers as it allows")]
+    #[error("the access code has as many buyers or tickets as it allows")]
     Used,
+    #[error("the access code allows {max} tickets, and has {left} left")]
+    OutOfTickets { max: u32, left: u32 },
     #[error("the buyer has tried too many wrong codes; retry later")]
     TooManyAttempts { retry_after: Duration },
     /// The queue is full, and nothing was done.
@@ -67,18 +72,31 @@ pub fn describe_use(
     redeems: bool,
 ) -> AccessCodeUse {
     let key = stored_code_key(performance.as_str(), comparison_key);
-    AccessCodeUse { key, buyer: BuyerId::from(buyer), performance: performance.clone(), redeems }
+    AccessCodeUse {
+        key,
+        buyer: BuyerId::from(buyer),
+        performance: performance.clone(),
+        redeems,
+        reservation: None,
+    }
 }
 
-type UseReply = oneshot::Sender<Result<Grade, AccessCodeError>>;
+type UseResult = Result<Arc<AccessCodeTerms>, AccessCodeError>;
+type UseReply = oneshot::Sender<UseResult>;
+
+enum QueuedCodeWork {
+    Use(AccessCodeUse, UseReply),
+    /// A reservation to give back. The sender is dropped when the store has answered.
+    GiveBack(u64, oneshot::Sender<()>),
+}
 
 pub struct AccessCodes {
     store: Arc<dyn AccessCodeStore>,
     cache: RedemptionCache,
     attempts: Attempts,
-    queue: mpsc::Sender<(AccessCodeUse, UseReply)>,
+    queue: mpsc::Sender<QueuedCodeWork>,
     /// Taken by [`AccessCodes::decide_uses`].
-    waiting: Mutex<Option<mpsc::Receiver<(AccessCodeUse, UseReply)>>>,
+    waiting: Mutex<Option<mpsc::Receiver<QueuedCodeWork>>>,
 }
 
 impl AccessCodes {
@@ -101,21 +119,39 @@ impl AccessCodes {
     /// # Errors
     /// See [`AccessCodeError`].
     pub async fn use_code(&self, wanted: AccessCodeUse) -> Result<Grade, AccessCodeError> {
-        let now = Instant::now();
-        if let Some(grade) = self.cache.find_grade(&wanted, now) {
-            return Ok(grade);
+        match self.cached_grade(&wanted) {
+            Some(grade) => Ok(grade),
+            None => Ok(Grade(self.use_stored_code(wanted).await?.grade.clone())),
         }
+    }
+
+    /// Like [`AccessCodes::use_code`], but always asks the store, and returns the code's terms. If they count tickets, the use's
+    /// reservation is pending.
+    ///
+    /// # Errors
+    /// See [`AccessCodeError`].
+    pub async fn use_stored_code(&self, wanted: AccessCodeUse) -> UseResult {
+        let now = Instant::now();
         // A buyer's own code is no guess, so it keeps working at the rate limit.
         if !self.cache.is_bound(&wanted, now) {
             let begun = self.attempts.begin_attempt(&wanted, now);
             begun.map_err(|retry_after| AccessCodeError::TooManyAttempts { retry_after })?;
         }
         let (reply, answer) = oneshot::channel();
-        if let Err(refused) = self.queue.try_send((wanted, reply)) {
-            self.attempts.forgive_attempt(&refused.into_inner().0);
+        let Ok(place) = self.queue.try_reserve() else {
+            self.attempts.forgive_attempt(&wanted);
             return Err(AccessCodeError::Overloaded);
-        }
+        };
+        place.send(QueuedCodeWork::Use(wanted, reply));
         answer.await.unwrap_or(Err(AccessCodeError::Unavailable))
+    }
+
+    /// Gives back a pending reservation, before this node decides any later use. The receiver closes when the store has answered.
+    /// If the queue is full or the store fails, the reservation lapses by itself.
+    pub fn give_back_reservation(&self, id: u64) -> oneshot::Receiver<()> {
+        let (done, receiver) = oneshot::channel();
+        drop(self.queue.try_send(QueuedCodeWork::GiveBack(id, done)));
+        receiver
     }
 
     /// Runs the `search` for a promo code under the buyer's rate limit on wrong codes. The attempt counts if `is_wrong` says so
@@ -158,15 +194,52 @@ impl AccessCodes {
         revoked
     }
 
+    /// Frees a code from its buyers. This node follows at once, and the others when their caches expire.
+    ///
+    /// # Errors
+    /// The store does not answer. The call may be repeated with the same request.
+    pub async fn free_code(
+        &self,
+        request: &ChangeRequest,
+        set: &AccessCodeSetId,
+        key: &AccessCodeKey,
+    ) -> Result<FreeCodeOutcome, StoreError> {
+        let freed = self.store.free_access_code(request, set, key).await;
+        self.cache.evict_codes();
+        freed
+    }
+
     /// Decides queued uses until it is dropped. Call it once: a second call returns immediately.
     pub async fn decide_uses(&self) {
         let taken = self.waiting.lock().take();
         let Some(mut waiting) = taken else { return };
         let mut batch = Vec::with_capacity(BATCH_MAX);
         while waiting.recv_many(&mut batch, BATCH_MAX).await > 0 {
-            let (uses, replies): (Vec<_>, Vec<_>) = batch.drain(..).unzip();
+            let (mut uses, mut replies, mut unused, mut givers) =
+                (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+            for work in batch.drain(..) {
+                match work {
+                    QueuedCodeWork::Use(wanted, reply) => {
+                        // A caller who has stopped waiting would never give the reservation back.
+                        let reservation = wanted.reservation.filter(|_| !reply.is_closed());
+                        uses.push(AccessCodeUse { reservation, ..wanted });
+                        replies.push(reply);
+                    }
+                    QueuedCodeWork::GiveBack(id, done) => {
+                        unused.push(id);
+                        givers.push(done);
+                    }
+                }
+            }
             let reading = self.cache.begin_reading(Instant::now());
-            match self.store.use_access_codes(&uses).await {
+            let written = async {
+                if !unused.is_empty() {
+                    self.store.give_back_reservations(&unused).await?;
+                }
+                drop(givers);
+                if uses.is_empty() { Ok(Vec::new()) } else { self.store.use_access_codes(&uses).await }
+            };
+            match written.await {
                 Ok(verdicts) => {
                     self.cache.keep_verdicts(reading, &uses, &verdicts);
                     for ((wanted, reply), verdict) in uses.iter().zip(replies).zip(verdicts) {
@@ -178,6 +251,10 @@ impl AccessCodes {
                     // The rest of the queue fails too. Otherwise each batch would wait for a time-out of its own.
                     let queued = waiting.len();
                     let rest = std::iter::from_fn(|| waiting.try_recv().ok()).take(queued);
+                    let rest = rest.filter_map(|work| match work {
+                        QueuedCodeWork::Use(wanted, reply) => Some((wanted, reply)),
+                        QueuedCodeWork::GiveBack(..) => None,
+                    });
                     for (wanted, reply) in uses.into_iter().zip(replies).chain(rest) {
                         self.answer_use(&wanted, reply, Err(AccessCodeError::Unavailable));
                     }
@@ -186,7 +263,7 @@ impl AccessCodes {
         }
     }
 
-    fn answer_use(&self, wanted: &AccessCodeUse, reply: UseReply, result: Result<Grade, AccessCodeError>) {
+    fn answer_use(&self, wanted: &AccessCodeUse, reply: UseReply, result: UseResult) {
         if matches!(result, Err(AccessCodeError::Invalid | AccessCodeError::Used)) {
             metrics::counter!("earlybird_access_codes_refused_total").increment(1);
         } else {
@@ -197,11 +274,10 @@ impl AccessCodes {
     }
 }
 
-fn read_verdict(verdict: AccessCodeVerdict) -> Result<Grade, AccessCodeError> {
+fn read_verdict(verdict: AccessCodeVerdict) -> UseResult {
     match verdict {
-        AccessCodeVerdict::Redeemed(terms) | AccessCodeVerdict::Redeemable(terms) => {
-            Ok(Grade(terms.grade.clone()))
-        }
+        AccessCodeVerdict::Redeemed(terms, _) | AccessCodeVerdict::Redeemable(terms) => Ok(terms),
+        AccessCodeVerdict::OutOfTickets { max, left } => Err(AccessCodeError::OutOfTickets { max, left }),
         AccessCodeVerdict::Used => Err(AccessCodeError::Used),
         AccessCodeVerdict::Invalid => Err(AccessCodeError::Invalid),
     }

@@ -31,7 +31,7 @@ pub enum IssueError {
     /// The campaign does not let the member claim, with the reason.
     #[error("{0}")]
     NotClaimable(String),
-    #[error("all coupons of the campaign were issued")]
+    #[error("the campaign has no coupons left")]
     OutOfStock,
     #[error("the member has reached the campaign's limit of coupons per member")]
     LimitReached,
@@ -190,6 +190,7 @@ impl Coupons {
         }
         let grades = self.grades_of_claimants(&terms, claims).await?;
         let now = to_store(self.clock.now());
+        let is_out_of_orders = self.is_out_of_orders(&campaign, &terms).await?;
         let lacks_code = |claim: &QueuedClaim| claim.kind == ClaimKind::Named && terms.promo_code.is_some();
         let wishes = claims.iter().map(|claim| IssueWish {
             member: claim.member.clone(),
@@ -200,6 +201,7 @@ impl Coupons {
             expires_at: terms.expires_at(now),
             is_allowed: claim.kind == ClaimKind::Granted
                 || (!lacks_code(claim)
+                    && !is_out_of_orders
                     && terms.claimable_by.includes(grades.get(&claim.member).map(|grade| &**grade))),
             reuses_unused: claim.kind == ClaimKind::Typed,
         });
@@ -210,6 +212,7 @@ impl Coupons {
             IssueOutcome::NotAllowed if lacks_code(claim) => Err(IssueError::NotClaimable(
                 "coupons of this campaign can be claimed only with its promo_code".to_owned(),
             )),
+            IssueOutcome::NotAllowed if is_out_of_orders => Err(IssueError::OutOfStock),
             outcome => read_outcome(outcome, &terms, is_birthday),
         };
         Ok(outcomes.into_iter().zip(claims).map(read).collect())

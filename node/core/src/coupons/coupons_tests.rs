@@ -137,6 +137,7 @@ fn terms() -> Terms {
         promo_code: None,
         discounted_seats_max: 0,
         waives_booking_fee: false,
+        orders_max: None,
     }
 }
 

@@ -19,6 +19,8 @@ pub enum CouponError {
     /// Another hold is being paid with it.
     #[error("the coupon is reserved by another payment")]
     Reserved,
+    #[error("the coupon's campaign has as many orders as it allows")]
+    OutOfOrders,
     /// Its terms exclude the seats, with the reason.
     #[error("{0}")]
     NotApplicable(&'static str),

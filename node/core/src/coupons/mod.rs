@@ -112,6 +112,18 @@ impl Coupons {
         price: &Price<'_>,
         now: Timestamp,
     ) -> Result<ReservedCoupon, CouponError> {
+        Ok(self.quote_coupon(coupon, buyer, token, price, now).await?.0)
+    }
+
+    /// The discount of a coupon, with its row and its campaign's terms.
+    async fn quote_coupon(
+        &self,
+        coupon: CouponId,
+        buyer: &BuyerId,
+        token: &HoldToken,
+        price: &Price<'_>,
+        now: Timestamp,
+    ) -> Result<(ReservedCoupon, CouponRow, Terms), CouponError> {
         let row = self.store.coupon(coupon).await?.ok_or(CouponError::NotFound)?;
         check_usable(&row, buyer, token, to_store(now))?;
         let terms = self.terms(&row.campaign).await?.ok_or(CouponError::CampaignNotFound)?;
@@ -123,16 +135,37 @@ impl Coupons {
             _ => {}
         }
         let discount_minor = terms.discount_minor(price)?;
+        if row.state == CouponState::Issued && self.is_out_of_orders(&row.campaign, &terms).await? {
+            return Err(CouponError::OutOfOrders);
+        }
         let categories = terms.eligible_lines(price).map(|line| line.index).collect();
         let applied = CouponUse { coupon: coupon.to_string().into(), discount_minor };
         let (seats_max, waives_booking_fee) = (terms.discounted_seats_max, terms.waives_booking_fee);
-        Ok(ReservedCoupon {
-            applied,
-            categories,
-            seats_max,
-            waives_booking_fee,
-            spend_min_minor: terms.spend_min_minor,
-        })
+        let spend_min_minor = terms.spend_min_minor;
+        Ok((
+            ReservedCoupon { applied, categories, seats_max, waives_booking_fee, spend_min_minor },
+            row,
+            terms,
+        ))
+    }
+
+    /// Whether a campaign has `orders_max` orders at the moment. The store enforces the limit when it reserves a coupon.
+    async fn is_out_of_orders(&self, campaign: &CampaignId, terms: &Terms) -> Result<bool, StoreError> {
+        let Some(max) = terms.orders_max else { return Ok(false) };
+        Ok(self.store.count_coupon_orders(campaign).await? >= u64::from(max))
+    }
+
+    async fn reserve_row(
+        &self,
+        row: &CouponRow,
+        terms: &Terms,
+        token: &HoldToken,
+        now: UnixMillis,
+    ) -> Result<Option<CouponRow>, StoreError> {
+        match terms.orders_max {
+            Some(max) => self.store.reserve_limited_coupon(row, max, token, now).await,
+            None => self.store.reserve_coupon(row.id, &row.member, token, now).await,
+        }
     }
 
     /// Locks a hold against other requests that reserve or give back its coupon, or name the account of a refund. Keep the lock
@@ -157,19 +190,19 @@ impl Coupons {
         price: &Price<'_>,
         now: Timestamp,
     ) -> Result<ReservedCoupon, CouponError> {
-        let reserved = self.quote_discount(coupon, buyer, token, price, now).await?;
+        let (reserved, row, terms) = self.quote_coupon(coupon, buyer, token, price, now).await?;
         let now = to_store(now);
-        if self.store.reserve_coupon(coupon, buyer, token, now).await?.is_some() {
+        if self.reserve_row(&row, &terms, token, now).await?.is_some() {
             return Ok(reserved);
         }
-        // Another hold has reserved it since the quote.
+        // Another hold has reserved it since the quote, or has taken the campaign's last order.
         let row = self.store.coupon(coupon).await?.ok_or(CouponError::NotFound)?;
         check_usable(&row, buyer, token, now)?;
-        Err(CouponError::Reserved)
+        Err(if terms.orders_max.is_some() { CouponError::OutOfOrders } else { CouponError::Reserved })
     }
 
     /// Reserves a coupon once more for the hold of a declined order whose money was captured late. Returns false when
-    /// another order uses it, or when it has expired.
+    /// another order uses it, when it has expired, or when its campaign has `orders_max` orders.
     ///
     /// # Errors
     /// The store does not answer; it may be repeated.
@@ -180,7 +213,11 @@ impl Coupons {
         token: &HoldToken,
     ) -> Result<bool, StoreError> {
         let now = to_store(self.clock.now());
-        let row = self.store.reserve_coupon(coupon, buyer, token, now).await?;
+        let Some(row) = self.store.coupon(coupon).await?.filter(|row| row.member == *buyer) else {
+            return Ok(false);
+        };
+        let Some(terms) = self.terms(&row.campaign).await? else { return Ok(false) };
+        let row = self.reserve_row(&row, &terms, token, now).await?;
         Ok(row.is_some_and(|row| row.order.is_none()))
     }
 

@@ -42,6 +42,9 @@ pub struct Terms {
     /// Whether the discounted seats have no booking fee.
     #[serde(default)]
     pub waives_booking_fee: bool,
+    /// The most coupons that are reserved or used at one time. From format 10 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub orders_max: Option<u32>,
 }
 
 /// Who may claim coupons of a campaign. Administrators may issue them to anybody.
@@ -250,6 +253,7 @@ mod tests {
             promo_code: None,
             discounted_seats_max: 0,
             waives_booking_fee: false,
+            orders_max: None,
         }
     }
 

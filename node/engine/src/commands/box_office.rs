@@ -16,7 +16,19 @@ pub(super) fn origin_of(state: &State, action: &Action) -> Option<Box<OrderOrigi
         Action::IssueComplimentary(gift) => (SalesChannel::Complimentary, &*gift.allotment, &*gift.note),
         _ => return None,
     };
-    let origin = OrderOrigin { channel: channel.into(), allotment: allotment.into(), note: note.into() };
+    let code_reservations = match action {
+        Action::BeginPayment { hold, tickets, .. } | Action::BeginOutsidePayment { hold, tickets, .. } => {
+            state.code_reservation_of(*hold).into_iter().chain(tickets.code_reservation).collect()
+        }
+        Action::SellHold(sale) => Vec::from_iter(state.code_reservation_of(sale.hold)),
+        _ => Vec::new(),
+    };
+    let origin = OrderOrigin {
+        channel: channel.into(),
+        allotment: allotment.into(),
+        note: note.into(),
+        code_reservations,
+    };
     (origin != OrderOrigin::default()).then(|| Box::new(origin))
 }
 

@@ -3,6 +3,7 @@
 //!
 //! ```text
 //!  the coupon is gone that the order was priced with (I14) ───────────────────────────────────────────────► all of the money goes back
+//!  its seats have stopped counting towards its access code (I16) ──────────────────────────────────────────► all of the money goes back
 //!  its hold lives, and nobody pays it again ──────────────────────────────────────────────────────────────► sold
 //!  the seats are free, the buyer could buy them now and would, and the performance has not begun ─────────► sold
 //!  the same, where the seats are not free yet, but rest since this order was declined ─────────────────────► sold
@@ -74,6 +75,11 @@ fn is_another_orders(state: &State, id: OrderId) -> bool {
 fn may_have_seats(state: &State, now: Timestamp, id: OrderId, order: &Order, could_hold: bool) -> bool {
     // Nobody would come for the seats of a buyer who was erased.
     if state.cancelled_at.is_some() || state.buyers.get(order.buyer).name.is_alias() {
+        return false;
+    }
+    // Only the reservation of a live hold outlasts a decline. The tickets of any other may have gone to another buyer.
+    let reservations = order.origin().map_or(&[][..], |origin| &origin.code_reservations);
+    if reservations.iter().any(|id| Some(*id) != state.code_reservation_of(order.hold)) {
         return false;
     }
     if let Some(hold) = state.holds.find(order.hold) {

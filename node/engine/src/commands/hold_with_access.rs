@@ -1,4 +1,4 @@
-//! Hold seats of an allotment, or hold seats at the box office.
+//! Hold seats of an allotment, at the box office, or with a reservation of an access code.
 
 use super::hold::{self, hold_events, require_available};
 use super::hold_best_available;
@@ -10,7 +10,7 @@ use crate::{AllotmentRefusal, BuyerId, Form, Grade, HoldOrigin, Rejection, Seats
 /// The most seats in one hold of the box office.
 pub const BOX_OFFICE_SEATS_MAX: u32 = 100;
 
-/// A hold outside the public sale.
+/// A hold that has an origin.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AccessHold {
     pub seats: SeatChoice,
@@ -33,6 +33,26 @@ pub(super) fn decide(
         return Ok(hold_events(state, now, buyer, seats, together));
     }
     shape::check_choice(state, &request.seats, state.settings().limits.seats_per_hold_max)?;
+    let position = if request.origin.allotment.is_empty() {
+        state.require_open_phase(true_time, grade)?;
+        None
+    } else {
+        Some(find_open(state, true_time, grade, request)?)
+    };
+    state.require_form(if request.origin.code_reservation.is_some() { Form::V10 } else { Form::V9 })?;
+    match &request.seats {
+        SeatChoice::Named(seats) => hold::decide(state, now, true_time, buyer, seats, position),
+        SeatChoice::Best(wish) => hold_best_available::decide(state, now, true_time, buyer, wish, position),
+    }
+}
+
+/// The position of the request's allotment in the terms, if it is open to the buyer.
+fn find_open(
+    state: &State,
+    true_time: Timestamp,
+    grade: Option<&Grade>,
+    request: &AccessHold,
+) -> Result<usize, Rejection> {
     let position = find_unreleased(state, &request.origin.allotment)?;
     state.require_running_sale()?;
     let allotment = &state.settings().allotments()[position];
@@ -46,13 +66,7 @@ pub(super) fn decide(
     if true_time < opens_at {
         return Err(Rejection::AllotmentClosed(AllotmentRefusal::NotOpen { opens_at }));
     }
-    state.require_form(Form::V9)?;
-    match &request.seats {
-        SeatChoice::Named(seats) => hold::decide(state, now, true_time, buyer, seats, Some(position)),
-        SeatChoice::Best(wish) => {
-            hold_best_available::decide(state, now, true_time, buyer, wish, Some(position))
-        }
-    }
+    Ok(position)
 }
 
 /// Checks or chooses free seats of an allotment, or public ones if `allotment` is empty. Phases, admissions, a pause and the limits of
@@ -89,5 +103,50 @@ fn find_unreleased(state: &State, id: &str) -> Result<usize, Rejection> {
     match state.allotment_released_at(id) {
         Some(_) => Err(Rejection::AllotmentClosed(AllotmentRefusal::Released)),
         None => position.ok_or(Rejection::AllotmentNotFound),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Stage, seats};
+    use crate::{Action, HoldId, Limits, OrderId, OrderStateName, Receipt, TicketChoice};
+
+    /// The state of an order whose money is captured after a decline, with these reservations of its hold and its ticket types.
+    fn capture_late(of_hold: Option<u64>, of_types: Option<u64>, is_released: bool) -> OrderStateName {
+        let mut stage = Stage::new(Limits::default());
+        let origin = HoldOrigin { code_reservation: of_hold, ..HoldOrigin::default() };
+        let request =
+            Box::new(AccessHold { seats: SeatChoice::Named(seats(&[1])), origin, has_claim: false });
+        stage.must(Action::HoldWithAccess { buyer: "ann".into(), grade: None, request });
+        let (hold, order) = (HoldId(1), OrderId(1));
+        stage.must(Action::BeginPayment {
+            buyer: "ann".into(),
+            hold,
+            tickets: Box::new(TicketChoice { code_reservation: of_types, ..TicketChoice::default() }),
+            amount_minor: 100,
+            payment_key: "key".into(),
+            coupon: None,
+            reference: None,
+        });
+        stage.must(Action::DeclinePayment { order, reason: "no cover".into() });
+        if is_released {
+            stage.must(Action::ReleaseHold { buyer: "ann".into(), hold });
+        }
+        stage.must(Action::CaptureLate {
+            order,
+            has_coupon: false,
+            starts_at: None,
+            receipt: Receipt::default(),
+        });
+        stage.state.order(order).expect("it was begun").state
+    }
+
+    #[test]
+    fn late_capture_sells_only_seats_that_still_count_towards_their_code() {
+        assert_eq!(capture_late(Some(7), None, false), OrderStateName::Paid);
+        assert_eq!(capture_late(None, None, true), OrderStateName::Paid);
+        assert_eq!(capture_late(Some(7), None, true), OrderStateName::Refunding);
+        assert_eq!(capture_late(None, Some(8), false), OrderStateName::Refunding);
     }
 }

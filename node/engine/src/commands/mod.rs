@@ -205,9 +205,11 @@ fn write_extension(
         },
         hold_origin: match action {
             Action::HoldWithAccess { request, .. } => Some(request.origin.clone()),
-            Action::IssueComplimentary(gift) => {
-                Some(crate::HoldOrigin { allotment: gift.allotment.clone(), is_box_office: true })
-            }
+            Action::IssueComplimentary(gift) => Some(crate::HoldOrigin {
+                allotment: gift.allotment.clone(),
+                is_box_office: true,
+                code_reservation: None,
+            }),
             _ => None,
         },
         origin: box_office::origin_of(state, action),

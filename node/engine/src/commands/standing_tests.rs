@@ -110,7 +110,7 @@ fn waiter_at_the_limit_gets_the_lowest_free_number_after_giving_a_seat_back() {
 fn allotted_numbers_reach_the_waitlist_only_at_their_release() {
     let mut stage = stage(&[4], |settings| allot(settings, &[4, 5]));
     let wish = best_available::Wish { count: 1, category: None, zone: None };
-    let origin = HoldOrigin { allotment: "fans".into(), is_box_office: false };
+    let origin = HoldOrigin { allotment: "fans".into(), ..HoldOrigin::default() };
     let request = Box::new(AccessHold { seats: SeatChoice::Best(wish), origin, has_claim: true });
     stage.must(Action::HoldWithAccess { buyer: "fan".into(), grade: None, request });
     assert_eq!(stage.state.seat_claim(SeatIndex(4)), Some(SeatClaim::Hold(HoldId(1))));

@@ -35,6 +35,12 @@ impl State {
         self.holds.find(hold)?.origin.as_deref()
     }
 
+    /// The reservation under which the seats of a live hold count towards an access code.
+    #[must_use]
+    pub fn code_reservation_of(&self, hold: HoldId) -> Option<u64> {
+        self.hold_origin(hold)?.code_reservation
+    }
+
     /// The status of a seat for the public, which sees a free seat of an allotment as blocked.
     #[must_use]
     pub fn public_status(&self, seat: SeatIndex) -> Option<SeatStatus> {

@@ -129,7 +129,11 @@ fn hold(random: &mut StdRng, state: &State, model: &AccessModel, buyer: &BuyerId
     let [id, other] = [(); 2].map(|()| *IDS.choose(random).expect("there are ids"));
     let grade = if random.random_bool(0.8) { id } else { other };
     let allotment = if random.random_bool(0.5) { id } else { "" };
-    let origin = HoldOrigin { allotment: allotment.into(), is_box_office: random.random_bool(0.15) };
+    let origin = HoldOrigin {
+        allotment: allotment.into(),
+        is_box_office: random.random_bool(0.15),
+        code_reservation: None,
+    };
     let (first, count) = (random.random_range(0..SEATS - 1), random.random_range(1..=2));
     let category = random.random_bool(0.3).then_some(CategoryIndex(1));
     let named: Option<Seats> =

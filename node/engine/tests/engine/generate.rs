@@ -317,7 +317,7 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
                 let fees = model.booking_fees(&hold.terms, &hold.seats, &tickets, coupon.as_ref());
                 model.price(&hold.terms, &hold.seats, &tickets) + fees.iter().sum::<i64>()
             });
-            let tickets = Box::new(TicketChoice { tickets, grade });
+            let tickets = Box::new(TicketChoice { tickets, grade, code_reservation: None });
             let discount_minor = coupon.as_ref().map_or(0, |coupon| coupon.applied.discount_minor);
             let amount_minor = price_minor.saturating_sub(discount_minor) + wrong;
             let (payment_key, coupon) = ("key".into(), coupon.map(Box::new));

@@ -47,6 +47,10 @@ pub(super) fn hold_with_access(
     if !allotment.is_empty() {
         names::chosen_id("allotment", &allotment)?;
     }
-    let request = AccessHold { seats, origin: HoldOrigin { allotment, is_box_office }, has_claim: false };
+    let request = AccessHold {
+        seats,
+        origin: HoldOrigin { allotment, is_box_office, code_reservation: None },
+        has_claim: false,
+    };
     Ok(Action::HoldWithAccess { buyer, grade, request: Box::new(request) })
 }

@@ -42,7 +42,7 @@ pub(super) fn check_payment<M: Mutation>(
         name => Some(names::coupon("coupon", name)?),
     };
     let (tickets, grade) = (validate::tickets(request.tickets)?, validate::grade(request.grade)?);
-    let tickets = Box::new(earlybird_engine::TicketChoice { tickets, grade });
+    let tickets = Box::new(earlybird_engine::TicketChoice { tickets, grade, code_reservation: None });
     let reference = validate::optional_text("reference", &request.reference)?.map(Into::into);
     // `pay_with_coupon` puts the coupon in, once it is reserved and its discount known.
     let coupon = None;

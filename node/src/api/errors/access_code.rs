@@ -11,6 +11,9 @@ impl From<AccessCodeError> for Problem {
         match error {
             AccessCodeError::Invalid => Self::new(Reason::AccessCodeInvalid, message),
             AccessCodeError::Used => Self::new(Reason::AccessCodeUsed, message),
+            AccessCodeError::OutOfTickets { max, left } => Self::limit_reached("tickets_max", message)
+                .with_fact("max", max.to_string())
+                .with_fact("tickets_left", left.to_string()),
             AccessCodeError::TooManyAttempts { retry_after } => {
                 Self::limit_reached("wrong_access_codes", message).retry_after(retry_after)
             }

@@ -23,6 +23,7 @@ impl From<CouponError> for Problem {
                 .with_fact("valid_from", rfc3339(from_store(valid_from))),
             CouponError::Used => Self::new(Reason::CouponUsed, message),
             CouponError::Reserved => Self::new(Reason::CouponReserved, message),
+            CouponError::OutOfOrders => Self::new(Reason::CampaignOutOfStock, message),
             CouponError::NotApplicable(_) => Self::new(Reason::CouponNotApplicable, message),
             CouponError::MinimumSpend { minimum_minor, currency } => Self::new(Reason::MinimumSpend, message)
                 .with_fact("minimum_minor", minimum_minor.to_string())

@@ -17,6 +17,7 @@ pub(super) enum ChangeMethod {
     UpdateCampaign,
     RevokeCoupon,
     EndCampaign,
+    FreeAccessCode,
     CreateShow,
     UpdateShow,
     DeleteShow,
@@ -31,6 +32,7 @@ impl ChangeMethod {
             Self::UpdateCampaign | Self::DeleteShow => 3,
             Self::RevokeCoupon => 4,
             Self::EndCampaign => 20,
+            Self::FreeAccessCode => 21,
         }
     }
 }

@@ -10,12 +10,13 @@
 
 use std::collections::VecDeque;
 
-use earlybird_engine::Grade;
 use tokio::time::Instant;
 
 use super::RouteIndex;
 use super::Session;
+use crate::api::code_reservation::PendingReservation;
 use crate::api::errors::Problem;
+use crate::api::grade::FoundGrade;
 use crate::api::request::CheckedRequest;
 
 pub(super) struct CommandAwaitingGrade {
@@ -39,11 +40,10 @@ impl AwaitingGrade {
         self.0.push_back(command);
     }
 
-    fn set_grade(&mut self, slot: u32, grade: Option<Grade>) {
-        if let Some(command) = self.0.iter_mut().find(|command| command.slot == slot) {
-            command.checked.set_grade(grade);
-            command.is_ready = true;
-        }
+    fn set_grade(&mut self, slot: u32, grade: FoundGrade) -> Option<Box<PendingReservation>> {
+        let command = self.0.iter_mut().find(|command| command.slot == slot)?;
+        command.is_ready = true;
+        grade.complete_request(&mut command.checked)
     }
 
     fn remove(&mut self, slot: u32) {
@@ -61,11 +61,19 @@ impl Session {
         &mut self,
         index: RouteIndex,
         slot: u32,
-        grade: Result<Option<Grade>, Problem>,
+        grade: Result<FoundGrade, Problem>,
     ) {
         let Some(route) = self.routes.get_mut(index) else { return };
         match grade {
-            Ok(grade) => route.awaiting_grade.set_grade(slot, grade),
+            Ok(grade) => {
+                // A command that a closed shard has refused is looked up again, and still has the reservation of then.
+                if let Some(reservation) = route.awaiting_grade.set_grade(slot, grade)
+                    && let Some(command) = self.in_flight.get_mut(slot)
+                    && let Some(earlier) = command.reservation.replace(reservation)
+                {
+                    self.api.settle_reservation(&earlier);
+                }
+            }
             Err(problem) => {
                 route.awaiting_grade.remove(slot);
                 self.send_result(slot, Err(problem));

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use earlybird_core::runtime::traces;
-use earlybird_engine::Grade;
 use earlybird_proto::v1;
 use futures::StreamExt as _;
 use tokio::time::Instant;
@@ -19,7 +18,7 @@ use super::routes::{Route, RouteState, WaitingCommand};
 use super::wire::ClientReply;
 use crate::api::Api;
 use crate::api::errors::{Problem, is_owner_change};
-use crate::api::grade::GradeQuery;
+use crate::api::grade::{FoundGrade, GradeQuery};
 use crate::api::owner::PerformanceOwner;
 
 /// A background task. There are at most as many as commands in flight. They are dropped with the session, but a settlement
@@ -35,7 +34,7 @@ pub(super) enum Completed {
     GradeLookup {
         route: RouteIndex,
         slot: u32,
-        grade: Result<Option<Grade>, Problem>,
+        grade: Result<FoundGrade, Problem>,
     },
     /// Of a payment or a refund.
     Settlement {

@@ -253,6 +253,7 @@ impl Session {
             is_timed_out: false,
             may_be_executed: false,
             span,
+            reservation: None,
         })
     }
 

@@ -6,6 +6,7 @@ use tokio::time::Instant;
 
 use super::RouteIndex;
 use super::peer_links::LinkIndex;
+use crate::api::code_reservation::PendingReservation;
 use crate::api::metrics::CommandKind;
 
 pub(super) struct InFlightCommand {
@@ -28,6 +29,8 @@ pub(super) struct InFlightCommand {
     pub(super) may_be_executed: bool,
     /// Of its way to another node. If another node has sent it here, of its decision, until a shard has it.
     pub(super) span: Span,
+    /// The tickets that its access code has reserved for it.
+    pub(super) reservation: Option<Box<PendingReservation>>,
 }
 
 impl InFlightCommand {
@@ -145,6 +148,7 @@ mod tests {
             is_timed_out: false,
             may_be_executed: false,
             span: Span::default(),
+            reservation: None,
         }
     }
 

@@ -104,8 +104,11 @@ impl Session {
     /// Frees the slot of a command that gets its reply. Commands that waited for its decision are sent. None if the client has heard of
     /// a time-out instead.
     fn free_slot(&mut self, slot: u32) -> Option<AnsweredCommand> {
-        let &InFlightCommand { tag, route, kind, timed_since, stage, is_timed_out, .. } =
+        let &InFlightCommand { tag, route, kind, timed_since, stage, is_timed_out, ref reservation, .. } =
             self.in_flight.get(slot)?;
+        if let Some(pending) = reservation {
+            self.api.settle_reservation(pending);
+        }
         self.in_flight.remove(slot);
         self.routes.count_answered(route, kind);
         if stage != CommandStage::InQueue

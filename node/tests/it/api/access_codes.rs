@@ -17,16 +17,16 @@ use crate::support::Options;
 
 const SET: &str = "accessCodeSets/fans";
 
-fn client(house: &House) -> AccessCodesClient<Channel> {
+pub(super) fn client(house: &House) -> AccessCodesClient<Channel> {
     AccessCodesClient::new(house.server.channel())
 }
 
 /// A house in its presale for the grade `vip`.
-async fn open_presale(plan: Plan) -> House {
+pub(super) async fn open_presale(plan: Plan) -> House {
     House::build(Plan { phases: vec![presale(-60, 3_600), general(3_600, 7_200)], ..plan }).await
 }
 
-fn import(codes: &[&str], buyers_max: u32) -> v1::CreateAccessCodesRequest {
+pub(super) fn import(codes: &[&str], buyers_max: u32) -> v1::CreateAccessCodesRequest {
     v1::CreateAccessCodesRequest {
         parent: SET.into(),
         grade: "VIP".into(),
@@ -37,11 +37,14 @@ fn import(codes: &[&str], buyers_max: u32) -> v1::CreateAccessCodesRequest {
     }
 }
 
-async fn create(house: &House, request: v1::CreateAccessCodesRequest) -> Result<Vec<v1::AccessCode>, Status> {
+pub(super) async fn create(
+    house: &House,
+    request: v1::CreateAccessCodesRequest,
+) -> Result<Vec<v1::AccessCode>, Status> {
     Ok(client(house).create_access_codes(request).await?.into_inner().access_codes)
 }
 
-async fn list(house: &House, page_size: i32) -> Result<Vec<v1::AccessCode>, Status> {
+pub(super) async fn list(house: &House, page_size: i32) -> Result<Vec<v1::AccessCode>, Status> {
     let mut request = v1::ListAccessCodesRequest { parent: SET.into(), page_size, page_token: String::new() };
     let mut codes = Vec::new();
     loop {
@@ -54,7 +57,11 @@ async fn list(house: &House, page_size: i32) -> Result<Vec<v1::AccessCode>, Stat
     }
 }
 
-async fn redeem(mut client: AccessCodesClient<Channel>, buyer: &str, code: &str) -> Result<String, Status> {
+pub(super) async fn redeem(
+    mut client: AccessCodesClient<Channel>,
+    buyer: &str,
+    code: &str,
+) -> Result<String, Status> {
     let request =
         v1::RedeemAccessCodeRequest { performance: NAME.into(), buyer_id: buyer.into(), code: code.into() };
     Ok(client.redeem_access_code(request).await?.into_inner().grade)
@@ -65,11 +72,11 @@ async fn revoke(house: &House, code: &str) -> Result<v1::AccessCode, Status> {
     client(house).revoke_access_code(request).await.map(Response::into_inner)
 }
 
-fn with_code(buyer: &str, seat: u32, code: &str) -> v1::HoldSeatsRequest {
+pub(super) fn with_code(buyer: &str, seat: u32, code: &str) -> v1::HoldSeatsRequest {
     v1::HoldSeatsRequest { access_code: code.into(), ..hold_request(buyer, &[seat]) }
 }
 
-async fn hold(house: &House, request: v1::HoldSeatsRequest) -> Result<v1::Hold, Status> {
+pub(super) async fn hold(house: &House, request: v1::HoldSeatsRequest) -> Result<v1::Hold, Status> {
     house.seating.clone().hold_seats(request).await.map(Response::into_inner)
 }
 
@@ -99,6 +106,20 @@ async fn personal_code_opens_a_presale_for_one_buyer() {
     let uses: Vec<_> =
         listed.iter().map(|code| (&*code.code, &*code.grade, code.buyers, code.buyers_max)).collect();
     assert_eq!(uses, [("FAN-2027", "vip", 1, 1), ("OTHER", "vip", 1, 1)]);
+}
+
+#[tokio::test]
+async fn administrator_frees_a_code_once_for_a_request() {
+    let house = open_presale(Plan::default()).await;
+    create(&house, import(&["KIRMIZI"], 1)).await.expect("a good code");
+    hold(&house, with_code("ann", 0, "kırmızı")).await.expect("it is her code");
+    let request =
+        v1::FreeAccessCodeRequest { parent: SET.into(), code: "Kırmızı".into(), request_id: request_id() };
+    let freed = client(&house).free_access_code(request.clone()).await.expect("it exists").into_inner();
+    assert_eq!((&*freed.code, freed.buyers), ("KIRMIZI", 0));
+    hold(&house, with_code("ben", 1, "kirmizi")).await.expect("it is free");
+    assert_eq!(client(&house).free_access_code(request).await.expect("a retry").into_inner(), freed);
+    assert_eq!(failure(hold(&house, with_code("ann", 2, "kırmızı")).await).1, Reason::AccessCodeUsed);
 }
 
 #[tokio::test]

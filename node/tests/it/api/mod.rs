@@ -10,6 +10,7 @@ mod cancellation;
 mod cancelled_deposits;
 mod changes;
 mod check_ins;
+mod code_limits;
 mod coupon_changes;
 mod coupon_orders;
 mod coupons;

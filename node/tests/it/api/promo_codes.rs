@@ -185,3 +185,40 @@ async fn turkish_code_is_accepted_in_either_case() {
         assert_eq!(failure(create(&house, "c", promotion(spelling)).await).1, Reason::CodeExists);
     }
 }
+
+#[tokio::test]
+async fn orders_max_counts_orders_and_not_claims() {
+    let house = House::open().await;
+    let campaign = v1::Campaign { orders_max: 2, returns_on_refund: true, ..promotion("SPRING10") };
+    create(&house, "spring", campaign).await.expect("a good campaign");
+    let mut payments = Vec::new();
+    for seat in 0..5 {
+        let buyer = format!("buyer-{seat}");
+        let coupon = claim(&house, typed(&buyer, "SPRING10")).await.expect("typing uses up nothing").name;
+        let hold = house.hold(&buyer, &[seat]).await.expect("a free seat");
+        payments.push(pay(&hold, STALLS_MINOR * 9 / 10, &coupon, &payment_key()));
+    }
+    let send = async |request: v1::PayHoldRequest| house.orders.clone().pay_hold(request).await;
+    let declined = v1::PayHoldRequest {
+        payment_key: "sim.REJECT_CARD_PAYMENT.1".into(),
+        request_id: request_id(),
+        ..payments[0].clone()
+    };
+    assert_eq!(failure(send(declined).await).1, Reason::PaymentDeclined);
+    let (mut orders, mut refused) = (Vec::new(), Vec::new());
+    for (result, request) in join_all(payments.iter().cloned().map(send)).await.into_iter().zip(payments) {
+        match result {
+            Ok(order) => orders.push(order.into_inner()),
+            refusal => refused.push((failure(refusal).1, request)),
+        }
+    }
+    assert!(orders.len() == 2 && refused.iter().all(|(reason, _)| *reason == Reason::CampaignOutOfStock));
+    assert_eq!(failure(claim(&house, typed("late", "SPRING10")).await).1, Reason::CampaignOutOfStock);
+    let request = v1::GetCampaignRequest { name: "campaigns/spring".into() };
+    let shown = CouponsClient::new(house.server.channel()).get_campaign(request).await.expect("it exists");
+    assert_eq!((shown.get_ref().issued, shown.get_ref().orders), (5, 2));
+
+    let whole = v1::RefundOrderRequest { buyer_id: String::new(), ..refund(&orders[0], &[]) };
+    house.orders.clone().refund_order(whole).await.expect("a refund");
+    send(refused.remove(0).1).await.expect("the returned coupon has left its place");
+}

@@ -30,6 +30,7 @@ const METHODS: [(&str, &[(&str, For)]); 20] = [
         "AccessCodes",
         &[
             ("CreateAccessCodes", Administrators),
+            ("FreeAccessCode", Administrators),
             ("ListAccessCodes", Administrators),
             ("RedeemAccessCode", Buyers),
             ("RevokeAccessCode", Administrators),
@@ -350,7 +351,9 @@ const FOR_ONE_BUYER: [&str; 15] = [
 fn house_body(method: &str) -> Vec<u8> {
     let name = match method {
         "GetVenue" | "UpdateVenue" | "DeleteVenue" | "ListSeats" | "ValidateVenue" => "venues/club",
-        "CreateAccessCodes" | "ListAccessCodes" | "RevokeAccessCode" => "accessCodeSets/fans",
+        "CreateAccessCodes" | "FreeAccessCode" | "ListAccessCodes" | "RevokeAccessCode" => {
+            "accessCodeSets/fans"
+        }
         "GetShow" | "UpdateShow" | "DeleteShow" | "ValidateShow" => "shows/carmen",
         "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
             "campaigns/summer"

@@ -4298,7 +4298,8 @@ pub mod coupons_server {
         /// Creates a campaign. Needs the role `admin`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`, `CODE_EXISTS`);
-        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9.
+        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9, and
+        /// `orders_max` needs version 10.
         fn create_campaign(
             &self,
             request: tonic::Request<crate::v1::CreateCampaignRequest>,
@@ -4381,7 +4382,7 @@ pub mod coupons_server {
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
         /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
         /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
-        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`).
+        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`); `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`).
         fn quote_price(
             &self,
             request: tonic::Request<crate::v1::QuotePriceRequest>,
@@ -8162,7 +8163,8 @@ pub mod access_codes_server {
         /// Adds codes to a set, all or none. The set exists from its first codes on.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has one of the codes. A
-        /// code that this set already has stays as it is.
+        /// code that this set already has stays as it is. `FAILED_PRECONDITION` (`OLDER_NODES`): `tickets_max` and `frees_when_unused` need
+        /// format version 10.
         fn create_access_codes(
             &self,
             request: tonic::Request<crate::v1::CreateAccessCodesRequest>,
@@ -8178,8 +8180,9 @@ pub mod access_codes_server {
             tonic::Response<crate::v1::ListAccessCodesResponse>,
             tonic::Status,
         >> + Send;
-        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing. A request with an `access_code` does the same, so a shop
-        /// needs this method only to check a code before the buyer chooses seats.
+        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing until the code is freed. A request with an
+        /// `access_code` does the same, so a shop needs this method only to check a code before the buyer chooses seats. A code with
+        /// `frees_when_unused` is only checked.
         ///
         /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
         fn redeem_access_code(
@@ -8195,6 +8198,14 @@ pub mod access_codes_server {
         fn revoke_access_code(
             &self,
             request: tonic::Request<crate::v1::RevokeAccessCodeRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
+        /// Frees a code from all its buyers, so that it has room for `buyers_max` new ones. Their holds and orders stay, and still count towards
+        /// `tickets_max`. Every node follows within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`); `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`): the code is revoked.
+        fn free_access_code(
+            &self,
+            request: tonic::Request<crate::v1::FreeAccessCodeRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
     }
     /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
@@ -8444,6 +8455,51 @@ pub mod access_codes_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RevokeAccessCodeSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/earlybird.v1.AccessCodes/FreeAccessCode" => {
+                    #[allow(non_camel_case_types)]
+                    struct FreeAccessCodeSvc<T: AccessCodes>(pub Arc<T>);
+                    impl<
+                        T: AccessCodes,
+                    > tonic::server::UnaryService<crate::v1::FreeAccessCodeRequest>
+                    for FreeAccessCodeSvc<T> {
+                        type Response = crate::v1::AccessCode;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::FreeAccessCodeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AccessCodes>::free_access_code(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FreeAccessCodeSvc(inner);
                         let codec = crate::server_codec::ServerCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -11,7 +11,7 @@ use crate::failure::Failure;
 use crate::sale_file::{FieldChange, SaleFile, Section};
 
 /// The fields that `UpdateCampaign` accepts.
-const CHANGING_FIELDS: [&str; 11] = [
+const CHANGING_FIELDS: [&str; 12] = [
     "display_name",
     "valid_until",
     "valid_days",
@@ -23,6 +23,7 @@ const CHANGING_FIELDS: [&str; 11] = [
     "claimable",
     "claim_grades",
     "promo_code",
+    "orders_max",
 ];
 
 pub(super) type WantedCampaign<'f> = Wanted<'f, Campaign>;

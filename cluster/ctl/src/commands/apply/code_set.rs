@@ -80,6 +80,7 @@ fn check_terms(section: &Section, wanted: &CreateAccessCodesRequest, review: &mu
 fn has_terms(code: &AccessCode, wanted: &CreateAccessCodesRequest) -> bool {
     code.revoke_time.is_none()
         && code.buyers_max == wanted.buyers_max
+        && (code.tickets_max, code.frees_when_unused) == (wanted.tickets_max, wanted.frees_when_unused)
         && find_name(&[&code.grade], &wanted.grade).is_some()
         && BTreeSet::from_iter(&code.performances) == BTreeSet::from_iter(&wanted.performances)
 }
@@ -92,7 +93,10 @@ fn describe_addition(wanted: &CreateAccessCodesRequest) -> FieldChange {
         [one] => short(one),
         several => format!("{} performances", several.len()),
     };
-    let after = format!("{codes}: grade {grade}, buyers_max {buyers_max}, for {scope}");
+    let tickets_max = (wanted.tickets_max > 0).then(|| format!(", tickets_max {}", wanted.tickets_max));
+    let (tickets_max, frees) =
+        (tickets_max.unwrap_or_default(), if wanted.frees_when_unused { ", frees_when_unused" } else { "" });
+    let after = format!("{codes}: grade {grade}, buyers_max {buyers_max}{tickets_max}{frees}, for {scope}");
     FieldChange { field: "codes".to_owned(), before: String::new(), after }
 }
 

@@ -61,7 +61,7 @@ impl Ledger {
 
     /// Checks that a new hold takes seats of the allotment that its entry names, and no companion seat without its wheelchair place.
     pub(super) fn require_access(&self, buyer: BuyerNumber, seats: &[SeatIndex], findings: &mut Findings) {
-        let HoldOrigin { allotment, is_box_office } = &self.allotments.origin;
+        let HoldOrigin { allotment, is_box_office, .. } = &self.allotments.origin;
         for &seat in seats {
             findings.require(Rule::Allotments, self.allotment_of(seat) == allotment, || {
                 format!(

@@ -32,6 +32,7 @@ use super::ownership::JournalForm;
 use super::reply::{Failure, Reply, ReplyTo, Unavailable};
 use super::shard::inbox::QueuedCommand;
 use super::shard::projection::{changes_sale, project_entry};
+use super::shard::reservation_changes::find_ending_reservations;
 use super::shard::{NEVER_MS, Shard, ShardMessage, SnapshotRequest};
 use crate::runtime::time::to_store;
 use crate::runtime::traces::{Part, Span};
@@ -331,6 +332,7 @@ impl ActorState {
         instant: Instant,
     ) -> (DecidedCommand, Answer) {
         let news = self.offer_news_of(state, entry);
+        let ending_reservations = find_ending_reservations(state, entry);
         let answer = evolve(state, entry, &mut self.changed);
         self.shard.set_last_entry_time(entry.at);
         let is_news = |event: &Event| {
@@ -357,7 +359,7 @@ impl ActorState {
             form: store::Form(entry.form.number()),
             body: Bytes::from(encode_entry(entry)),
         };
-        let mut projection = project_entry(performance, state, entry);
+        let mut projection = project_entry(performance, state, entry, ending_reservations);
         if let Some(projection) = &mut projection {
             projection.counted =
                 projection.due.first().and_then(|due| self.backlog.count_due(&performance.id, *due));

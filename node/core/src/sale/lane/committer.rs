@@ -388,6 +388,7 @@ fn collect_rows(writer: Incarnation, batches: &[ShardBatch]) -> AppendBatch {
             append.orders.extend_from_slice(&projection.orders);
             append.seat_changes.extend_from_slice(&projection.seat_changes);
             append.coupon_changes.extend_from_slice(&projection.coupon_changes);
+            append.reservation_changes.extend_from_slice(&projection.reservation_changes);
             append.performance_changes.extend(projection.performance_changes.clone());
         }
     }

@@ -26,6 +26,7 @@ mod order_details;
 mod preview;
 pub(crate) mod projection;
 mod rate;
+pub(crate) mod reservation_changes;
 mod sale_changes;
 mod scanner_contacts;
 mod scanner_table;

@@ -1,15 +1,18 @@
-//! Makes the rows of the `orders` table, and the changes of seats, coupons and the performance, that are written with an entry.
+//! Makes the rows of the `orders` table, and the changes of seats, coupons, access codes and the performance, that are written with an entry.
 
 use std::borrow::Cow;
 
 use earlybird_engine::{Entry, Event, OrderId, OrderStateName, OrderView, RefundState, RefundView};
 use earlybird_engine::{SeatIndex, State};
 use earlybird_persistence as store;
-use earlybird_persistence::{CouponChange, OrderRow, PerformanceChangesRow, SeatGuardChange};
+use earlybird_persistence::{
+    CouponChange, OrderRow, PerformanceChangesRow, ReservationChange, SeatGuardChange,
+};
 use smallvec::SmallVec;
 
 use super::coupon_changes::coupon_changes;
 use super::order_details::{order_details, storable_text};
+use super::reservation_changes::{confirm_hold_reservation, order_reservation_changes};
 use crate::catalog::{PerformanceChanges, PerformanceInfo};
 use crate::runtime::time::to_store;
 use crate::sale::{CountedDue, DueSettlement};
@@ -20,6 +23,7 @@ pub(crate) struct Projection {
     pub orders: Vec<OrderRow>,
     pub(crate) seat_changes: Vec<SeatGuardChange>,
     pub(crate) coupon_changes: Vec<CouponChange>,
+    pub(crate) reservation_changes: Vec<ReservationChange>,
     /// What has changed of the performance since it was created, if the entry changes that.
     pub(crate) performance_changes: Option<PerformanceChangesRow>,
     /// Payments and refunds to settle with the provider once the entry is durable.
@@ -40,12 +44,20 @@ pub(crate) fn changes_sale(event: &Event) -> bool {
 }
 
 /// The rows for an entry that was just applied to the state. None for entries that change no order and not the performance, as most are.
+/// `reservation_changes` are those that were found before.
 pub(crate) fn project_entry(
     performance: &PerformanceInfo,
     state: &State,
     entry: &Entry,
+    mut reservation_changes: Vec<ReservationChange>,
 ) -> Option<Box<Projection>> {
     let mut projection: Option<Box<Projection>> = None;
+    if let Some(confirmed) = confirm_hold_reservation(entry) {
+        reservation_changes.push(confirmed);
+    }
+    if !reservation_changes.is_empty() {
+        projection.get_or_insert_default().reservation_changes = reservation_changes;
+    }
     for event in &entry.events {
         let (order, seats) = match event {
             Event::PaymentBegun { order, .. } => (*order, ChangedSeats::Order(SeatGuard::Take)),
@@ -73,6 +85,7 @@ pub(crate) fn project_entry(
         projection.orders.push(order_row(performance, state, &view, entry));
         projection.due.extend(due_settlement(state, event));
         projection.coupon_changes.extend(coupon_changes(&performance.id, state, &view, entry.at, event));
+        projection.reservation_changes.extend(order_reservation_changes(state, &view, event));
         let (guard, seats) = match seats {
             ChangedSeats::None => continue,
             ChangedSeats::Order(guard) => (guard, view.lines.seats()),

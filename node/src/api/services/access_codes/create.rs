@@ -36,13 +36,20 @@ impl Api {
         let grade = grade.ok_or_else(|| Problem::invalid_field("grade", "required"))?.0;
         let performances = check_performances(&set, &request.performances)?;
         let codes = check_codes(&set, &request)?;
+        let terms = AccessCodeTerms {
+            grade,
+            performances,
+            created_at: to_store(self.node.clock.now()),
+            tickets_max: request.tickets_max,
+            frees_when_unused: request.frees_when_unused,
+        };
         if !self.node.store.has_access_code_request(request_id).await? {
-            self.check_new_codes(&performances).await?;
+            self.check_new_codes(&terms).await?;
         }
         let new = NewAccessCodes {
             request: (request_id, fingerprint),
             set,
-            terms: AccessCodeTerms { grade, performances, created_at: to_store(self.node.clock.now()) },
+            terms,
             buyers_max: request.buyers_max.max(1),
             codes,
             are_generated: request.codes.is_empty(),
@@ -68,13 +75,14 @@ impl Api {
     }
 
     /// The checks whose result can change. A retry skips them (I8).
-    async fn check_new_codes(&self, performances: &[PerformanceId]) -> Result<(), Problem> {
-        // An older node would ignore the code of a request.
-        if self.node.cluster.journal_form().form_to_write() < Form::V9 {
+    async fn check_new_codes(&self, terms: &AccessCodeTerms) -> Result<(), Problem> {
+        // An older node would ignore the code of a request, or its limits.
+        let needed = if terms.count_tickets() { Form::V10 } else { Form::V9 };
+        if self.node.cluster.journal_form().form_to_write() < needed {
             return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
         }
         // Codes for a mistyped performance would be sent to buyers before anyone noticed.
-        for id in performances {
+        for id in &terms.performances {
             if self.node.store.performance(id).await?.is_none() {
                 let message = format!("no such performance: {}", names::of_performance(id));
                 return Err(Problem::new(Reason::PerformanceNotFound, message));

@@ -5,11 +5,12 @@ mod reply;
 
 use earlybird_core::access_codes::{describe_use, stored_code_key};
 use earlybird_core::runtime::time::to_store;
-use earlybird_persistence::{AccessCodeKey, AccessCodeSetId};
+use earlybird_persistence::{AccessCodeKey, AccessCodeSetId, FreeCodeOutcome};
 use earlybird_proto::v1::{self, access_codes_server::AccessCodes};
 use tonic::{Request, Response, Status};
 
 use self::reply::{count_fitting, wire_access_code};
+use super::changes::{self, ChangeMethod};
 use crate::api::Services;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
@@ -28,6 +29,10 @@ fn see_set<T>(request: &Request<T>, parent: &str) -> Result<AccessCodeSetId, Pro
 /// The comparison key of the field `code`.
 fn require_code(typed: &str) -> Result<Box<str>, Problem> {
     validate::access_code("code", typed)?.ok_or_else(|| Problem::invalid_field("code", "required"))
+}
+
+fn no_code() -> Problem {
+    Problem::new(Reason::AccessCodeNotFound, "the set has no such access code")
 }
 
 impl AccessCodes for Services {
@@ -81,8 +86,28 @@ impl AccessCodes for Services {
         let key = stored_code_key(set.as_str(), &require_code(&request.get_ref().code)?);
         let node = &self.0.node;
         let revoked = node.access_codes.revoke_code(&set, &key, to_store(node.clock.now())).await;
-        let missing = || Problem::new(Reason::AccessCodeNotFound, "the set has no such access code");
-        let row = revoked.map_err(Problem::from)?.ok_or_else(missing)?;
+        let row = revoked.map_err(Problem::from)?.ok_or_else(no_code)?;
         Ok(Response::new(wire_access_code(&row, true)))
+    }
+
+    async fn free_access_code(
+        &self,
+        request: Request<v1::FreeAccessCodeRequest>,
+    ) -> Result<Response<v1::AccessCode>, Status> {
+        let set = see_set(&request, &request.get_ref().parent)?;
+        let (mut request, node) = (request.into_inner(), &self.0.node);
+        let request_id = std::mem::take(&mut request.request_id);
+        let change =
+            changes::read_request(ChangeMethod::FreeAccessCode, &request_id, &request, node.clock.now())?;
+        let key = stored_code_key(set.as_str(), &require_code(&request.code)?);
+        let problem = match node.access_codes.free_code(&change, &set, &key).await.map_err(Problem::from)? {
+            FreeCodeOutcome::Freed(row) => return Ok(Response::new(wire_access_code(&row, true))),
+            FreeCodeOutcome::NotFound => no_code(),
+            FreeCodeOutcome::Revoked => {
+                Problem::new(Reason::AccessCodeInvalid, "the access code is revoked, which is final")
+            }
+            FreeCodeOutcome::RequestIdReused => Problem::request_id_reused(),
+        };
+        Err(problem.into())
     }
 }

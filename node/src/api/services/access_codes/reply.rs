@@ -19,6 +19,9 @@ pub(super) fn wire_access_code(row: &AccessCodeRow, with_performances: bool) -> 
         performances: performances.map(names::of_performance).collect(),
         buyers_max: row.buyers_max,
         buyers: row.buyers,
+        tickets_max: row.terms.tickets_max,
+        frees_when_unused: row.terms.frees_when_unused,
+        tickets: row.tickets,
         create_time: Some(wire_time(from_store(row.terms.created_at))),
         revoke_time: row.revoked_at.map(|at| wire_time(from_store(at))),
     }

@@ -38,6 +38,7 @@ impl Api {
             campaign.name.clear();
             (campaign.issued, campaign.create_time, campaign.update_time) = (0, None, None);
             campaign.etag.clear();
+            campaign.orders = 0;
         }
         let sent = request.clone();
         confine_campaign(&request.campaign_id, request.campaign.as_mut());
@@ -63,10 +64,20 @@ impl Api {
         }
     }
 
+    /// The message of a campaign, with the number of its orders if it limits them.
+    pub(super) async fn show_campaign(&self, row: &CampaignRow) -> Result<v1::Campaign, Problem> {
+        let mut campaign = wire_campaign(row)?;
+        if campaign.orders_max > 0 {
+            let orders = self.node.store.count_coupon_orders(&row.campaign.id).await?;
+            campaign.orders = orders.try_into().unwrap_or(u32::MAX);
+        }
+        Ok(campaign)
+    }
+
     /// Refuses a campaign whose terms a node of an older release would misread.
     pub(super) fn check_campaign_format(&self, row: &CampaignRow) -> Result<(), Problem> {
-        if decode_terms(row)?.needs_format_9() && self.node.cluster.journal_form().form_to_write() < Form::V9
-        {
+        let (terms, form) = (decode_terms(row)?, self.node.cluster.journal_form().form_to_write());
+        if (terms.needs_format_9() && form < Form::V9) || (terms.orders_max.is_some() && form < Form::V10) {
             return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
         }
         Ok(())
@@ -168,6 +179,7 @@ fn check_terms(wire: &v1::Campaign, wrong: &mut Violations) -> Terms {
         promo_code: check_promo_code(wire, wrong),
         discounted_seats_max: wire.discounted_seats_max,
         waives_booking_fee: wire.waives_booking_fee,
+        orders_max: Some(wire.orders_max).filter(|max| *max > 0),
     }
 }
 
@@ -353,6 +365,8 @@ pub(super) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> 
         promo_code: terms.promo_code.map(String::from).unwrap_or_default(),
         discounted_seats_max: terms.discounted_seats_max,
         waives_booking_fee: terms.waives_booking_fee,
+        orders_max: terms.orders_max.unwrap_or(0),
+        orders: 0,
     })
 }
 

@@ -14,7 +14,6 @@ use prost::Message;
 use tonic::{Request, Response, Status};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-use self::campaign::wire_campaign;
 use self::coupon::wire_coupon;
 use super::jobs;
 use crate::api::auth::{Caller, Role};
@@ -54,7 +53,7 @@ impl Api {
     async fn get_campaign(&self, name: &str) -> Result<v1::Campaign, Problem> {
         let id = CampaignId::from(names::campaign("name", name)?);
         let row = self.node.store.campaign(&id).await?.ok_or_else(no_campaign)?;
-        wire_campaign(&row)
+        self.show_campaign(&row).await
     }
 
     async fn list_campaigns(
@@ -67,7 +66,10 @@ impl Api {
         let mut rows = self.node.store.list_campaigns(after.as_ref(), size + 1).await?;
         rows.retain(|row| caller.sees(row.campaign.id.as_str()));
         let next_page_token = CAMPAIGNS.cut_page("", &mut rows, size, |row| row.campaign.id.to_string());
-        let campaigns = rows.iter().map(wire_campaign).collect::<Result<_, _>>()?;
+        let mut campaigns = Vec::with_capacity(rows.len());
+        for row in &rows {
+            campaigns.push(self.show_campaign(row).await?);
+        }
         Ok(v1::ListCampaignsResponse { campaigns, next_page_token })
     }
 

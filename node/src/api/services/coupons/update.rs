@@ -23,7 +23,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-const FIELDS: [&str; 11] = [
+const FIELDS: [&str; 12] = [
     "display_name",
     "valid_until",
     "valid_days",
@@ -35,6 +35,7 @@ const FIELDS: [&str; 11] = [
     "claimable",
     "claim_grades",
     "promo_code",
+    "orders_max",
 ];
 
 impl Api {
@@ -137,7 +138,7 @@ impl Api {
             let present = store.campaign(&id).await.map_err(Problem::from)?.ok_or_else(no_campaign)?;
             let changed = apply(&present)?;
             self.check_code_is_free(&changed.campaign).await?;
-            let answer = wire_campaign(&changed)?.encode_to_vec();
+            let answer = self.show_campaign(&changed).await?.encode_to_vec();
             let outcome = store.update_campaign(change, &changed, present.updated_at, &answer).await;
             if changes::is_made(outcome.map_err(Problem::from)?)? {
                 return Ok(self.read_answer(name, change).await?);
@@ -191,6 +192,7 @@ fn change_fields(
             "open_time" => changed.open_time = wanted.open_time,
             "end_time" => changed.end_time = wanted.end_time,
             "claimable" => changed.claimable = wanted.claimable,
+            "orders_max" => changed.orders_max = wanted.orders_max,
             "promo_code" => changed.promo_code.clone_from(&wanted.promo_code),
             _ => changed.claim_grades.clone_from(&wanted.claim_grades),
         }

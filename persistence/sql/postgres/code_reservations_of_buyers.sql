@@ -1,0 +1,5 @@
+-- Of a JSON array of arrays (key, buyer), the reservations that count.
+SELECT code_key, buyer_id, reservation_id, request, tickets, pending_until_ms IS NOT NULL, is_freed
+FROM json_array_elements($1::json) AS sent (value)
+JOIN access_code_reservation ON code_key = sent.value ->> 0 AND buyer_id = sent.value ->> 1
+    AND (pending_until_ms IS NULL OR pending_until_ms > (extract(epoch FROM statement_timestamp()) * 1000)::bigint)

@@ -1,0 +1,6 @@
+-- The buyers and the tickets of each code. Keys as a JSON array; $2 says whether pending reservations count.
+SELECT code_key, count(DISTINCT buyer_id) FILTER (WHERE NOT is_freed), CAST(sum(tickets) AS bigint)
+FROM access_code_reservation
+WHERE code_key = ANY (ARRAY(SELECT json_array_elements_text($1::json)))
+    AND (pending_until_ms IS NULL OR ($2 AND pending_until_ms > (extract(epoch FROM statement_timestamp()) * 1000)::bigint))
+GROUP BY code_key

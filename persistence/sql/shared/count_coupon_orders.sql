@@ -1,0 +1,1 @@
+SELECT count(*) FROM coupon WHERE campaign_id = $1 AND state IN ('RESERVED', 'REDEEMED')

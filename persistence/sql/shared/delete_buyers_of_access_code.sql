@@ -1,0 +1,1 @@
+DELETE FROM access_code_buyer WHERE code_key = $1
