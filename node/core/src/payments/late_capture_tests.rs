@@ -29,6 +29,7 @@ async fn issue_coupon(node: &Node) -> CouponId {
         promo_code: None,
         discounted_seats_max: 0,
         waives_booking_fee: false,
+        orders_max: None,
     };
     let campaign = NewCampaign {
         id: "spring".into(),
