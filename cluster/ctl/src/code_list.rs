@@ -10,7 +10,7 @@ use earlybird_tables::{
     Cell, Column, ListKind, ListOptions, Notes, RowFault, TableError, TableRow, has_digit, parse_yes_or_no,
     read_list, read_table, value_pattern,
 };
-use earlybird_text::codes::code_key;
+use earlybird_text::codes::{code_key, fold_code_key};
 
 use crate::failure::Failure;
 use crate::list_flags::{ListFlags, describe_list_error, list_notes};
@@ -110,7 +110,7 @@ impl CodeList {
             return Err(TableError::WrongOption(causes.join("; ")));
         }
         listed.notes = [notes, std::mem::take(&mut listed.row_notes).into_lines()].concat();
-        listed.codes.retain(|code| !listed.revoked_keys.contains(&code_key(code)));
+        listed.codes.retain(|code| !listed.revoked_keys.contains(&folded_key(code)));
         Ok(listed)
     }
 }
@@ -161,7 +161,7 @@ impl ListedCodes {
             self.row_notes.add("lines without a code", || format!("line {line}"));
             return Ok(());
         };
-        let (key, state) = (code_key(&code), state.text().map_or_else(|cause| cause, str::to_lowercase));
+        let (key, state) = (folded_key(&code), state.text().map_or_else(|cause| cause, str::to_lowercase));
         let has_revoke_time = !revoke_time.text().is_ok_and(|text| {
             ["", "null", "none", "n/a"].contains(&text.to_lowercase().as_str())
                 || parse_yes_or_no(text) == Some(false)
@@ -182,6 +182,11 @@ impl ListedCodes {
         }
         Ok(())
     }
+}
+
+/// Equal for two spellings that a node takes for one code.
+pub(crate) fn folded_key(code: &str) -> String {
+    fold_code_key(&code_key(code))
 }
 
 fn read_code(text: &str) -> Result<Option<String>, String> {

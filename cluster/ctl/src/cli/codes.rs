@@ -46,6 +46,15 @@ pub(crate) enum CodesCommand {
         #[arg(value_parser = names::code_set)]
         set: String,
     },
+    /// Frees codes from their buyers, so that others can use them; the holds and orders of those buyers stay
+    Free {
+        /// Set of codes, such as fan-club
+        #[arg(value_parser = names::code_set)]
+        set: String,
+        /// Codes to free
+        #[arg(value_name = "CODE", required = true)]
+        codes: Vec<String>,
+    },
     /// Revokes codes for good; the holds and orders of their buyers stay
     Revoke {
         /// Set of codes, such as fan-club
@@ -69,6 +78,12 @@ pub(crate) struct CodeTerms {
     /// Maximum number of buyers for each code
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u32).range(1..))]
     pub(crate) buyers: u32,
+    /// Maximum number of tickets for each code, over all its buyers and dates [default: no limit]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
+    pub(crate) tickets: Option<u32>,
+    /// Binds a code to a buyer only while that buyer has a hold or an order; recommended for personal codes
+    #[arg(long)]
+    pub(crate) free_when_unused: bool,
     /// Limits the codes to a performance, or to the current dates of a show; may be repeated
     #[arg(long = "for", value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
     pub(crate) targets: Vec<String>,

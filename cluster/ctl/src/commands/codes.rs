@@ -1,21 +1,21 @@
-//! `codes`: generates, imports, lists, exports and revokes access codes.
+//! `codes`: generates, imports, lists, exports, frees and revokes access codes.
 
 use std::collections::HashSet;
 use std::io::{Write as _, stdout};
 
 use earlybird_proto::Reason;
 use earlybird_proto::v1::{
-    AccessCode, CreateAccessCodesRequest, ListAccessCodesRequest, RevokeAccessCodeRequest,
+    AccessCode, CreateAccessCodesRequest, FreeAccessCodeRequest, ListAccessCodesRequest,
+    RevokeAccessCodeRequest,
 };
 use earlybird_tables::escape_controls;
-use earlybird_text::codes::code_key;
 use uuid::Uuid;
 
 use super::pages::{read_all, read_first};
 use super::retry::call_until_known;
 use super::target::find_performances;
 use crate::cli::{CodeTerms, CodesCommand, Manner};
-use crate::code_list::{CodeList, ListedCodes};
+use crate::code_list::{CodeList, ListedCodes, folded_key};
 use crate::confirm::confirm;
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -44,14 +44,23 @@ pub(super) async fn codes(on: &Node, manner: Manner, command: CodesCommand) -> R
             read_first(rows, async |size, token| read_page(on, &set, size, token).await).await?,
         ),
         CodesCommand::Export { set } => print_csv(manner.output, read_codes(on, &set).await?),
+        CodesCommand::Free { set, codes } => free(on, manner, &set, codes).await,
         CodesCommand::Revoke { set, codes } => revoke(on, manner, &set, codes).await,
     }
 }
 
 async fn write_request(on: &Node, terms: CodeTerms) -> Result<CreateAccessCodesRequest, Failure> {
-    let CodeTerms { set: parent, grade, buyers: buyers_max, targets } = terms;
+    let CodeTerms { set: parent, grade, buyers: buyers_max, tickets, free_when_unused, targets } = terms;
     let performances = find_performances(on, &targets).await?;
-    Ok(CreateAccessCodesRequest { parent, grade, performances, buyers_max, ..Default::default() })
+    Ok(CreateAccessCodesRequest {
+        parent,
+        grade,
+        performances,
+        buyers_max,
+        tickets_max: tickets.unwrap_or(0),
+        frees_when_unused: free_when_unused,
+        ..Default::default()
+    })
 }
 
 async fn import(on: &Node, manner: Manner, terms: CodeTerms, list: &CodeList) -> Result<(), Failure> {
@@ -90,7 +99,7 @@ async fn find_valid_codes(on: &Node, set: &str, keys: &HashSet<String>) -> Resul
         read => read?,
     };
     let valid = present.into_iter().filter(|code| code.revoke_time.is_none()).map(|code| code.code);
-    Ok(valid.filter(|code| keys.contains(&code_key(code))).collect())
+    Ok(valid.filter(|code| keys.contains(&folded_key(code))).collect())
 }
 
 /// Adds `codes` with the other fields of `terms`. A code that the set has already stays as it is.
@@ -133,6 +142,24 @@ async fn create_codes(
     }
     bar.finish_and_clear();
     Ok(created)
+}
+
+async fn free(on: &Node, manner: Manner, set: &str, codes: Vec<String>) -> Result<(), Failure> {
+    confirm(
+        manner,
+        &escape_controls(&format!("Free {} of {} for new buyers?", codes.join(", "), id_of(set))),
+    )?;
+    let mut freed = Vec::new();
+    for code in codes {
+        let request =
+            FreeAccessCodeRequest { parent: set.to_owned(), code, request_id: Uuid::new_v4().to_string() };
+        let call =
+            call_until_known(async || on.access_codes().free_access_code(on.quick(request.clone())).await);
+        freed.push(call.await.inspect_err(|_| {
+            eprintln!("Stopped at {}, after freeing {} codes.", escape_controls(&request.code), freed.len());
+        })?);
+    }
+    print_table(manner.output, freed)
 }
 
 async fn revoke(on: &Node, manner: Manner, set: &str, codes: Vec<String>) -> Result<(), Failure> {

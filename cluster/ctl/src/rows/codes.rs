@@ -20,13 +20,18 @@ pub(crate) struct CodeRow {
     performances: Vec<String>,
     create_time: String,
     revoke_time: String,
+    tickets: u32,
+    /// 0 for no limit.
+    tickets_max: u32,
+    frees_when_unused: bool,
 }
 
 impl From<AccessCode> for CodeRow {
     fn from(code: AccessCode) -> Self {
         let state = match code.buyers {
             _ if code.revoke_time.is_some() => "REVOKED",
-            0 => "UNUSED",
+            _ if code.tickets_max > 0 && code.tickets >= code.tickets_max => "USED",
+            0 if code.tickets == 0 => "UNUSED",
             buyers if buyers < code.buyers_max => "PARTLY_USED",
             _ => "USED",
         };
@@ -39,12 +44,16 @@ impl From<AccessCode> for CodeRow {
             performances: code.performances,
             create_time: write_utc(code.create_time),
             revoke_time: write_utc(code.revoke_time),
+            tickets: code.tickets,
+            tickets_max: code.tickets_max,
+            frees_when_unused: code.frees_when_unused,
         }
     }
 }
 
 impl Row for CodeRow {
-    const HEADER: &'static [&'static str] = &["code", "grade", "state", " buyers", " buyers max", "for"];
+    const HEADER: &'static [&'static str] =
+        &["code", "grade", "state", " buyers", " buyers max", "for", " tickets"];
 
     fn cells(&self) -> Vec<String> {
         let performances = match self.performances.as_slice() {
@@ -53,7 +62,19 @@ impl Row for CodeRow {
             several => format!("{} performances", several.len()),
         };
         let [buyers, buyers_max] = [self.buyers, self.buyers_max].map(|count| count.to_string());
-        vec![self.code.clone(), self.grade.clone(), self.state.to_owned(), buyers, buyers_max, performances]
+        let tickets = match self.tickets_max {
+            0 => String::new(),
+            max => format!("{} of {max}", self.tickets),
+        };
+        vec![
+            self.code.clone(),
+            self.grade.clone(),
+            self.state.to_owned(),
+            buyers,
+            buyers_max,
+            performances,
+            tickets,
+        ]
     }
 }
 

@@ -259,6 +259,25 @@ async fn a_counter_sale_is_exchanged_and_handed_back() {
 }
 
 #[tokio::test]
+async fn code_is_freed_and_has_its_limits() {
+    let counter = Counter::open().await;
+    counter.json("codes add guests GUEST-2027 --grade fan").await;
+    let redeem = async |buyer: &str| {
+        let body = json!({"performance": "performances/carmen", "buyerId": buyer, "code": "GUEST-2027"});
+        let url = format!("{}/earlybird.v1.AccessCodes/RedeemAccessCode", counter.endpoint);
+        reqwest::Client::new().post(url).json(&body).send().await.unwrap().status().is_success()
+    };
+    assert_eq!([redeem("ann").await, redeem("bob").await], [true, false]);
+    assert_eq!(counter.column("codes free guests guest2027", "state").await, json!(["UNUSED"]));
+    assert!(redeem("bob").await);
+
+    let added = counter.json("codes add club KIRMIZI --grade fan --tickets 4 --free-when-unused").await;
+    assert_eq!((&added[0]["tickets_max"], &added[0]["frees_when_unused"]), (&json!(4), &json!(true)));
+    let list = counter.write("club.csv", "code,state\nkırmızı,REVOKED\nMAVI-1,UNUSED\n");
+    assert_eq!(counter.json(&format!("codes import club {list} --grade fan")).await["newly_revoked"], 1);
+}
+
+#[tokio::test]
 async fn codes_are_imported_in_batches_and_exported_as_text() {
     let counter = Counter::open().await;
     let codes: String = (0..10_001).map(|number| format!("FAN-{number:05}\r\n")).collect();

@@ -4,12 +4,12 @@ use std::collections::{BTreeSet, HashMap};
 
 use earlybird_proto::Reason;
 use earlybird_proto::v1::{AccessCode, CreateAccessCodesRequest};
-use earlybird_text::codes::{code_key, fold_code_key};
 use earlybird_text::names::find_name;
 
 use super::scope::find_scope;
 use super::steps::{Review, Wanted};
 use crate::code_list::check_code;
+use crate::code_list::folded_key;
 use crate::commands::codes::{add_codes, read_codes};
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -36,11 +36,11 @@ pub(super) async fn compare_codes<'f>(
         read => read?,
     };
     let by_key: HashMap<String, &AccessCode> =
-        present.iter().map(|code| (compare_key(&code.code), code)).collect();
+        present.iter().map(|code| (folded_key(&code.code), code)).collect();
     let differing = wanted
         .codes
         .iter()
-        .filter_map(|code| by_key.get(&compare_key(code)))
+        .filter_map(|code| by_key.get(&folded_key(code)))
         .filter(|code| !has_terms(code, &wanted));
     let differing: Vec<&&AccessCode> = differing.collect();
     if let Some(first) = differing.first() {
@@ -51,15 +51,9 @@ pub(super) async fn compare_codes<'f>(
         ));
     }
     let mut new_keys = BTreeSet::new();
-    wanted
-        .codes
-        .retain(|code| !by_key.contains_key(&compare_key(code)) && new_keys.insert(compare_key(code)));
+    wanted.codes.retain(|code| !by_key.contains_key(&folded_key(code)) && new_keys.insert(folded_key(code)));
     let changes = Vec::from_iter((!wanted.codes.is_empty()).then(|| describe_addition(&wanted)));
     Ok(Wanted { section, name, exists: !present.is_empty(), wanted, changes })
-}
-
-fn compare_key(code: &str) -> String {
-    fold_code_key(&code_key(code))
 }
 
 /// The API has no method that validates codes without storing them.

@@ -3,9 +3,9 @@
 use earlybird_proto::names::{of_performance, organiser_of, organiser_prefix};
 use earlybird_proto::v1::venue_front::Place;
 use earlybird_proto::v1::{Campaign, Performance, Venue, seat_price};
-use earlybird_text::codes::code_key;
 use earlybird_text::names::find_name;
 
+use crate::code_list::folded_key;
 use crate::names::id_of;
 
 /// A name that matches none of `known` stays as it is, and the node reports it.
@@ -29,7 +29,7 @@ pub(super) fn respell_performance(wanted: &mut Performance, categories: &[String
 
 pub(super) fn respell_campaign(wanted: &mut Campaign, present: &Campaign) {
     wanted.categories.iter_mut().for_each(|category| respell(category, &present.categories));
-    if code_key(&wanted.promo_code) == code_key(&present.promo_code) {
+    if folded_key(&wanted.promo_code) == folded_key(&present.promo_code) {
         wanted.promo_code.clone_from(&present.promo_code);
     }
     // For an organiser's campaign, a node stores an empty list as `performances/blue--`.

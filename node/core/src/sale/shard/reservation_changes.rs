@@ -36,13 +36,13 @@ pub(super) fn order_reservation_changes(
     event: &Event,
 ) -> Vec<ReservationChange> {
     let count_tickets = |reservation| match event {
-        Event::PaymentBegun { .. } => Some(order.seats.len()),
+        Event::PaymentBegun { .. } => Some(order.lines.seats().len()),
         Event::PaymentDeclined { .. } => {
             (state.code_reservation_of(order.hold) != Some(reservation)).then_some(0)
         }
         // The refund of a late capture has no seats, and another order of the hold may have the reservation.
         Event::Refunded { refund, .. } if !state.refund(*refund)?.seats.is_empty() => {
-            Some(order.seats_left.len())
+            Some(order.lines.sold_seats().len())
         }
         _ => None,
     };
