@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{HoldId, OrderId, RefundId, SeatIndex, Seats, Timestamp};
+use crate::{HoldId, OrderId, RefundId, SeatIndex, Seats, Sequence, Timestamp};
 
 /// The answer to an accepted command. It is remembered, and a repeated request gets it as it was (I8).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,4 +57,6 @@ pub enum Answer {
     TicketReissued { seat: SeatIndex },
     /// The ticket of a seat has a new code.
     TicketIssued { seat: SeatIndex, issued_at: Timestamp },
+    /// The terms were changed by this entry, which has them. From format 10 on.
+    TermsChanged { sequence: Sequence, revision: u64 },
 }

@@ -212,7 +212,10 @@ impl Application<'_> {
         self.state.terms = Some(Arc::new(terms.clone()));
         // The same entry makes the withheld offers, or withholds them again.
         self.state.has_withheld_offers = false;
-        Answer::Done
+        if self.state.form < Form::V10 {
+            return Answer::Done;
+        }
+        Answer::TermsChanged { sequence: self.state.sequence, revision: terms.revision }
     }
 
     /// FREE → HELD.

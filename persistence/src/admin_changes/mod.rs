@@ -65,6 +65,12 @@ pub trait AdminChangeStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`].
     async fn change_answer(&self, request: RequestId) -> Result<Option<Vec<u8>>, StoreError>;
 
+    /// Records the answer to a change that was made, unless it has one.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]; it may be repeated.
+    async fn keep_change_answer(&self, request: RequestId, answer: &[u8]) -> Result<(), StoreError>;
+
     /// What has changed of the venues from `first` to `last`, by id, at most [`PAGE_ROWS_MAX`](crate::PAGE_ROWS_MAX).
     ///
     /// # Errors

@@ -38,6 +38,16 @@ macro_rules! admin_change_queries {
             query.bind(&request.0[..]).bind(answer).execute(connection).await.map(drop).map_err(store_error)
         }
 
+        pub(crate) async fn keep_change_answer(
+            connection: &mut $connection,
+            request: RequestId,
+            answer: &[u8],
+        ) -> Result<(), StoreError> {
+            put_change_answer(connection, request, answer).await?;
+            let query = sqlx::query(include_str!("../../sql/shared/put_show_answer.sql"));
+            query.bind(&request.0[..]).bind(answer).execute(connection).await.map(drop).map_err(store_error)
+        }
+
         /// Begins the transaction of a change, unless its request was noted before.
         pub(crate) async fn begin_change<'c>(
             connection: &'c mut $connection,

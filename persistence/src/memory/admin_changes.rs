@@ -16,13 +16,13 @@ use super::absent::refuse_write;
 use super::catalog::CatalogTables;
 use super::pages::{rows_after, rows_between, take_page};
 
-/// The requests that have made a change, by request id.
+/// The requests that have made a change, by request id, each with its answer if that was recorded.
 #[derive(Clone, Default)]
-pub(super) struct ChangeRequests(BTreeMap<[u8; 16], Fingerprint>);
+pub(super) struct ChangeRequests(BTreeMap<[u8; 16], (Fingerprint, Option<Vec<u8>>)>);
 
 impl ChangeRequests {
     fn find_outcome(&self, request: &ChangeRequest) -> Option<ChangeOutcome> {
-        let is_same = *self.0.get(&request.id.0)? == request.fingerprint;
+        let is_same = self.0.get(&request.id.0)?.0 == request.fingerprint;
         Some(if is_same { ChangeOutcome::Repeated } else { ChangeOutcome::RequestIdReused })
     }
 
@@ -38,7 +38,7 @@ impl ChangeRequests {
         if !change()? {
             return Ok(ChangeOutcome::Outdated);
         }
-        self.0.insert(request.id.0, request.fingerprint);
+        self.0.insert(request.id.0, (request.fingerprint, None));
         Ok(ChangeOutcome::Made)
     }
 }
@@ -60,9 +60,21 @@ impl AdminChangeStore for MemoryStore {
         self.read("earlier_change", |tables, _| Ok(tables.change_requests.find_outcome(request))).await
     }
 
-    /// Only changes of campaigns and access codes record an answer.
-    async fn change_answer(&self, _: RequestId) -> Result<Option<Vec<u8>>, StoreError> {
-        Ok(None)
+    async fn change_answer(&self, request: RequestId) -> Result<Option<Vec<u8>>, StoreError> {
+        self.read("change_answer", |tables, _| {
+            Ok(tables.change_requests.0.get(&request.0).and_then(|(_, answer)| answer.clone()))
+        })
+        .await
+    }
+
+    async fn keep_change_answer(&self, request: RequestId, answer: &[u8]) -> Result<(), StoreError> {
+        self.write("keep_change_answer", |tables, _| {
+            if let Some((_, kept)) = tables.change_requests.0.get_mut(&request.0) {
+                kept.get_or_insert_with(|| answer.to_vec());
+            }
+            Ok(())
+        })
+        .await
     }
 
     async fn venue_changes(

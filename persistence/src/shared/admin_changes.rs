@@ -24,6 +24,10 @@ for_both_stores!(
             on!(self.readers, |connection| queries::change_answer(connection, request))
         }
 
+        async fn keep_change_answer(&self, request: RequestId, answer: &[u8]) -> Result<(), StoreError> {
+            on!(self.workers, |connection| queries::keep_change_answer(connection, request, answer))
+        }
+
         async fn venue_changes(
             &self,
             first: &VenueId,

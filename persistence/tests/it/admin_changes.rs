@@ -43,6 +43,11 @@ pub(crate) async fn a_venue_changes_once_for_each_request(fixture: &Fixture) {
     let again = store.change_venue(&request(7), &renamed("hall", 2, "Barn")).await.unwrap();
     assert_eq!(again, ChangeOutcome::Repeated);
     assert_eq!(store.earlier_change(&request(7)).await.unwrap(), Some(ChangeOutcome::Repeated));
+    assert_eq!(store.change_answer(request(7).id).await.unwrap(), None);
+    for answer in [b"first", b"later"] {
+        store.keep_change_answer(request(7).id, answer).await.unwrap();
+        assert_eq!(store.change_answer(request(7).id).await.unwrap(), Some(b"first".to_vec()));
+    }
     let other = ChangeRequest { fingerprint: Fingerprint(1), ..request(7) };
     assert_eq!(store.earlier_change(&other).await.unwrap(), Some(ChangeOutcome::RequestIdReused));
     let reused = store.change_venue(&other, &renamed("hall", 2, "Barn")).await.unwrap();

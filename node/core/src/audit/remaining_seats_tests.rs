@@ -18,7 +18,7 @@ fn buyer_keeps_no_companion_seat_alone() {
     let [old_seats, new_seats] = [2, 5].map(|seat| indices(&[seat]).into_boxed_slice());
     let exchanged = Event::SeatsExchanged { order: OrderId(1), old_seats, new_seats, is_box_office: false };
     for event in [refund_of(1, 1, &[2], (90, 10), RefundReason::Buyer), exchanged] {
-        let [without, with] = [false, true].map(|is_set| {
+        let [mut without, with] = [false, true].map(|is_set| {
             let mut script = Script::with_companion();
             set_option(&mut script, is_set);
             script.hold("ann", &[1, 2]).entry([pay(0)]).entry([confirmed()]).entry([event.clone()]);
@@ -48,7 +48,7 @@ fn confirmed() -> Event {
 
 #[test]
 fn buyer_keeps_no_discount_below_the_minimum_spend() {
-    let [met, missed] = [100, 200].map(|spend_minor| {
+    let [mut met, missed] = [100, 200].map(|spend_minor| {
         let mut script = Script::new();
         set_option(&mut script, true);
         script.hold("ann", &[1, 2]).entry([pay(100)]);

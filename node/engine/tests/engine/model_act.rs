@@ -143,7 +143,12 @@ impl Model {
                 waited_for.dedup();
                 self.offer(now, waited_for);
                 self.dismiss_barred_waiters(now);
-                Ok(Answer::Done)
+                let (sequence, revision) = (earlybird_engine::Sequence(self.sequence + 1), self.revision);
+                Ok(if self.form < Form::V10 {
+                    Answer::Done
+                } else {
+                    Answer::TermsChanged { sequence, revision }
+                })
             }
             Action::PauseSale { reason, holds_wait } => match &self.pause {
                 Some(SalePause { reason, .. }) => Err(Rejection::SalePaused { reason: reason.clone() }),

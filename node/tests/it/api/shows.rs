@@ -225,21 +225,21 @@ async fn a_repeated_change_is_answered_whatever_has_changed_since() {
     add_evening(&house, "gala", NEXT_YEAR_S).await;
     let gala = v1::Show { title: "Gala".into(), dates: vec![date("gala")], ..Default::default() };
     let create = create_request("gala", gala.clone());
-    shows.create_show(create.clone()).await.expect("a good show");
+    let created = shows.create_show(create.clone()).await.expect("a good show").into_inner();
     let update = |show: v1::Show| v1::UpdateShowRequest {
         show: Some(v1::Show { name: "shows/gala".into(), ..show }),
         update_mask: Some(FieldMask { paths: vec!["dates".into()] }),
         request_id: request_id(),
     };
     let same_dates = update(gala);
-    shows.update_show(same_dates.clone()).await.expect("a good update");
+    let updated = shows.update_show(same_dates.clone()).await.expect("a good update").into_inner();
     let no_dates = update(v1::Show::default());
-    let present = shows.update_show(no_dates).await.expect("a show needs no dates").into_inner();
+    shows.update_show(no_dates).await.expect("a show needs no dates");
     let delete = v1::DeletePerformanceRequest { name: "performances/gala".into(), request_id: request_id() };
     house.admin.clone().delete_performance(delete).await.expect("nobody has held a seat");
 
-    assert_eq!(shows.create_show(create).await.expect("it was created").into_inner(), present);
-    assert_eq!(shows.update_show(same_dates).await.expect("it was updated").into_inner(), present);
+    assert_eq!(shows.create_show(create).await.expect("it was created").into_inner(), created);
+    assert_eq!(shows.update_show(same_dates).await.expect("it was updated").into_inner(), updated);
 }
 
 #[tokio::test]

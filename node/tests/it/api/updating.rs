@@ -139,7 +139,7 @@ async fn a_repeated_update_is_not_judged_by_later_terms() {
     let house = House::open().await;
     let mut admin = house.admin.clone();
     let without_start = update_request(v1::Performance::default(), &["start_time"]);
-    admin.update_performance(without_start.clone()).await.expect("no time is needed");
+    let first = admin.update_performance(without_start.clone()).await.expect("no time is needed");
     let steps = v1::RefundPolicy {
         steps: vec![v1::RefundStep::default()],
         time_zone: "Asia/Seoul".into(),
@@ -150,9 +150,9 @@ async fn a_repeated_update_is_not_judged_by_later_terms() {
         refund_policy: Some(steps),
         ..Default::default()
     };
-    let updated = update(&house, later, &["start_time", "refund_policy"]).await.expect("good terms");
+    update(&house, later, &["start_time", "refund_policy"]).await.expect("good terms");
     let again = admin.update_performance(without_start).await.expect("a repeated request").into_inner();
-    assert_eq!(again, updated, "it changes nothing");
+    assert_eq!(again, first.into_inner());
 }
 
 #[tokio::test]

@@ -2,11 +2,12 @@
 
 -- A running vacuum gives way after a second.
 SET LOCAL lock_timeout = '10s';
-LOCK TABLE change_request, coupon, access_code_batch IN SHARE UPDATE EXCLUSIVE MODE;
+LOCK TABLE change_request, show_request, coupon, access_code_batch IN SHARE UPDATE EXCLUSIVE MODE;
 SET LOCAL lock_timeout = '1s';
 
 -- The answer to a change, opaque to the store.
 ALTER TABLE change_request ADD COLUMN answer bytea;
+ALTER TABLE show_request ADD COLUMN answer bytea;
 -- The date that a coupon was issued with. A revocation or a cancelled performance changes `expires_at_ms`.
 ALTER TABLE coupon ADD COLUMN first_expires_at_ms bigint;
 -- A JSON object with the state of the codes that the call has found used or revoked, by key.

@@ -2,6 +2,7 @@
 
 -- The answer to a change, opaque to the store.
 ALTER TABLE change_request ADD COLUMN answer BLOB;
+ALTER TABLE show_request ADD COLUMN answer BLOB;
 -- The date that a coupon was issued with. A revocation or a cancelled performance changes `expires_at_ms`.
 ALTER TABLE coupon ADD COLUMN first_expires_at_ms INTEGER;
 -- A JSON object with the state of the codes that the call has found used or revoked, by key.

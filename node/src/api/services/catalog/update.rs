@@ -10,7 +10,11 @@ use std::collections::BTreeSet;
 
 use earlybird_core::catalog::{PerformanceChanges, PerformanceInfo, PerformanceSpec};
 use earlybird_core::sale::reply::Failure;
-use earlybird_engine::{Action, Command, Layout, Rejection, RequestStamp, Settings, State, Terms, Timestamp};
+use earlybird_engine::{
+    Action, Answer, Command, Event, Layout, Rejection, RequestStamp, Sequence, Settings, State, Terms,
+    Timestamp, decode_entry,
+};
+use earlybird_persistence::{self as store, StoreError};
 use earlybird_proto::{time, v1};
 use tokio::time::Instant;
 use tonic::Status;
@@ -64,7 +68,7 @@ impl Api {
         if is_new_policy && !shard.read_state(|state| state.has_answered(id)) {
             count_days_at_venue(&*self.node.store, &mut wanted, &info.venue).await?;
         }
-        loop {
+        let answer = loop {
             // 2. Make the new terms from the present ones. A request that is repeated has changed the etag itself.
             let (present, is_repeated) =
                 shard.read_state(|state| (wire_present(info, state), state.has_answered(id)));
@@ -87,13 +91,34 @@ impl Api {
             match shard.submit_and_wait(command, Some(expires_at)).await {
                 Err(Failure::Rejected(Rejection::TermsChanged)) if wanted.etag.is_empty() => {}
                 Err(failure) => return Err(Problem::from_failure(failure, &info.name).into()),
-                Ok(_) => break,
+                Ok(answer) => break answer,
             }
-        }
+        };
         if fields.iter().any(|field| field == "start_time") {
             self.node.payments.wake_deposits(&info.id);
         }
-        Ok(self.read_durably(&shard, |state| wire_present(info, state)).await?)
+        let mut changes = self.read_durably(&shard, PerformanceChanges::of_state).await?;
+        // The answer has the terms of this request, also if a later one has changed them (I8).
+        if let Answer::TermsChanged { sequence, revision } = answer
+            && changes.terms.as_ref().is_some_and(|terms| terms.revision != revision)
+        {
+            changes.terms = Some(self.read_terms(info, sequence).await.map_err(Problem::from)?);
+        }
+        let mut shown = wire_performance(info.id.as_str(), info.venue.as_str(), &info.spec);
+        show_changes(&mut shown, &changes);
+        Ok(shown)
+    }
+
+    /// The terms that an entry of the journal has put into force.
+    async fn read_terms(&self, info: &PerformanceInfo, sequence: Sequence) -> Result<Terms, StoreError> {
+        let records = self.node.store.journal(&info.id, store::Sequence(sequence.0 - 1), 1).await?;
+        let entry = records.first().and_then(|record| decode_entry(&record.body).ok());
+        match entry.and_then(|entry| entry.events.into_iter().next()) {
+            Some(Event::TermsChanged { terms }) => Ok(*terms),
+            _ => {
+                Err(StoreError::Corrupt { what: format!("entry {} of {} has no terms", sequence.0, info.id) })
+            }
+        }
     }
 }
 

@@ -33,7 +33,7 @@ impl CatalogService {
         let wanted = request.venue.unwrap_or_default();
         let id = VenueId::from(names::venue("venue.name", &wanted.name)?);
         if changes::is_repeated(&*self.node.store, &change).await? {
-            return self.read_venue(&id).await;
+            return changes::answer_once(&*self.node.store, &change, self.read_venue(&id)).await;
         }
         loop {
             let present = self.present_changes(&id).await?;
@@ -44,7 +44,7 @@ impl CatalogService {
             if changes::is_made(outcome.map_err(Problem::from)?)? {
                 // Shows have the new name at once on this node, and within a second on the others.
                 drop(self.node.shows.read_changes().await);
-                return self.read_venue(&id).await;
+                return changes::answer_once(&*self.node.store, &change, self.read_venue(&id)).await;
             }
         }
     }

@@ -3,7 +3,7 @@
 use earlybird_core::coupons::CouponError;
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{
-    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, StoreError, UnixMillis,
+    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, UnixMillis,
 };
 use earlybird_proto::v1;
 use prost::Message as _;
@@ -105,25 +105,19 @@ impl Api {
         &self,
         name: &str,
         forms: &[ChangeRequest],
-    ) -> Result<Option<v1::Campaign>, Problem> {
+    ) -> Result<Option<v1::Campaign>, Status> {
         for change in forms {
-            match self.node.store.earlier_change(change).await? {
+            match self.node.store.earlier_change(change).await.map_err(Problem::from)? {
                 None => return Ok(None),
                 Some(ChangeOutcome::Repeated) => return self.read_answer(name, change).await.map(Some),
                 Some(_) => {}
             }
         }
-        Err(Problem::request_id_reused())
+        Err(Problem::request_id_reused().into())
     }
 
-    /// Older releases have recorded no answer. Their requests get the campaign as it is now.
-    async fn read_answer(&self, name: &str, change: &ChangeRequest) -> Result<v1::Campaign, Problem> {
-        match self.node.store.change_answer(change.id).await? {
-            Some(answer) => v1::Campaign::decode(&*answer).map_err(|error| {
-                StoreError::Corrupt { what: format!("the answer to a change of {name}: {error}") }.into()
-            }),
-            None => self.get_campaign(name).await,
-        }
+    async fn read_answer(&self, name: &str, change: &ChangeRequest) -> Result<v1::Campaign, Status> {
+        changes::answer_once(&*self.node.store, change, async { Ok(self.get_campaign(name).await?) }).await
     }
 
     /// Stores what `apply` makes of a campaign, together with the answer. If another change comes first, it starts again.
@@ -141,7 +135,7 @@ impl Api {
             let answer = self.show_campaign(&changed).await?.encode_to_vec();
             let outcome = store.update_campaign(change, &changed, present.updated_at, &answer).await;
             if changes::is_made(outcome.map_err(Problem::from)?)? {
-                return Ok(self.read_answer(name, change).await?);
+                return self.read_answer(name, change).await;
             }
         }
     }

@@ -40,11 +40,11 @@ impl CatalogService {
         names::chosen_id("show_id", &request.show_id)?;
         let id = ShowId::from(request.show_id);
         if changes::is_repeated(&*self.node.store, &change).await? {
-            return self.read_show(&id).await;
+            return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
         }
         let spec = self.check_show(&request.show.unwrap_or_default(), &[]).await?;
         if self.write_show(&id, change, None, Some(&spec)).await? {
-            return self.read_show(&id).await;
+            return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
         }
         let message = format!("there is a show named shows/{id} already, or there was one");
         Err(Problem::new(Reason::ShowExists, message).into())
@@ -58,7 +58,7 @@ impl CatalogService {
         let wanted = request.show.unwrap_or_default();
         let id = ShowId::from(names::show("show.name", &wanted.name)?);
         if changes::is_repeated(&*self.node.store, &change).await? {
-            return self.read_show(&id).await;
+            return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
         }
         for _ in 0..TRIES_MAX {
             // 1. Make the new show from the present one.
@@ -69,7 +69,7 @@ impl CatalogService {
             // 2. Write it, unless somebody else was faster.
             let follows = revision_of(&wanted.etag, present.revision);
             if self.write_show(&id, change, Some(follows), Some(&spec)).await? {
-                return self.read_show(&id).await;
+                return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
             }
             if !wanted.etag.is_empty() {
                 break;
