@@ -76,7 +76,6 @@ pub use order_lines::{OrderLine, OrderLines};
 pub use refund_policy::*;
 pub use refund_quote::*;
 pub use rejection::*;
-pub use remaining_seats::CouponMinimum;
 pub use return_policy::ReturnPolicy;
 pub use room_seats::CategorySeats;
 pub use room_views::{AdmissionView, RoomFigures, RoomStage};

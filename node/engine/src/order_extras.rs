@@ -6,7 +6,7 @@ use prost::{Enumeration, Message};
 use serde::Serialize;
 use smallvec::SmallVec;
 
-use crate::{CouponMinimum, RequestStamp, SeatIndex, Timestamp};
+use crate::{RequestStamp, SeatIndex, Timestamp};
 
 /// How an order was sold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Enumeration)]
@@ -50,6 +50,20 @@ pub struct Exchange {
     /// If so, it does not count against the buyer's limit.
     #[prost(bool, tag = "4")]
     pub is_box_office: bool,
+}
+
+/// The minimum spend of an order's coupon. Positions are those of the order's lines, which an exchange keeps.
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
+pub struct CouponMinimum {
+    /// In minor units, without booking fees.
+    #[prost(int64, tag = "1")]
+    pub spend_minor: i64,
+    /// The positions whose prices count towards it.
+    #[prost(uint32, repeated, tag = "2")]
+    pub counted: Vec<u32>,
+    /// The positions that the coupon made cheaper.
+    #[prost(uint32, repeated, tag = "3")]
+    pub discounted: Vec<u32>,
 }
 
 /// All such facts of one order.

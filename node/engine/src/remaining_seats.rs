@@ -3,27 +3,11 @@
 //! Two conditions of a purchase depend on other seats: a companion seat needs its wheelchair place, and a coupon's discount needs the
 //! coupon's minimum spend.
 
-use prost::Message;
-use serde::Serialize;
-
 use crate::state::orders::Order;
 use crate::{
-    Layout, OrderId, OrderLines, Rejection, ReservedCoupon, SeatCharge, SeatIndex, SeatList, State, Timestamp,
+    CouponMinimum, Layout, OrderId, OrderLines, Rejection, ReservedCoupon, SeatCharge, SeatIndex, SeatList,
+    State, Timestamp,
 };
-
-/// The minimum spend of an order's coupon. Positions are those of the order's lines, which an exchange keeps.
-#[derive(Clone, PartialEq, Eq, Message, Serialize)]
-pub struct CouponMinimum {
-    /// In minor units, without booking fees.
-    #[prost(int64, tag = "1")]
-    pub spend_minor: i64,
-    /// The positions whose prices count towards it.
-    #[prost(uint32, repeated, tag = "2")]
-    pub counted: Vec<u32>,
-    /// The positions that the coupon made cheaper.
-    #[prost(uint32, repeated, tag = "3")]
-    pub discounted: Vec<u32>,
-}
 
 impl CouponMinimum {
     /// None if the coupon has no minimum spend. `charges` are those of `seats`, after the discount.

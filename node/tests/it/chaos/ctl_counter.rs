@@ -263,7 +263,8 @@ async fn code_is_freed_and_has_its_limits() {
     let counter = Counter::open().await;
     counter.json("codes add guests GUEST-2027 --grade fan").await;
     let redeem = async |buyer: &str| {
-        let body = json!({"performance": "performances/carmen", "buyerId": buyer, "code": "GUEST-2027"});
+        let body =
+            json!({"performance": "performances/carmen-premiere", "buyerId": buyer, "code": "GUEST-2027"});
         let url = format!("{}/earlybird.v1.AccessCodes/RedeemAccessCode", counter.endpoint);
         reqwest::Client::new().post(url).json(&body).send().await.unwrap().status().is_success()
     };

@@ -82,7 +82,7 @@ enum Standing {
 
 /// The attempts of one run of a refund.
 #[derive(Default)]
-struct Attempts {
+struct RefundAttempts {
     number: AttemptNumber,
     /// Whether one of them may have had an effect.
     has_tried: bool,
@@ -127,7 +127,7 @@ impl Payments {
             return Some(self.check_paid_outside(repayment, guard).await);
         }
         let mut backoff = self.provider_backoff();
-        let mut attempts = Attempts::default();
+        let mut attempts = RefundAttempts::default();
         // Without the account that it needs a refund is never sent. Its record is read all the same, since there may be
         // nothing to refund.
         let lacks_account = repayment.needs_account && repayment.cancellation.refund_account.is_none();
@@ -253,7 +253,7 @@ impl Payments {
     }
 
     /// Sends a refund once, and returns whether the provider has made it.
-    async fn send_refund(&self, repayment: &mut Repayment, attempts: &mut Attempts) -> bool {
+    async fn send_refund(&self, repayment: &mut Repayment, attempts: &mut RefundAttempts) -> bool {
         let cancellation = &mut repayment.cancellation;
         let named_by = cancellation.refund_account.as_ref().map(|_| repayment.changed_by);
         let reference = &cancellation.payment.order_reference;
