@@ -1,9 +1,11 @@
 //! The option that a buyer keeps only seats that could have been bought without those that go back. From format 10 on.
 //!
 //! Two conditions of a purchase depend on other seats: a companion seat needs its wheelchair place, and a coupon's discount needs the
-//! coupon's minimum spend.
+//! coupon's minimum spend. A hold of the place is enough to hold its companion seat, but not to buy it: the hold may end unpaid.
 
 use crate::state::orders::Order;
+use crate::state::seats::Claim;
+use crate::state::slots::BuyerSlot;
 use crate::{
     CouponMinimum, Layout, OrderId, OrderLines, Rejection, ReservedCoupon, SeatCharge, SeatIndex, SeatList,
     State, Timestamp,
@@ -51,7 +53,28 @@ impl State {
         if unqualified.is_empty() { Ok(()) } else { Err(Rejection::RemainingSeatsUnqualified(unqualified)) }
     }
 
-    /// The same for an exchange. It keeps the charges, so only companion seats are affected.
+    /// Checks that each companion seat among `bought` has its wheelchair place there too, or sold to the buyer and not going back.
+    pub(crate) fn require_bought_places(
+        &self,
+        now: Timestamp,
+        buyer: BuyerSlot,
+        bought: &[SeatIndex],
+    ) -> Result<(), Rejection> {
+        if !self.settings().remaining_seats_must_qualify() || !self.settings().binds_companions(now) {
+            return Ok(());
+        }
+        let keeps = |place: SeatIndex| {
+            let Claim::Sold(order) = self.seats.claim(place) else { return false };
+            let refund = self.pending_refund_of(order.into()).and_then(|refund| self.refund(refund));
+            self.buyer_of_seat(place) == Some(buyer)
+                && refund.is_none_or(|refund| !refund.seats.contains(&place))
+        };
+        let pairs = bought.iter().filter_map(|&seat| Some((seat, self.layout.companion_of(seat)?)));
+        let alone: Box<[_]> = pairs.filter(|&(_, place)| !bought.contains(&place) && !keeps(place)).collect();
+        if alone.is_empty() { Ok(()) } else { Err(Rejection::CompanionAlone(alone)) }
+    }
+
+    /// Checks the seats that a buyer keeps after an exchange. It keeps the charges, so only companion seats are affected.
     pub(crate) fn require_qualified_exchange(
         &self,
         now: Timestamp,

@@ -149,3 +149,30 @@ fn option_needs_format_10() {
     let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings: terms(true) };
     assert_eq!(stage.act(Action::ChangeTerms { terms: Box::new(terms) }), Err(Rejection::OlderNodes));
 }
+
+#[test]
+fn companion_seat_is_bought_only_beside_a_place_that_stays_paid() {
+    let alone = Err(Rejection::CompanionAlone([(SeatIndex(8), SeatIndex(9))].into()));
+    let pay = |hold| Action::BeginPayment {
+        buyer: "ann".into(),
+        hold,
+        tickets: Box::default(),
+        amount_minor: 100,
+        payment_key: "key".into(),
+        coupon: None,
+        reference: None,
+    };
+    let mut stage = stage(terms(true));
+    stage.buy("ann", &[1]);
+    let place = stage.hold("ann", &[9]);
+    assert_eq!(stage.decide(exchange(&[(1, 8)])), alone, "the place is only held");
+    stage.must(pay(place));
+    stage.must(Action::ConfirmPayment { order: OrderId(2), receipt: Receipt::default() });
+    assert!(stage.decide(exchange(&[(1, 8)])).is_ok());
+
+    stage.must(refund_all(RefundBy::Buyer("ann".into()), 2));
+    let companion = stage.hold("ann", &[8]);
+    assert_eq!(stage.decide(pay(companion)), alone, "the place is being refunded");
+    stage.must(Action::FailRefund { refund: RefundId(1), reason: "no".into() });
+    stage.must(pay(companion));
+}

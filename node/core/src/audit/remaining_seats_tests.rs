@@ -63,3 +63,11 @@ fn buyer_keeps_no_discount_below_the_minimum_spend() {
     met.assert_clean();
     missed.assert_violates(Rule::Money, 1, "below the minimum of 200");
 }
+
+#[test]
+fn companion_seat_is_not_bought_beside_a_held_place() {
+    let mut script = Script::with_companion();
+    set_option(&mut script, true);
+    script.hold("ann", &[2]).buy("ann", &[1], 1);
+    script.assert_violates(Rule::Allotments, 1, "without a paid wheelchair place");
+}

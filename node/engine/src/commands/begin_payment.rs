@@ -43,6 +43,9 @@ pub(super) fn decide(
     if payment.coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
         state.require_form(Form::V9)?;
     }
+    if matches!(payment.chooser, crate::Chooser::Buyer(_)) && !hold.is_box_office() {
+        state.require_bought_places(now, hold.buyer, &hold.seats)?;
+    }
     let (charges, amount_minor) = charge(state, hold, payment)?;
     let max = state.settings().limits.payment_attempts_max;
     if state.orders.of_hold(id).count() >= max as usize {

@@ -47,6 +47,7 @@ pub(super) fn decide(
         require_same_prices(state, order, swap)?;
         require_wheelchair_places(state, now, &owner.name, &new_seats, &old_seats)?;
         state.require_qualified_exchange(now, (swap.order, order), &old_seats)?;
+        state.require_bought_places(now, order.buyer, &new_seats)?;
         let past = Past::of(state, now, Some(owner));
         past.require_within_limits()?;
         past.require_none_barred(&new_seats)?;

@@ -19,6 +19,7 @@ impl Ledger {
         if let Some(order) = self.order(id).filter(|_| !is_box_office) {
             self.require_no_pause(findings);
             self.require_no_lone_companion(id, old_seats, findings);
+            self.require_bought_places(order.buyer, new_seats, findings);
             findings.require(Rule::Exchanges, self.may_buyer_exchange(order, old_seats, new_seats), || {
                 format!("the buyer of order {id} may not exchange {old_seats:?} for {new_seats:?}")
             });

@@ -45,6 +45,14 @@ impl Ledger {
         if !numbered {
             return;
         }
+        if !hold.is_box_office
+            && self
+                .origin
+                .as_ref()
+                .is_none_or(|origin| origin.channel() == earlybird_engine::SalesChannel::Online)
+        {
+            self.require_bought_places(hold.buyer, &hold.seats, findings);
+        }
         self.require_charge(&hold, payment, findings);
         self.use_coupon(id, payment.coupon, findings);
         self.seats.transfer_all(&hold.seats, SeatOwner::Hold(hold_id), SeatOwner::Payment(hold_id), findings);

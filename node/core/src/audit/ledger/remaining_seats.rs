@@ -2,8 +2,9 @@
 
 use earlybird_engine::{OrderId, SeatIndex};
 
-use super::Ledger;
-use super::orders::Order;
+use super::buyers::BuyerNumber;
+use super::orders::{Order, Refund, RefundProgress};
+use super::{Ledger, SeatOwner};
 use crate::audit::findings::Findings;
 use crate::audit::rule::Rule;
 
@@ -21,6 +22,29 @@ impl Ledger {
             let is_kept = self.buyer_of_seat(seat) == Some(order.buyer) && !given_back.contains(&seat);
             findings.require(Rule::Allotments, !(loses_place && is_kept), || {
                 format!("the buyer of order {id} keeps companion seat {seat} without its wheelchair place")
+            });
+        }
+    }
+
+    /// Checks that a buyer pays for a companion seat, or moves to one, only beside a wheelchair place that is paid for.
+    pub(super) fn require_bought_places(
+        &self,
+        buyer: BuyerNumber,
+        bought: &[SeatIndex],
+        findings: &mut Findings,
+    ) {
+        let is_paid = |place: SeatIndex| {
+            let is_going_back =
+                |refund: &Refund| refund.outcome == RefundProgress::Pending && refund.seats.contains(&place);
+            matches!(self.seats.owner(place), Some(SeatOwner::Order(_)))
+                && self.buyer_of_seat(place) == Some(buyer)
+                && !self.refunds.iter().any(is_going_back)
+        };
+        for &seat in bought.iter().filter(|_| self.settings.remaining_seats_must_qualify()) {
+            let has_place =
+                self.wheelchair_place_of(seat).is_none_or(|place| bought.contains(&place) || is_paid(place));
+            findings.require(Rule::Allotments, has_place, || {
+                format!("companion seat {seat} is bought without a paid wheelchair place")
             });
         }
     }
