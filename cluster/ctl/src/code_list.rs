@@ -38,7 +38,10 @@ const VALID_STATES: &[&str] = &["", "unused", "active", "valid", "new", "aktiv",
 #[rustfmt::skip]
 const REVOKED_STATES: &[&str] = &[
     "revoked", "cancelled", "canceled", "void", "blocked", "disabled", "gesperrt", "storniert", "widerrufen", "취소", "폐기",
+    "expired", "inactive", "invalid", "deactivated", "abgelaufen", "inaktiv", "ungültig", "만료",
 ];
+/// What people write into a cell that has no value, in lower case.
+const PLACEHOLDERS: &[&str] = &["", "null", "none", "n/a", "n.a.", "tbd", "tba", "???", "없음"];
 /// Parts of a heading that no list of headings has, such as `Codes2027`.
 const HEADING_PARTS: &[&str] = &["code", "voucher", "coupon", "gutschein", "list", "column", "코드"];
 
@@ -163,8 +166,7 @@ impl ListedCodes {
         };
         let (key, state) = (folded_key(&code), state.text().map_or_else(|cause| cause, str::to_lowercase));
         let has_revoke_time = !revoke_time.text().is_ok_and(|text| {
-            ["", "null", "none", "n/a"].contains(&text.to_lowercase().as_str())
-                || parse_yes_or_no(text) == Some(false)
+            PLACEHOLDERS.contains(&text.to_lowercase().as_str()) || parse_yes_or_no(text) == Some(false)
         });
         if has_revoke_time || REVOKED_STATES.contains(&state.as_str()) {
             self.row_notes.add("revoked codes, which are not added", || format!("line {line} {code:?}"));
@@ -190,7 +192,7 @@ pub(crate) fn folded_key(code: &str) -> String {
 }
 
 fn read_code(text: &str) -> Result<Option<String>, String> {
-    if text.is_empty() {
+    if PLACEHOLDERS.contains(&text.to_lowercase().as_str()) {
         return Ok(None);
     }
     if is_rounded_number(text) {
@@ -296,6 +298,12 @@ mod tests {
             ["AB12"]
         );
         assert_eq!(parse("code\nAB12\nBig fan\n", &["--all-rows"]).unwrap(), ["AB12", "Big fan"]);
+    }
+
+    #[test]
+    fn placeholders_and_dead_codes_do_not_become_codes() {
+        let listed = read("code,status\nAB12,active\nN/A,\nCD34,Expired\nEF56,inactive\n", &[]).unwrap();
+        assert_eq!((listed.codes, listed.empty), (vec!["AB12".to_owned()], 1));
     }
 
     #[test]
