@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::{Action, BuyerId, RequestId, SeatChoice, State};
+use earlybird_engine::{Action, BuyerId, HoldId, RequestId, SeatChoice, State};
 use earlybird_persistence as store;
 use tokio::sync::oneshot;
 
@@ -40,14 +40,19 @@ impl CountedSeats {
                 }
             }
             Action::BeginPayment { hold, .. } | Action::BeginOutsidePayment { hold, .. } => {
-                return shard.read_state(|state| {
-                    let tickets = state.hold(*hold)?.seats.len() as u32;
-                    Some(Self { tickets, covered_by: state.code_reservation_of(*hold) })
-                });
+                return Self::of_payment(*hold, shard);
             }
             _ => return None,
         };
         Some(Self { tickets, covered_by: None })
+    }
+
+    /// All seats of the hold count. None if the hold is gone.
+    pub(super) fn of_payment(hold: HoldId, shard: &Shard) -> Option<Self> {
+        shard.read_state(|state| {
+            let tickets = state.hold(hold)?.seats.len() as u32;
+            Some(Self { tickets, covered_by: state.code_reservation_of(hold) })
+        })
     }
 }
 

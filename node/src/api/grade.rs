@@ -111,7 +111,8 @@ fn grade_matters(action: &Action, shard: &Shard) -> bool {
 
 impl Api {
     /// The grade of a buyer in a call that changes nothing, such as `QuotePrice`. `grade` and `access_code` are the
-    /// fields of the request. The code is checked, but not redeemed. Authorise the caller for the buyer first.
+    /// fields of the request. The code is checked, also for room for `seats`, but not redeemed. Authorise the caller for
+    /// the buyer first.
     ///
     /// # Errors
     /// `INVALID_FIELD`, `ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`, `LIMIT_REACHED`, `OVERLOADED` or `STORE_UNAVAILABLE`.
@@ -122,13 +123,20 @@ impl Api {
         buyer: &BuyerId,
         grade: String,
         access_code: &str,
+        seats: Option<CountedSeats>,
     ) -> Result<Option<Grade>, Problem> {
         let named = validate::grade(grade)?.filter(|_| caller.may_name_grade());
         match (validate::access_code("access_code", access_code)?, named) {
             (Some(key), _) => {
                 let id = performance.strip_prefix("performances/").unwrap_or(performance);
                 let wanted = describe_use(&id.into(), &buyer.0, &key, false);
-                Ok(Some(self.node.access_codes.use_code(wanted).await?))
+                let Some(seats) = seats else {
+                    return Ok(Some(self.node.access_codes.use_code(wanted).await?));
+                };
+                let reservation = Some(self.describe_reservation(RequestId([0; 16]), seats));
+                let terms =
+                    self.node.access_codes.use_stored_code(AccessCodeUse { reservation, ..wanted }).await?;
+                Ok(Some(Grade(terms.grade.clone())))
             }
             (None, Some(named)) => Ok(Some(named)),
             (None, None) => self.look_up_member_grade(&buyer.0).await,

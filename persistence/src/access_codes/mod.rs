@@ -120,7 +120,7 @@ pub struct AccessCodeUse {
     pub key: AccessCodeKey,
     pub buyer: BuyerId,
     pub performance: PerformanceId,
-    /// False to check the code without binding it to the buyer.
+    /// False to check the code without binding it to the buyer, or making the reservation.
     pub redeems: bool,
     /// Ignored unless the code's terms [count tickets](AccessCodeTerms::count_tickets).
     pub reservation: Option<CodeReservation>,

@@ -103,6 +103,9 @@ impl<'u> CodeTally<'u> {
             if terms.tickets_max > 0 && new.tickets > left {
                 return AccessCodeVerdict::OutOfTickets { max, left };
             }
+            if !wanted.redeems {
+                return AccessCodeVerdict::Redeemable(Arc::clone(terms));
+            }
             *tickets = tickets.saturating_add(new.tickets);
             own.push(OwnReservation {
                 id: new.id,

@@ -43,7 +43,7 @@ pub enum AccessCodeError {
     Invalid,
     #[error("the access code has as many buyers or tickets as it allows")]
     Used,
-    #[error("the access code allows {max} tickets, and has {left} left")]
+    #[error("the access code allows {max} tickets, and has {left} left; all seats of a hold count")]
     OutOfTickets { max: u32, left: u32 },
     #[error("the buyer has tried too many wrong codes; retry later")]
     TooManyAttempts { retry_after: Duration },

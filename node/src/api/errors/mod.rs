@@ -109,6 +109,12 @@ impl Problem {
         problem
     }
 
+    /// The refusal of an option that older nodes cannot read.
+    pub fn needs_format_10(option: &str) -> Self {
+        let remedy = "upgrade all nodes and remove store.form_max from their settings, or leave it out";
+        Self::new(Reason::OlderNodes, format!("{option} needs format version 10: {remedy}"))
+    }
+
     /// Adds the invalid field, which also becomes the message.
     #[must_use]
     pub fn with_field(

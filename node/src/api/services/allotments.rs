@@ -28,7 +28,7 @@ impl Allotments for Services {
         let has_grades = shard.terms().settings().allotments().iter().any(|one| !one.grades.is_empty());
         let grade = match &buyer {
             Some(buyer) if has_grades || !access_code.is_empty() => {
-                self.0.resolve_grade(&caller, &parent, buyer, grade, &access_code).await?
+                self.0.resolve_grade(&caller, &parent, buyer, grade, &access_code, None).await?
             }
             _ => None,
         };

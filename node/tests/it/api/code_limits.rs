@@ -183,6 +183,19 @@ async fn general_sale_counts_only_orders_whose_ticket_type_needs_the_code() {
             v1::HoldSeatsRequest { performance: performance.clone(), ..with_code("ann", seat, CODE) };
         let held = hold(&house, request).await.expect("the hold does not need the code");
         let tickets = vec![v1::Ticket { seat, ticket_type: "fan".into() }];
+        let quote = v1::QuotePriceRequest {
+            hold: held.name.clone(),
+            buyer_id: "ann".into(),
+            tickets: tickets.clone(),
+            access_code: CODE.into(),
+            ..Default::default()
+        };
+        let quoted = v1::coupons_client::CouponsClient::new(house.server.channel()).quote_price(quote).await;
+        assert_eq!(
+            quoted.is_ok(),
+            seat < 2,
+            "a quote tells whether the code has a ticket left, and takes none"
+        );
         let request = v1::PayHoldRequest { tickets, access_code: CODE.into(), ..pay_request(&held, key) };
         house.orders.clone().pay_hold(request).await
     };
@@ -206,5 +219,6 @@ async fn limits_that_count_orders_need_format_10() {
     let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "9")).await;
     assert_eq!(failure(create(&house, personal_code(0)).await).1, Reason::OlderNodes);
     let campaign = v1::Campaign { orders_max: 1, waives_booking_fee: true, ..Default::default() };
-    assert_eq!(failure(super::promo_codes::create(&house, "spring", campaign).await).1, Reason::OlderNodes);
+    let (status, reason, _) = failure(super::promo_codes::create(&house, "spring", campaign).await);
+    assert_eq!((reason, status.message().split(' ').next()), (Reason::OlderNodes, Some("orders_max")));
 }

@@ -77,8 +77,11 @@ impl Api {
     /// The checks whose result can change. A retry skips them (I8).
     async fn check_new_codes(&self, terms: &AccessCodeTerms) -> Result<(), Problem> {
         // An older node would ignore the code of a request, or its limits.
-        let needed = if terms.count_tickets() { Form::V10 } else { Form::V9 };
-        if self.node.cluster.journal_form().form_to_write() < needed {
+        let form = self.node.cluster.journal_form().form_to_write();
+        if terms.count_tickets() && form < Form::V10 {
+            return Err(Problem::needs_format_10("tickets_max or frees_when_unused"));
+        }
+        if form < Form::V9 {
             return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
         }
         // Codes for a mistyped performance would be sent to buyers before anyone noticed.

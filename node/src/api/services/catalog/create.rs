@@ -18,6 +18,7 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 use super::hints::{changed_hints, read_front};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
+use super::refunds::check_policy_format;
 use super::rooms::{join_rooms, named_rooms};
 use super::venue::wire_venue;
 use super::{CatalogService, venue_not_found};
@@ -183,6 +184,7 @@ impl CatalogService {
             let limits = &mut spec.settings.limits;
             limits.over_time = LimitsOverTime::usual_for(limits);
         }
+        check_policy_format(&spec.settings, form)?;
         if form < spec.oldest_form() {
             return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
         }

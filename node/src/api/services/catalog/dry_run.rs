@@ -14,6 +14,7 @@ use tonic::Status;
 
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_in_zone;
+use super::refunds::check_policy_format;
 use super::rooms::{check_organiser, named_rooms};
 use super::update_venue::change_fields;
 use super::{CatalogService, update};
@@ -82,7 +83,7 @@ impl CatalogService {
             // `CreatePerformance` drops these limits for older nodes.
             spec.settings.limits.over_time = LimitsOverTime::usual_for(&spec.settings.limits);
         }
-        self.require_form(spec.oldest_form())
+        self.require_form_of(&spec)
     }
 
     async fn dry_run_update(
@@ -108,6 +109,11 @@ impl CatalogService {
         wrong.into_result(Reason::InvalidPerformance)?;
         check_organiser(id, &named_rooms(&terms.settings))?;
         let spec = PerformanceSpec { settings: terms.settings, ..stored.spec.clone() };
+        self.require_form_of(&spec)
+    }
+
+    fn require_form_of(&self, spec: &PerformanceSpec) -> Result<(), Status> {
+        check_policy_format(&spec.settings, self.node.cluster.journal_form().form_to_write())?;
         self.require_form(spec.oldest_form())
     }
 

@@ -1,9 +1,10 @@
 //! The refund policy of a performance, and how long it waits for deposits to virtual accounts.
 
-use earlybird_engine::{Millis, RefundFee, RefundPolicy, Timestamp};
+use earlybird_engine::{Form, Millis, RefundFee, RefundPolicy, Settings, Timestamp};
 use earlybird_proto::v1::{self, refund_policy::Fee};
 
 use super::refund_steps::{check_schedule, wire_close, wire_step};
+use crate::api::errors::Problem;
 use crate::api::wire::time::{parse_span, parse_time, wire_span, wire_time};
 use crate::api::wire::validate::AMOUNT_MINOR_MAX;
 use crate::api::wire::violations::Violations;
@@ -34,6 +35,14 @@ pub(super) fn check_refund_policy(
     };
     let fee = check_fee(wire.fee, wrong);
     RefundPolicy { buyers_may_refund: !wire.buyers_forbidden, closes_at, fee, schedule }
+}
+
+/// Refuses `remaining_seats_must_qualify` while the cluster writes an older format.
+pub(super) fn check_policy_format(settings: &Settings, form: Form) -> Result<(), Problem> {
+    if settings.remaining_seats_must_qualify() && form < Form::V10 {
+        return Err(Problem::needs_format_10("refund_policy.remaining_seats_must_qualify"));
+    }
+    Ok(())
 }
 
 fn check_fee(wire: Option<Fee>, wrong: &mut Violations) -> RefundFee {

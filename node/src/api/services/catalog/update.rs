@@ -21,6 +21,7 @@ use tonic::Status;
 
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
+use super::refunds::check_policy_format;
 use super::rooms::{join_rooms, named_rooms};
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -79,6 +80,7 @@ impl Api {
             let (wanted_now, fields_now) =
                 if is_repeated { (&present, &[][..]) } else { (&wanted, fields.as_slice()) };
             let terms = change_terms(&present, wanted_now, fields_now, &info.layout)?;
+            check_policy_format(&terms.settings, self.node.cluster.journal_form().form_to_write())?;
             if fields_now.iter().any(|field| field == "phases" || field == "start_time") {
                 join_rooms(&self.node, &info.id, &rooms_to_join(&present, &terms.settings, shard.now()))
                     .await?;

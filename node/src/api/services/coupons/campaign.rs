@@ -77,7 +77,10 @@ impl Api {
     /// Refuses a campaign whose terms a node of an older release would misread.
     pub(super) fn check_campaign_format(&self, row: &CampaignRow) -> Result<(), Problem> {
         let (terms, form) = (decode_terms(row)?, self.node.cluster.journal_form().form_to_write());
-        if (terms.needs_format_9() && form < Form::V9) || (terms.orders_max.is_some() && form < Form::V10) {
+        if terms.orders_max.is_some() && form < Form::V10 {
+            return Err(Problem::needs_format_10("orders_max"));
+        }
+        if terms.needs_format_9() && form < Form::V9 {
             return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
         }
         Ok(())

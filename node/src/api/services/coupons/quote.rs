@@ -8,6 +8,7 @@ use earlybird_proto::v1;
 
 use crate::api::Api;
 use crate::api::auth::Caller;
+use crate::api::code_reservation::CountedSeats;
 use crate::api::errors::{Problem, Reason};
 use crate::api::response::wire_ticket_types;
 use crate::api::wire::{names, validate};
@@ -45,7 +46,11 @@ impl Api {
             settings.ticket_types.iter().any(|known| settings.ticket_asks_for_grade(&known.name));
         let grade = if asks_for_grade && !is_box_office {
             let is_needed = charges.iter().any(|charge| settings.ticket_asks_for_grade(&charge.ticket_type));
-            match self.resolve_grade(caller, &info.name, &buyer, request.grade, &request.access_code).await {
+            let counted = is_needed.then(|| CountedSeats::of_payment(hold, &shard)).flatten();
+            match self
+                .resolve_grade(caller, &info.name, &buyer, request.grade, &request.access_code, counted)
+                .await
+            {
                 // As in a payment, a code that was revoked after the hold does not stop tickets that need no grade.
                 Err(problem) if problem.reason == Reason::AccessCodeInvalid && !is_needed => None,
                 resolved => resolved?,
