@@ -143,7 +143,8 @@ function fail(shop, request, url, error) {
   const isNoName = request.method === "GET" && error.reason === "INVALID_FIELD";
   if (error.code === Code.NotFound || isOthers || isNoName) return { status: 404, body: pages.message({ words }, words.notFound) };
   // A refund was refused. On the order's page the buyer can select other tickets.
-  if (error.reason === "TICKET_USED") return goTo(`${url.pathname.replace(/^\/refund/, "")}?failure=TICKET_USED`);
+  const cause = [error.reason, error.metadata?.cause].find(name => ["TICKET_USED", "REMAINING_SEATS"].includes(name));
+  if (cause) return goTo(`${url.pathname.replace(/^\/refund/, "")}?failure=${cause}`);
   console.error(`${request.method} ${url.pathname}: ${error.message}`);
   return { status: 503, body: pages.message({ words }, words.failures[error.reason] ?? words.failed) };
 }

@@ -92,6 +92,24 @@ test("a free companion seat is not the price that a performance is listed from",
   assert.match(await (await fetch(house.url)).text(), /from £21\.50/);
 });
 
+test("a buyer who would keep the free seat of a coupon is asked to return it too", async () => {
+  const page = await holdTwoSeats(await open("pair", "KRW", 1_000n, { refundPolicy: { remainingSeatsMustQualify: true } }), "₩2,000");
+  const findHeld = async () => (await house.api.seating.getSeatMap({ performance: "performances/pair" })).states.indexOf(1);
+  await eventually("the map shows the hold", async () => (await findHeld()) >= 0);
+  const { changes } = await house.api.changes.listHistory({ parent: "performances/pair", seat: await findHeld() });
+  const hold = { name: new URL(page.url()).pathname.replace("/pay/", ""), buyerId: changes[0].buyerId };
+  const discount = { case: "percentBasisPoints", value: 10_000 };
+  const terms = { displayName: "Two for one", discount, discountedSeatsMax: 1, spendMinMinor: 2_000n, currencyCode: "KRW", validDays: 1 };
+  const campaign = await house.api.coupons.createCampaign({ campaignId: "pair", campaign: terms });
+  const coupon = await house.api.coupons.issueCoupon({ campaign: campaign.name, memberId: hold.buyerId });
+  const order = await house.api.orders.payHold({ hold: hold.name, buyerId: hold.buyerId, coupon: coupon.name, amountMinor: 1_000n, paymentKey: randomUUID() });
+  await page.goto(`${house.url}/${order.name}`);
+  await page.getByLabel("Refund this ticket").last().check();
+  await press(page, "Request a refund");
+  await page.getByText("Return them together.").waitFor();
+  await page.close();
+});
+
 for (const [language, cancel, question, cancelled] of [
   ["en", "Cancel order", "Cancel this order?", "Order cancelled"],
   ["ko", "예매 취소", "예매를 취소하시겠습니까?", "예매 취소 완료"],

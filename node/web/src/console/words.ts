@@ -123,6 +123,7 @@ const en = {
     WAITING_ROOM_IN_USE: "A sale phase still uses this waiting room", DRAW_NOT_DUE: "The draw is not due",
     CAMPAIGN_NOT_FOUND: "Campaign not found", COUPON_NOT_FOUND: "Coupon not found", COUPON_NOT_OWNER: "Coupon of another buyer", COUPON_USED: "Coupon already used", COUPON_RESERVED: "Coupon in another payment",
     COUPON_EXPIRED: "Coupon expired", COUPON_NOT_YET_VALID: "Coupon not yet valid", COUPON_NOT_APPLICABLE: "Coupon not applicable", MINIMUM_SPEND: "Minimum spend not reached",
+    CAMPAIGN_OUT_OF_STOCK: "Campaign used up",
   } as Named,
 };
 
@@ -229,6 +230,7 @@ const ko: Words = {
     WAITING_ROOM_IN_USE: "종료되지 않은 판매 단계에서 사용 중인 대기실", DRAW_NOT_DUE: "추첨 시각이 아님",
     CAMPAIGN_NOT_FOUND: "캠페인을 찾을 수 없음", COUPON_NOT_FOUND: "쿠폰을 찾을 수 없음", COUPON_NOT_OWNER: "다른 구매자의 쿠폰", COUPON_USED: "이미 사용된 쿠폰", COUPON_RESERVED: "다른 결제에 사용 중인 쿠폰",
     COUPON_EXPIRED: "만료된 쿠폰", COUPON_NOT_YET_VALID: "사용 기간 전인 쿠폰", COUPON_NOT_APPLICABLE: "적용할 수 없는 쿠폰", MINIMUM_SPEND: "최소 결제 금액 미달",
+    CAMPAIGN_OUT_OF_STOCK: "캠페인 소진",
   },
 };
 
