@@ -226,7 +226,11 @@ async fn a_refund_without_an_answer_is_found_by_its_reason() {
         let mut charge = charge(&format!("sim.{fault}.1"));
         charge.payment.order_reference = format!("order-{}", fault.len());
         assert!(matches!(shop.gateway.confirm_charge(&charge).await, Ok(Confirmation::Captured(_))));
-        assert_unknown(shop.gateway_for(fault).cancel_payment(&refund(&charge, 40_000, 1)).await, false);
+        let is_answered = fault.ends_with("FAILED_REFUND_PROCESS");
+        assert_unknown(
+            shop.gateway_for(fault).cancel_payment(&refund(&charge, 40_000, 1)).await,
+            is_answered,
+        );
         let record =
             shop.gateway.find_payment(&charge.payment).await.expect("it answers").expect("it is there");
         assert_eq!(record.cancels[0].reason, "refund 1", "{fault}");

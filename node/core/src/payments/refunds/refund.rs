@@ -166,6 +166,12 @@ impl Payments {
                 Ok(Standing::Open | Standing::PaidByHand) if let Some(code) = attempts.declined.take() => {
                     return Some(repayment.read_refusal(code));
                 }
+                // Without an earlier attempt, the refusal needs no record.
+                Err(_)
+                    if let Some(code) = attempts.declined.take_if(|_| !asks_first && !attempts.has_tried) =>
+                {
+                    return Some(repayment.read_refusal(code));
+                }
                 Ok(Standing::Open | Standing::PaidByHand) if repayment.reason.is_only_booked() => {
                     return Some(RefundAnswer::Refused(NOT_PAID_BACK.to_owned()));
                 }
