@@ -208,7 +208,11 @@ fn differences_are_told_by_their_fields() {
     after.prices[0].amount_minor = 0;
     after.phases[1].open_time = at("2027-04-02T02:00:00Z");
     after.start_time = None;
-    after.refund_policy = Some(v1::RefundPolicy { buyers_forbidden: true, ..Default::default() });
+    after.refund_policy = Some(v1::RefundPolicy {
+        buyers_forbidden: true,
+        remaining_seats_must_qualify: true,
+        ..Default::default()
+    });
     let changes = section.compare(&before, &after).expect("both are performances");
     let told: Vec<[&str; 3]> =
         changes.iter().map(|change| [&*change.field, &*change.before, &*change.after]).collect();

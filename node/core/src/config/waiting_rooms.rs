@@ -13,6 +13,7 @@ use super::value::duration;
 
 /// A larger `beacon_genesis_time` is probably in milliseconds.
 const GENESIS_S_MAX: u64 = 10_000_000_000;
+const PERIOD_S_MAX: u64 = 3_600;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -52,8 +53,11 @@ impl WaitingRoomsConfig {
         } else if !(1..=GENESIS_S_MAX).contains(&self.beacon_genesis_time) {
             checks
                 .add_fault(genesis_key, "must be the time of the chain's first round, in seconds since 1970");
-        } else if self.beacon_period.is_zero() || self.beacon_period.subsec_nanos() > 0 {
-            checks.add_fault(period_key, "must be the time between two rounds, in whole seconds");
+        } else if !(1..=PERIOD_S_MAX).contains(&self.beacon_period.as_secs())
+            || self.beacon_period.subsec_nanos() > 0
+        {
+            checks
+                .add_fault(period_key, "must be the time between two rounds, in whole seconds up to an hour");
         } else if let Some(chain) = self.beacon_chain()
             && self.configured_chain(chain.public_key.clone()).as_ref() != Some(&chain)
         {
@@ -144,6 +148,7 @@ mod tests {
         for (config, fault) in [
             (config(&own_key, 100, 0), "beacon_period must be"),
             (config(&own_key, 100, 1_500), "whole seconds"),
+            (config(&own_key, 100, 3_601_000), "up to an hour"),
             (config(&own_key, 0, 2_000), "beacon_genesis_time must be"),
             (config(&own_key, 1_692_803_367_000, 2_000), "seconds since 1970"),
             (config("", 100, 3_000), "must be 1692803367"),

@@ -69,11 +69,11 @@ fn engine_model_and_audit_agree() {
     }
     println!("events: {:?}\nrejections: {:?}", tally.events, tally.rejections);
     if commands >= COMMANDS_DEFAULT {
-        assert_eq!(tally.events.len(), 29, "some kind of event never happened");
+        assert_eq!(tally.events.len(), 30, "some kind of event never happened");
         let is_rare = |(kind, count): &(&&str, &u64)| match **kind {
             "performance_cancelled" => **count < CANCELLED_WORLDS_MIN,
             "performance_deleted" => **count < DELETED_WORLDS_MIN,
-            "deposit_cancelled" => **count < RARE_CASES_MIN,
+            "deposit_cancelled" | "request_recorded" => **count < RARE_CASES_MIN,
             _ => **count < EVENTS_OF_EACH_KIND_MIN,
         };
         let rare: Vec<_> = tally.events.iter().filter(is_rare).collect();

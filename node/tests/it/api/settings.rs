@@ -48,6 +48,8 @@ fn defaults() -> Settings {
     }
     let (mut found, shown) = (Settings::new(), Config::default().to_toml().expect("it can be shown"));
     collect("", &shown.parse().expect("TOML"), &mut found);
+    // These describe the chain of a beacon, and are refused without one.
+    found.retain(|key, _| !key.starts_with("waiting_rooms.beacon_"));
     found
 }
 
