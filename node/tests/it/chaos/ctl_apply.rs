@@ -275,11 +275,13 @@ async fn move_of_a_date_with_orders_is_announced() {
     let summary = "Dry run; would update 1 performance; unchanged: 1 venue, 2 performances, 1 show.";
     assert!(!office.succeed(&moved, "--dry-run", summary).await.contains("warning"));
     office.command("sell carmen-gala --count 2 --cash --yes").await;
-    let said = office.succeed(&moved, "--dry-run", summary).await;
-    assert!(
-        said.contains("performances/carmen-gala gets a new start_time, but has orders for 2 of its seats"),
-        "{said}"
-    );
+    // The warning counts the seats of the seat map, which shows a sale a moment later.
+    super::eventually("the dry run warns of the orders", async || {
+        let said = office.succeed(&moved, "--dry-run", summary).await;
+        said.contains("performances/carmen-gala gets a new start_time, but has orders for 2 of its seats")
+            .then_some(())
+    })
+    .await;
     assert_eq!(
         office.read_table(&moved).await,
         ["performances/carmen-gala|start_time|2099-05-02 19:30|2099-05-09 19:30"]
