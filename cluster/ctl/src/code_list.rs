@@ -40,7 +40,7 @@ const REVOKED_STATES: &[&str] = &[
     "revoked", "cancelled", "canceled", "void", "blocked", "disabled", "gesperrt", "storniert", "widerrufen", "취소", "폐기",
     "expired", "inactive", "invalid", "deactivated", "abgelaufen", "inaktiv", "ungültig", "만료",
 ];
-/// What people write into a cell that has no value, in lower case.
+/// Texts that stand for an empty cell, in lower case.
 const PLACEHOLDERS: &[&str] = &["", "null", "none", "n/a", "n.a.", "tbd", "tba", "???", "없음"];
 /// Parts of a heading that no list of headings has, such as `Codes2027`.
 const HEADING_PARTS: &[&str] = &["code", "voucher", "coupon", "gutschein", "list", "column", "코드"];
@@ -69,7 +69,7 @@ pub(crate) struct ListedCodes {
     pub(crate) repeated: usize,
     /// Rows with other cells, but no code.
     pub(crate) empty: usize,
-    /// What was left out, or is unlike the rest.
+    /// Notes on the parts of the file that were left out, or are unusual.
     pub(crate) notes: Vec<String>,
     row_notes: Notes,
     keys: HashSet<String>,

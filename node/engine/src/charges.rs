@@ -142,7 +142,7 @@ impl State {
         self.holds.find(hold).is_some_and(|hold| hold.is_box_office())
     }
 
-    /// What each seat of an order of format 2 was sold for. Its discount is spread over all seats, as its refunds do.
+    /// The charge of each seat of an order of format 2. Its discount is spread over all seats, as its refunds do.
     pub(crate) fn derive_charges(&self, order: &Order) -> Vec<SeatCharge> {
         let charge = |&seat: &SeatIndex| SeatCharge {
             ticket_type: Box::default(),

@@ -2,7 +2,7 @@
 
 use crate::{SeatIndex, Timestamp};
 
-/// What a code says. No two tickets of a performance have the same (I18).
+/// The identity of a ticket, as its code has it. It is unique within a performance (I18).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct TicketId {
     pub(crate) seat: SeatIndex,

@@ -61,7 +61,7 @@ impl Warning {
 
 #[derive(Default)]
 pub(crate) struct Warnings {
-    /// What the reader of a seat list left out.
+    /// Notes on the parts of a seat list that were not read.
     pub(crate) list_notes: Vec<String>,
     kinds: BTreeMap<Warning, Notes>,
 }

@@ -36,7 +36,7 @@ pub(super) struct GradeQuery {
     is_late_retry: bool,
 }
 
-/// What a request needs its access code for. It matters only for a code that counts its tickets.
+/// The purpose of a request's access code. It matters only for a code that counts its tickets.
 #[derive(Clone, Copy)]
 enum CodePurpose {
     /// The request does not need the grade, so its seats do not count.

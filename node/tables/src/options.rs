@@ -1,4 +1,4 @@
-//! What a user says about a list where its content leaves a doubt.
+//! Options that settle how a doubtful list is read.
 
 use crate::code_page::TextEncoding;
 

@@ -106,7 +106,8 @@ pub(crate) struct CodeImport {
     pub(crate) revoked_codes: usize,
     /// Those of them that were still valid in the set, and are now revoked.
     pub(crate) newly_revoked: usize,
-    /// What was left out, or is unlike the rest. A person has read them before the prompt.
+    /// Notes on the parts of the file that were left out, or are unusual.
+    /// The command prints them before the prompt.
     pub(crate) notes: Vec<String>,
 }
 

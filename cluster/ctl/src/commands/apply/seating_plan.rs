@@ -17,7 +17,7 @@ use crate::sale_file::{SEATING_PLAN, Section};
 
 const SEATS_PER_PAGE: i32 = 10_000;
 
-/// What a sale file says about the seats of its venue.
+/// The seats of a venue, as a sale file states them.
 #[derive(Clone, Copy)]
 pub(super) struct PlanSource<'a> {
     pub(super) file: &'a [u8],
