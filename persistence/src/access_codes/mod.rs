@@ -1,8 +1,8 @@
 //! Access codes, and the buyers who have redeemed them. Each method accepts any spelling of a key that has the same folded form.
 
 pub(crate) mod queries;
-mod redeem;
-mod spellings;
+pub(crate) mod redeem;
+pub(crate) mod spellings;
 
 use std::fmt::{self, Debug};
 use std::sync::Arc;

@@ -59,7 +59,7 @@ fn restore_known_codes(known: &str, rows: &mut [AccessCodeRow]) -> Result<(), St
 }
 
 /// The codes under their stored keys, each once.
-fn resolve_codes(new: &NewAccessCodes, mut spellings: Spellings) -> Vec<(AccessCodeKey, &str)> {
+pub(crate) fn resolve_codes(new: &NewAccessCodes, mut spellings: Spellings) -> Vec<(AccessCodeKey, &str)> {
     let (mut seen, mut codes) = (HashSet::new(), Vec::new());
     for (key, code) in &new.codes {
         let key = spellings.resolve_key(key);
@@ -115,7 +115,7 @@ fn read_code(
 }
 
 /// Orders the rows that were read back after an insert, and looks for a code of another set.
-fn judge_creation(
+pub(crate) fn judge_creation(
     new: &NewAccessCodes,
     codes: &[(AccessCodeKey, &str)],
     mut rows: Vec<AccessCodeRow>,

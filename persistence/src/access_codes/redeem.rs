@@ -10,18 +10,18 @@ use crate::base::options::whole_ms;
 /// A code's key, and a buyer.
 type KeyAndBuyer<'u> = (&'u str, &'u str);
 /// Key, buyer, id, request, tickets, whether it is pending, and whether it was freed.
-pub(super) type ReservationColumns = (String, String, i64, String, i64, bool, bool);
+pub(crate) type ReservationColumns = (String, String, i64, String, i64, bool, bool);
 
 /// The verdicts of a batch, and the writes that they need.
 #[derive(Default)]
-pub(super) struct Redemptions<'u> {
-    pub(super) verdicts: Vec<AccessCodeVerdict>,
+pub(crate) struct Redemptions<'u> {
+    pub(crate) verdicts: Vec<AccessCodeVerdict>,
     /// New pairs of key and buyer.
-    pub(super) pairs: Vec<KeyAndBuyer<'u>>,
+    pub(crate) pairs: Vec<KeyAndBuyer<'u>>,
     /// The keys of the codes that gain buyers, by the number that they gain. A batch has few different numbers.
-    pub(super) keys_by_gain: BTreeMap<u32, Vec<&'u str>>,
+    pub(crate) keys_by_gain: BTreeMap<u32, Vec<&'u str>>,
     /// New reservations: id, key, buyer, request, tickets, and for how many milliseconds each may be pending.
-    pub(super) reservations: Vec<(i64, &'u str, &'u str, String, u32, i64)>,
+    pub(crate) reservations: Vec<(i64, &'u str, &'u str, String, u32, i64)>,
 }
 
 /// A reservation of one of the batch's buyers.
@@ -44,7 +44,7 @@ struct CodeTally<'u> {
 
 /// The figures of `codes` include pending reservations. `stored` has the pairs of key and buyer among `uses` that were redeemed before,
 /// and `reservations` has the reservations of these pairs.
-pub(super) fn decide_uses<'u>(
+pub(crate) fn decide_uses<'u>(
     uses: &'u [AccessCodeUse],
     codes: &'u [AccessCodeRow],
     stored: &'u [(String, String)],

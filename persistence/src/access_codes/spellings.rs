@@ -8,15 +8,15 @@ use crate::access_codes::AccessCodeKey;
 
 /// Stored keys by their folded form. Older releases may have stored several with the same form.
 #[derive(Default)]
-pub(super) struct Spellings(HashMap<String, BTreeSet<AccessCodeKey>>);
+pub(crate) struct Spellings(HashMap<String, BTreeSet<AccessCodeKey>>);
 
 impl Spellings {
-    pub(super) fn add_key(&mut self, key: AccessCodeKey) {
+    pub(crate) fn add_key(&mut self, key: AccessCodeKey) {
         self.0.entry(fold_code_key(&key.0)).or_default().insert(key);
     }
 
     /// The key under which a code is stored. A key that is stored, or that has no stored spelling, stays as it is.
-    pub(super) fn resolve_key(&self, key: &AccessCodeKey) -> AccessCodeKey {
+    pub(crate) fn resolve_key(&self, key: &AccessCodeKey) -> AccessCodeKey {
         let others = self.0.get(&fold_code_key(&key.0)).filter(|stored| !stored.contains(key));
         others.and_then(BTreeSet::first).unwrap_or(key).clone()
     }

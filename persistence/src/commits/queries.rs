@@ -26,7 +26,7 @@ pub(crate) type CommitColumns = (
 );
 
 /// In the order of `outbox_row.sql`.
-type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, String, bool);
+pub(crate) type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, String, bool);
 
 /// As many as `outbox_rows.sql` returns at most.
 const OUTBOX_PAGE_ROWS: usize = 500;
@@ -62,7 +62,7 @@ pub(crate) fn read_committed(columns: CommitColumns) -> Result<CommittedRow, Sto
     Ok(CommittedRow { place, mark, entries, person: None })
 }
 
-fn read_outbox(columns: OutboxColumns) -> Result<CommittedRow, StoreError> {
+pub(crate) fn read_outbox(columns: OutboxColumns) -> Result<CommittedRow, StoreError> {
     let (commit, number, at, kind, member, coupon, expires_at, by, is_damaged) = columns;
     // Without the name, which may be erased.
     let mark = Some(mark_of(None, &[number, at].map(i64::to_be_bytes).concat()));
@@ -86,7 +86,7 @@ fn read_outbox(columns: OutboxColumns) -> Result<CommittedRow, StoreError> {
 }
 
 /// Puts rows of the outbox among those of journals. There may be more of both than were read, so nothing comes behind the first page that ends.
-fn merge_rows(mut rows: Vec<CommittedRow>, told: Vec<CommittedRow>) -> Vec<CommittedRow> {
+pub(crate) fn merge_rows(mut rows: Vec<CommittedRow>, told: Vec<CommittedRow>) -> Vec<CommittedRow> {
     let last_told = told.last().filter(|_| told.len() >= OUTBOX_PAGE_ROWS);
     let end = rows.last().into_iter().chain(last_told).map(|row| row.place.clone()).min();
     rows.extend(told);

@@ -1,6 +1,6 @@
 //! Coupons and the campaigns that they come from.
 
-mod issue;
+pub(crate) mod issue;
 pub(crate) mod queries;
 pub(crate) mod rows;
 

@@ -357,7 +357,7 @@ use crate::coupons::rows;
 use crate::coupons::{IssueBatch, IssueOutcome};
 
 /// What is told of each wish, now that what was granted is written.
-fn outcomes(
+pub(crate) fn outcomes(
     batch: &IssueBatch,
     returns_on_refund: bool,
     verdicts: Vec<Verdict>,

@@ -1,4 +1,4 @@
-//! Changes of venues, each made once for its request.
+//! Changes of venues, campaigns and coupons, each made once for its request.
 
 use std::collections::BTreeMap;
 
@@ -9,11 +9,11 @@ use crate::base::columns::PAGE_ROWS_MAX;
 use crate::base::error::StoreError;
 use crate::base::ids::{CouponId, PerformanceId, UnixMillis, VenueId};
 use crate::base::requests::{Fingerprint, RequestId};
-use crate::coupons::CampaignRow;
+use crate::coupons::{CampaignRow, CouponState};
 
 use super::MemoryStore;
-use super::absent::refuse_write;
 use super::catalog::CatalogTables;
+use super::coupons::expire_coupon;
 use super::pages::{rows_after, rows_between, take_page};
 
 /// The requests that have made a change, by request id, each with its answer if that was recorded.
@@ -21,13 +21,13 @@ use super::pages::{rows_after, rows_between, take_page};
 pub(super) struct ChangeRequests(BTreeMap<[u8; 16], (Fingerprint, Option<Vec<u8>>)>);
 
 impl ChangeRequests {
-    fn find_outcome(&self, request: &ChangeRequest) -> Option<ChangeOutcome> {
+    pub(super) fn find_outcome(&self, request: &ChangeRequest) -> Option<ChangeOutcome> {
         let is_same = self.0.get(&request.id.0)?.0 == request.fingerprint;
         Some(if is_same { ChangeOutcome::Repeated } else { ChangeOutcome::RequestIdReused })
     }
 
     /// Runs `change` unless the request is known. `change` returns false if it has changed nothing.
-    fn change_once(
+    pub(super) fn change_once(
         &mut self,
         request: &ChangeRequest,
         change: impl FnOnce() -> Result<bool, StoreError>,
@@ -40,6 +40,16 @@ impl ChangeRequests {
         }
         self.0.insert(request.id.0, (request.fingerprint, None));
         Ok(ChangeOutcome::Made)
+    }
+
+    fn keep_answer(&mut self, request: RequestId, answer: &[u8]) {
+        if let Some((_, kept)) = self.0.get_mut(&request.0) {
+            kept.get_or_insert_with(|| answer.to_vec());
+        }
+    }
+
+    pub(super) fn forget(&mut self, request: RequestId) {
+        self.0.remove(&request.0);
     }
 }
 
@@ -69,9 +79,7 @@ impl AdminChangeStore for MemoryStore {
 
     async fn keep_change_answer(&self, request: RequestId, answer: &[u8]) -> Result<(), StoreError> {
         self.write("keep_change_answer", |tables, _| {
-            if let Some((_, kept)) = tables.change_requests.0.get_mut(&request.0) {
-                kept.get_or_insert_with(|| answer.to_vec());
-            }
+            tables.change_requests.keep_answer(request, answer);
             Ok(())
         })
         .await
@@ -131,20 +139,39 @@ impl AdminChangeStore for MemoryStore {
 
     async fn update_campaign(
         &self,
-        _: &ChangeRequest,
-        _: &CampaignRow,
-        _: UnixMillis,
-        _: &[u8],
+        request: &ChangeRequest,
+        campaign: &CampaignRow,
+        read_at: UnixMillis,
+        answer: &[u8],
     ) -> Result<ChangeOutcome, StoreError> {
-        refuse_write("coupon_campaign")
+        self.write("update_campaign", |tables, _| {
+            let outcome = tables
+                .change_requests
+                .change_once(request, || Ok(tables.campaigns.update(campaign, read_at)))?;
+            if outcome == ChangeOutcome::Made {
+                tables.change_requests.keep_answer(request.id, answer);
+            }
+            Ok(outcome)
+        })
+        .await
     }
 
     async fn revoke_coupon(
         &self,
-        _: &ChangeRequest,
-        _: CouponId,
-        _: &str,
+        request: &ChangeRequest,
+        coupon: CouponId,
+        by: &str,
     ) -> Result<ChangeOutcome, StoreError> {
-        refuse_write("coupon")
+        self.write("revoke_coupon", |tables, now| {
+            tables.change_requests.change_once(request, || {
+                let Some(row) = tables.coupons.find_unused(coupon) else { return Ok(false) };
+                if row.state == CouponState::Issued {
+                    row.expires_at = row.expires_at.min(request.at);
+                    tables.outbox.add(tables.journals.begin_commit(), expire_coupon(row, now, by));
+                }
+                Ok(true)
+            })
+        })
+        .await
     }
 }

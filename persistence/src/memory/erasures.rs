@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use crate::admin_log::rename_in_request;
 use crate::base::error::StoreError;
-use crate::base::ids::{BuyerId, JobId, PerformanceId, Sequence};
+use crate::base::ids::{BuyerId, JobId, PerformanceId, Sequence, UnixMillis};
 use crate::erasures::queries::{NamingColumns, naming_rows, written_name};
 use crate::erasures::{Erasure, ErasureStore, NamingRows};
 use crate::jobs::{JobState, NewJob, rename_in_arguments, write_in_json};
@@ -75,8 +75,12 @@ impl Tables {
         Ok(true)
     }
 
-    fn erase_person(&mut self, person: &str, alias: &str, job: &JobId) {
-        self.members.remove(person);
+    fn erase_person(&mut self, person: &BuyerId, alias: &BuyerId, job: &JobId, now: UnixMillis) {
+        self.delete_member(person, now, &job.as_cause());
+        self.coupons.rename_member(person, alias);
+        self.codes.rename_buyer(person, alias);
+        self.outbox.rename_member(person, alias);
+        let (person, alias) = (person.as_str(), alias.as_str());
         for call in self.admin_calls.values_mut().filter(|call| call.request.contains(person)) {
             call.request = rename_in_request(&call.request, person, alias).into();
         }
@@ -133,8 +137,8 @@ impl ErasureStore for MemoryStore {
     }
 
     async fn erase_person(&self, person: &BuyerId, alias: &BuyerId, job: &JobId) -> Result<(), StoreError> {
-        self.write("erase_person", |tables, _| {
-            tables.erase_person(person.as_str(), alias.as_str(), job);
+        self.write("erase_person", |tables, now| {
+            tables.erase_person(person, alias, job, now);
             Ok(())
         })
         .await

@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 
 use crate::base::columns::PAGE_ROWS_MAX;
-use crate::base::error::{AppendError, StoreError, invalid};
-use crate::base::ids::{Bucket, Incarnation, PerformanceId, Sequence};
+use crate::base::error::{AppendError, StoreError};
+use crate::base::ids::{Bucket, Incarnation, PerformanceId, Sequence, UnixMillis};
 use crate::catalog::AwakePerformances;
 use crate::journal::JournalStore;
 use crate::journal::batch::{AppendBatch, JournalRecord, SnapshotRow};
@@ -34,15 +34,17 @@ impl Tables {
                 return Err(seat.conflict(*holder));
             }
         }
-        if !plan.coupons.is_empty() || !plan.reservations.is_empty() {
-            return invalid("the store in memory has no coupons and no access codes".into());
-        }
         Ok(())
     }
 
-    fn append(&mut self, plan: &Plan<'_>) -> Result<(), AppendError> {
+    fn append(&mut self, plan: &Plan<'_>, now: UnixMillis) -> Result<(), AppendError> {
         self.check_append(plan)?;
-        self.journals.commit(&plan.rows);
+        let commit = self.journals.begin_commit();
+        self.journals.commit(commit, &plan.rows);
+        for change in self.coupons.follow_orders(&plan.coupons, now) {
+            self.outbox.add(commit, change);
+        }
+        self.codes.follow_journal(&plan.reservations);
         for seat in &plan.seats {
             let key = (seat.performance.clone(), seat.seat);
             if self.order_seats.get(&key).is_none_or(|holder| seat.replaces.contains(holder)) {
@@ -71,7 +73,8 @@ impl JournalStore for MemoryStore {
             return Plan::of(batch).map(drop);
         }
         let batch = batch.clone();
-        self.write_maybe_late("append", |()| false, move |tables, _| tables.append(&Plan::of(&batch)?)).await
+        self.write_maybe_late("append", |()| false, move |tables, now| tables.append(&Plan::of(&batch)?, now))
+            .await
     }
 
     async fn heads(

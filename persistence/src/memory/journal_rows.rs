@@ -18,6 +18,8 @@ pub(super) struct JournalTables {
     pub(super) rows: BTreeMap<(PerformanceId, Sequence), StoredRow>,
     /// The places of all rows, in order.
     pub(super) commit_order: Vec<CommitPlace>,
+    /// The outbox takes numbers of commits too.
+    last_commit: u64,
 }
 
 /// A row of a journal. `journal/rows.rs` explains the columns.
@@ -64,7 +66,12 @@ impl StoredRow {
 
 impl JournalTables {
     pub(super) fn next_commit(&self) -> u64 {
-        self.commit_order.last().map_or(0, |place| place.commit) + 1
+        self.last_commit + 1
+    }
+
+    pub(super) fn begin_commit(&mut self) -> u64 {
+        self.last_commit += 1;
+        self.last_commit
     }
 
     pub(super) fn last_row(&self, performance: &PerformanceId) -> Option<&StoredRow> {
@@ -92,9 +99,9 @@ impl JournalTables {
         (row.place.performance == *performance).then_some(row)
     }
 
-    /// Adds the rows of a batch as one commit.
-    pub(super) fn commit(&mut self, rows: &[RowPlan<'_>]) {
-        let (commit, known) = (self.next_commit(), self.commit_order.len());
+    /// Adds the rows of a batch as the commit with this number.
+    pub(super) fn commit(&mut self, commit: u64, rows: &[RowPlan<'_>]) {
+        let known = self.commit_order.len();
         for row in rows {
             let place = CommitPlace { commit, performance: row.performance.clone(), first: row.first };
             let previous_chain = self.last_row(row.performance).and_then(|previous| previous.chain.clone());

@@ -6,12 +6,13 @@ use async_trait::async_trait;
 use earlybird_text::names::{Matching, comparison_key};
 
 use crate::base::error::StoreError;
-use crate::base::ids::BuyerId;
+use crate::base::ids::{BuyerId, UnixMillis};
+use crate::commits::PersonChange;
 use crate::members::queries::{check_count, keep_last_rows};
 use crate::members::{MemberFilter, MemberRow, MemberStore};
 
-use super::MemoryStore;
 use super::pages::{rows_after, take_page};
+use super::{MemoryStore, Tables};
 
 fn matches_filter(member: &MemberRow, filter: &MemberFilter) -> bool {
     match filter {
@@ -23,15 +24,40 @@ fn matches_filter(member: &MemberRow, filter: &MemberFilter) -> bool {
     }
 }
 
+fn describe_change(kind: &str, member: &BuyerId, at: UnixMillis, by: &str) -> PersonChange {
+    PersonChange {
+        at,
+        kind: kind.into(),
+        member: member.clone(),
+        coupon: None,
+        expires_at: None,
+        by: by.into(),
+    }
+}
+
+impl Tables {
+    pub(super) fn delete_member(&mut self, id: &BuyerId, now: UnixMillis, by: &str) -> bool {
+        let was_member = self.members.remove(id).is_some();
+        if was_member {
+            self.outbox.add(self.journals.begin_commit(), describe_change("MEMBER_DELETED", id, now, by));
+        }
+        was_member
+    }
+}
+
 #[async_trait]
 impl MemberStore for MemoryStore {
-    async fn put_members(&self, members: &[MemberRow], _by: &str) -> Result<u64, StoreError> {
+    async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
         self.write("put_members", |tables, _| {
             let mut changed = keep_last_rows(members)?;
             changed.retain(|new| {
                 tables.members.get(&new.id).is_none_or(|old| old.grade != new.grade || old.birth != new.birth)
             });
-            tables.members.extend(changed.iter().map(|&new| (new.id.clone(), new.clone())));
+            let commit = tables.journals.begin_commit();
+            for &new in &changed {
+                tables.members.insert(new.id.clone(), new.clone());
+                tables.outbox.add(commit, describe_change("MEMBER_CHANGED", &new.id, new.updated_at, by));
+            }
             Ok(changed.len() as u64)
         })
         .await
@@ -70,7 +96,7 @@ impl MemberStore for MemoryStore {
         .await
     }
 
-    async fn delete_member(&self, id: &BuyerId, _by: &str) -> Result<bool, StoreError> {
-        self.write("delete_member", |tables, _| Ok(tables.members.remove(id).is_some())).await
+    async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<bool, StoreError> {
+        self.write("delete_member", |tables, now| Ok(tables.delete_member(id, now, by))).await
     }
 }

@@ -7,13 +7,16 @@
 //! Each subject has a file with its tables and its trait. A call runs at once under one lock, so it is atomic. There is no
 //! rollback: a write checks everything before it changes anything. All maps are ordered, so that a simulation repeats.
 
-mod absent;
+mod access_codes;
 mod admin_changes;
 mod admin_log;
 mod calls;
+mod campaigns;
 mod catalog;
 mod cluster;
+mod code_reservations;
 mod commits;
+mod coupons;
 mod differences;
 mod erasures;
 mod jobs;
@@ -22,8 +25,12 @@ mod journal_rows;
 mod link;
 mod members;
 mod orders;
+mod outbox;
 mod pages;
 mod payments;
+mod receivers;
+mod seals;
+mod shows;
 mod snapshots;
 mod ticket_keys;
 mod waiting_rooms;
@@ -39,13 +46,14 @@ use parking_lot::Mutex;
 
 use crate::admin_log::AdminCallRow;
 use crate::base::error::StoreError;
-use crate::base::ids::{BuyerId, JobId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
+use crate::base::ids::{BuyerId, JobId, OrderId, PerformanceId, ReceiverId, Seat, Sequence, UnixMillis};
 use crate::base::options::StoreOptions;
 use crate::clock::ClockStore;
 use crate::differences::DifferenceRow;
 use crate::jobs::JobRow;
 use crate::members::MemberRow;
 use crate::orders::OrderRow;
+use crate::seals::{JournalHead, Seal};
 use crate::store::Store;
 use crate::ticket_keys::TicketKeyRow;
 
@@ -71,6 +79,13 @@ struct Tables {
     jobs: BTreeMap<JobId, JobRow>,
     ticket_keys: BTreeMap<u8, TicketKeyRow>,
     admin_calls: BTreeMap<u64, AdminCallRow>,
+    outbox: outbox::Outbox,
+    campaigns: campaigns::Campaigns,
+    coupons: coupons::CouponTables,
+    codes: access_codes::CodeTables,
+    receivers: BTreeMap<ReceiverId, receivers::StoredReceiver>,
+    seals: BTreeMap<u64, (Seal, Vec<JournalHead>)>,
+    shows: shows::ShowTables,
 }
 
 /// A database in memory. Clones share the tables.

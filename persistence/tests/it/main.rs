@@ -74,6 +74,21 @@ macro_rules! conformance {
 
 conformance! {
     every_store {
+        access_codes::{
+            access_codes_are_added_all_or_none,
+            retry_returns_the_access_codes_that_were_generated_first,
+            access_code_is_bound_to_its_first_buyers,
+            racing_batches_keep_to_buyers_max,
+            retry_returns_access_codes_as_they_were,
+            spellings_with_one_folded_form_are_one_access_code,
+        },
+        admin_changes::{
+            a_venue_changes_once_for_each_request,
+            a_venue_is_deleted_while_nothing_else_is_at_it,
+            a_performance_is_created_or_its_venue_deleted,
+            a_campaign_changes_unless_somebody_was_faster,
+            a_coupon_is_revoked_unless_a_payment_has_it,
+        },
         append::{
             entries_come_back_in_order,
             an_empty_batch_is_nothing,
@@ -101,11 +116,6 @@ conformance! {
             racing_creations_create_once,
             the_clock_is_of_this_time,
         },
-        admin_changes::{
-            a_venue_changes_once_for_each_request,
-            a_venue_is_deleted_while_nothing_else_is_at_it,
-            a_performance_is_created_or_its_venue_deleted,
-        },
         cluster::{
             a_later_run_ends_the_earlier,
             a_run_that_was_declared_dead_is_over,
@@ -120,11 +130,45 @@ conformance! {
             racing_pins_agree_on_a_node,
             a_broken_node_names_the_field,
         },
+        code_reservations::{
+            reservations_follow_the_journal,
+            pending_reservation_lapses_and_can_be_confirmed_late,
+            racing_reservations_keep_to_tickets_max,
+            code_that_binds_for_good_is_freed_once_for_a_request,
+            code_that_orders_bind_is_freed_once_for_a_request,
+        },
         commits::{
             rows_are_read_in_the_order_of_their_commits,
             the_past_is_read_by_performance,
             a_page_of_long_rows_is_short,
             no_commit_is_missed_by_who_follows,
+            members_and_coupons_are_told_of,
+        },
+        coupon_orders::{
+            a_coupon_follows_its_order,
+            a_refund_returns_a_coupon_if_its_campaign_does,
+            a_refund_keeps_a_coupon_if_its_campaign_does,
+            what_the_house_takes_back_returns_every_coupon,
+            a_change_that_does_not_fit_changes_nothing,
+            a_coupon_of_another_hold_is_left_to_it,
+            a_declined_order_may_have_its_coupon_again,
+            a_refused_batch_changes_no_coupon,
+        },
+        coupons::{
+            a_campaign_is_created_once,
+            a_campaign_ends_when_it_is_told_to,
+            promo_key_belongs_to_one_campaign,
+            unused_coupon_is_returned_again,
+            retry_of_a_claim_gets_its_first_coupon,
+            promo_key_is_found_by_its_folded_form,
+            a_coupon_is_issued_once_per_request,
+            numbers_of_coupons_can_be_left_out,
+            an_occasion_has_one_coupon,
+            racing_issues_never_oversell,
+            racing_reservations_keep_to_orders_max,
+            a_coupon_is_reserved_for_one_hold,
+            of_many_holds_one_gets_the_coupon,
+            a_date_ends_a_coupon_but_not_one_being_paid_with,
         },
         erasures::{
             an_erased_buyer_has_an_alias_everywhere,
@@ -143,11 +187,6 @@ conformance! {
         forms::{
             a_form_begins_when_every_live_node_reads_it,
         },
-        journal_rows::{
-            what_is_committed_together_shares_a_row,
-            a_journal_of_an_old_form_is_read_on,
-            of_appends_that_overlap_one_wins,
-        },
         jobs::{
             a_job_is_created_once,
             a_job_is_one_nodes_at_a_time,
@@ -157,6 +196,11 @@ conformance! {
             of_many_nodes_one_takes_a_job,
             a_job_can_be_stopped,
             ended_jobs_are_forgotten_in_time,
+        },
+        journal_rows::{
+            what_is_committed_together_shares_a_row,
+            a_journal_of_an_old_form_is_read_on,
+            of_appends_that_overlap_one_wins,
         },
         members::{
             a_member_comes_back_as_sent,
@@ -201,12 +245,20 @@ conformance! {
             a_payment_leads_to_its_orders,
             a_difference_is_open_until_somebody_closes_it,
         },
+        receivers::{
+            a_receiver_is_changed_by_who_knows_it,
+            what_was_sent_is_known_for_a_month,
+        },
         rest::{
             a_later_entry_ends_a_rest,
             a_rest_that_is_over_is_none,
             a_rest_after_a_lost_entry_is_none,
             who_lost_a_performance_puts_it_to_no_rest,
             a_rest_keeps_one_snapshot,
+        },
+        seals::{
+            the_ends_of_journals_are_found,
+            a_seal_is_kept_once,
         },
         seats::{
             a_taken_seat_is_refused_to_another_order,
@@ -217,6 +269,12 @@ conformance! {
             freeing_what_another_has_changes_nothing,
             a_late_free_does_not_excuse_a_take,
             many_seats_at_once,
+        },
+        shows::{
+            a_show_changes_once_for_each_request,
+            what_is_told_of_a_sale_is_the_latest,
+            seats_of_orders_are_counted,
+            no_change_is_missed_by_who_follows,
         },
         snapshots::{
             the_newest_snapshot_is_the_latest,
@@ -241,27 +299,8 @@ conformance! {
             erasure_blanks_a_buyer_in_all_room_logs,
         },
     }
-    // These run SQL, open the database again, or use a subject that the store in memory lacks.
+    // These run SQL, or open the database again.
     sql_stores {
-        access_codes::{
-            access_codes_are_added_all_or_none,
-            retry_returns_the_access_codes_that_were_generated_first,
-            access_code_is_bound_to_its_first_buyers,
-            racing_batches_keep_to_buyers_max,
-            retry_returns_access_codes_as_they_were,
-            spellings_with_one_folded_form_are_one_access_code,
-        },
-        admin_changes::{
-            a_campaign_changes_unless_somebody_was_faster,
-            a_coupon_is_revoked_unless_a_payment_has_it,
-        },
-        code_reservations::{
-            reservations_follow_the_journal,
-            pending_reservation_lapses_and_can_be_confirmed_late,
-            racing_reservations_keep_to_tickets_max,
-            code_that_binds_for_good_is_freed_once_for_a_request,
-            code_that_orders_bind_is_freed_once_for_a_request,
-        },
         commits::{
             a_damaged_number_of_a_commit_is_named,
             a_damaged_row_of_the_outbox_is_named,
@@ -269,33 +308,6 @@ conformance! {
             what_older_releases_write_has_its_place,
             nothing_comes_after_a_row_that_is_gone,
             a_damaged_row_keeps_no_other_from_being_read,
-            members_and_coupons_are_told_of,
-        },
-        coupon_orders::{
-            a_coupon_follows_its_order,
-            a_refund_returns_a_coupon_if_its_campaign_does,
-            a_refund_keeps_a_coupon_if_its_campaign_does,
-            what_the_house_takes_back_returns_every_coupon,
-            a_change_that_does_not_fit_changes_nothing,
-            a_coupon_of_another_hold_is_left_to_it,
-            a_declined_order_may_have_its_coupon_again,
-            a_refused_batch_changes_no_coupon,
-        },
-        coupons::{
-            a_campaign_is_created_once,
-            a_campaign_ends_when_it_is_told_to,
-            promo_key_belongs_to_one_campaign,
-            unused_coupon_is_returned_again,
-            retry_of_a_claim_gets_its_first_coupon,
-            promo_key_is_found_by_its_folded_form,
-            a_coupon_is_issued_once_per_request,
-            numbers_of_coupons_can_be_left_out,
-            an_occasion_has_one_coupon,
-            racing_issues_never_oversell,
-            racing_reservations_keep_to_orders_max,
-            a_coupon_is_reserved_for_one_hold,
-            of_many_holds_one_gets_the_coupon,
-            a_date_ends_a_coupon_but_not_one_being_paid_with,
         },
         erasures::{
             a_buyer_is_erased_in_entries_of_old_forms,
@@ -330,23 +342,9 @@ conformance! {
         payments::{
             a_damaged_webhook_hides_no_other,
         },
-        receivers::{
-            a_receiver_is_changed_by_who_knows_it,
-            what_was_sent_is_known_for_a_month,
-        },
         rest::{
             a_release_that_knows_no_rest_ends_it,
             a_snapshot_of_an_older_release_gives_way_to_a_rest,
-        },
-        seals::{
-            the_ends_of_journals_are_found,
-            a_seal_is_kept_once,
-        },
-        shows::{
-            a_show_changes_once_for_each_request,
-            what_is_told_of_a_sale_is_the_latest,
-            seats_of_orders_are_counted,
-            no_change_is_missed_by_who_follows,
         },
         snapshots::{
             a_large_snapshot_comes_back_whole,
