@@ -42,6 +42,9 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     if let (Some(extension), Event::Held { hold, .. }) = (&entry.extension, asked_for) {
         let slot = application.hold_slot(*hold);
         application.state.holds.get_mut(slot).origin = extension.hold_origin.clone().map(Box::new);
+        if let Answer::Held { deadline, .. } = &mut answer {
+            *deadline = deadline.plus(Millis(extension.holds_waited_ms));
+        }
     }
     for other in others {
         application.apply_event(other, Found::default());

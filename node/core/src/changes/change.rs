@@ -179,7 +179,7 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::Held { hold, buyer, seats, deadline, .. } => Change {
             buyer_id: buyer.0.to_string(),
             seats: seat_numbers(seats),
-            expire_time: wire_time(*deadline),
+            expire_time: wire_time(deadline.plus(holds_waited)),
             ..of_hold(Type::Held, hold)
         },
         Event::Offered { hold, buyer, seat, deadline, draw } => Change {

@@ -244,7 +244,10 @@ impl OrderFacts {
             Some(PaymentRecord { state: PaymentState::AwaitingDeposit(_), .. }) if is_paid => {
                 Some(DifferenceKind::DepositReverted)
             }
-            Some(record) if is_paid && self.is_deposit && is_closed_empty(record) => {
+            // An order does not know that it is a deposit if the money was there before a node first saw the account.
+            Some(record)
+                if is_paid && is_closed_empty(record) && (self.is_deposit || !record.cancels.is_empty()) =>
+            {
                 Some(DifferenceKind::DepositReverted)
             }
             // 2. Money was captured, and some or all of it may have been refunded: compare the amounts.
@@ -469,6 +472,8 @@ mod tests {
         let paid = OrderFacts { is_deposit: true, ..facts(OrderStateName::Paid, 0) };
         check(&paid, closed(REVERSION_MARK), Some(DifferenceKind::DepositReverted));
         check(&paid, closed("by hand"), Some(DifferenceKind::RefundUnknownToUs));
+        let paid_at_once = facts(OrderStateName::Paid, 0);
+        check(&paid_at_once, closed(REVERSION_MARK), Some(DifferenceKind::DepositReverted));
         let expired = record(PaymentState::Dead("EXPIRED".into()), 0);
         check(&paid, expired, Some(DifferenceKind::DepositReverted));
         let reverted =

@@ -30,7 +30,9 @@ pub(super) fn decide(
 ) -> Result<Events, Rejection> {
     if request.origin.is_box_office {
         let (seats, together) = choose_for_box_office(state, now, &request.origin.allotment, &request.seats)?;
-        return Ok(hold_events(state, now, buyer, seats, together));
+        // Only the box office can hold seats in a pause, at whose end every deadline is moved by its whole length.
+        let lives_from = if state.next_form() >= Form::V10 { state.hold_time(now) } else { now };
+        return Ok(hold_events(state, lives_from, buyer, seats, together));
     }
     shape::check_choice(state, &request.seats, state.settings().limits.seats_per_hold_max)?;
     let position = if request.origin.allotment.is_empty() {
@@ -148,5 +150,20 @@ mod tests {
         assert_eq!(capture_late(None, None, true), OrderStateName::Paid);
         assert_eq!(capture_late(Some(7), None, true), OrderStateName::Refunding);
         assert_eq!(capture_late(None, Some(8), false), OrderStateName::Refunding);
+    }
+
+    #[test]
+    fn box_office_hold_from_a_pause_has_its_usual_time_after_the_pause() {
+        let (mut stage, hour) = (Stage::new(Limits::default()), crate::Millis(3_600_000));
+        stage.must(Action::PauseSale { reason: "".into(), holds_wait: true });
+        stage.pass(hour);
+        let origin = HoldOrigin { is_box_office: true, ..HoldOrigin::default() };
+        let request =
+            Box::new(AccessHold { seats: SeatChoice::Named(seats(&[1])), origin, has_claim: false });
+        stage.must(Action::HoldWithAccess { buyer: "ann".into(), grade: None, request });
+        stage.pass(hour);
+        stage.must(Action::ResumeSale);
+        let left = stage.state.hold(HoldId(1)).map(|hold| hold.deadline.since(stage.now));
+        assert_eq!(left, Some(Limits::default().hold_ttl_ms));
     }
 }

@@ -193,8 +193,12 @@ fn write_extension(
         || sale_end::is_over(state, now, events) && !sale_end::is_over(state, true_time, events);
     // The audit needs the true time to know which phase, and so which waiting room, was open.
     let tells_lead = true_time < now && (state.settings().has_waiting_room() || closes_early());
-    let tells_deadline =
-        |event: &Event| matches!(event, Event::Offered { .. } | Event::Extended { .. } | Event::SaleResumed);
+    let tells_deadline = |event: &Event| match event {
+        Event::Held { .. } => {
+            matches!(action, Action::HoldWithAccess { .. }) && state.next_form() >= Form::V10
+        }
+        _ => matches!(event, Event::Offered { .. } | Event::Extended { .. } | Event::SaleResumed),
+    };
     let extension = EntryExtension {
         withholds_offers,
         clock_lead_ms: if tells_lead { now.since(true_time).0 } else { 0 },

@@ -32,11 +32,13 @@ impl CatalogService {
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
         let wanted = request.venue.unwrap_or_default();
         let id = VenueId::from(names::venue("venue.name", &wanted.name)?);
-        if changes::is_repeated(&*self.node.store, &change).await? {
-            return changes::answer_once(&*self.node.store, &change, self.read_venue(&id)).await;
-        }
         loop {
-            let present = self.present_changes(&id).await?;
+            let present = self.present_changes(&id).await;
+            // This follows the read. Otherwise a retry could take its own first attempt for another caller's change.
+            if changes::is_repeated(&*self.node.store, &change).await? {
+                return changes::answer_once(&*self.node.store, &change, self.read_venue(&id)).await;
+            }
+            let present = present?;
             changes::check_etag(&wanted.name, &wanted.etag, &present.revision.to_string())?;
             let mut changed = change_fields(present, &wanted, &fields)?;
             self.change_hints(&mut changed, &wanted, &fields).await?;
@@ -97,7 +99,12 @@ impl CatalogService {
             return Err(Problem::from_rejection(Rejection::OlderNodes, &request.name).into());
         }
         loop {
-            let present = self.present_changes(&id).await?;
+            let present = self.present_changes(&id).await;
+            // The first attempt of a retry may have deleted the venue just now.
+            if present.is_err() && changes::is_repeated(&*self.node.store, &change).await? {
+                return Ok(v1::DeleteVenueResponse {});
+            }
+            let present = present?;
             changes::check_etag(&request.name, &request.etag, &present.revision.to_string())?;
             let performances = self.count_deleted_performances(&id).await?;
             let deleted = VenueChangesRow { revision: present.revision + 1, is_deleted: true, ..present };

@@ -130,7 +130,12 @@ impl Api {
         let (id, store) = (CampaignId::from(names::campaign("name", name)?), &self.node.store);
         loop {
             let present = store.campaign(&id).await.map_err(Problem::from)?.ok_or_else(no_campaign)?;
-            let changed = apply(&present)?;
+            let changed = apply(&present);
+            // The first attempt of a retry may have changed the etag just now.
+            if changed.is_err() && changes::is_repeated(&**store, change).await? {
+                return self.read_answer(name, change).await;
+            }
+            let changed = changed?;
             self.check_code_is_free(&changed.campaign).await?;
             let answer = self.show_campaign(&changed).await?.encode_to_vec();
             let outcome = store.update_campaign(change, &changed, present.updated_at, &answer).await;
