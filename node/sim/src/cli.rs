@@ -6,16 +6,19 @@ use std::time::Duration;
 use clap::Parser;
 use serde_json::json;
 
+use crate::reach::find_unreached_methods;
 use crate::run::{RunOutcome, run_seed};
 use crate::search::{SearchTotals, run_in_child, search_seeds};
 use crate::situations::Situation;
 
 /// A search of so many seeds must reach every rare situation.
 const LONG_RUN_SEEDS: u64 = 1_000;
+/// A search of so many seeds must reach every mutating method.
+const ALL_METHODS_SEEDS: u64 = 300;
 /// A failed search prints only the end of the history.
 const HISTORY_TAIL_LINES: usize = 60;
 
-/// Runs three real nodes, their store, a payment provider and buyers under simulated time. One seed decides everything.
+/// Runs real nodes, their store, a payment provider and clients under simulated time. One seed decides everything.
 #[derive(Parser)]
 #[command(name = "simulate")]
 pub(crate) enum Cli {
@@ -140,7 +143,19 @@ fn print_search(totals: &SearchTotals) -> anyhow::Result<bool> {
     if has_gaps {
         writeln!(stdout(), "FAILED: no seed reached the situations with a 0 above, so they are not tested.")?;
     }
-    Ok(!has_gaps)
+    let unreached = if passed >= ALL_METHODS_SEEDS {
+        find_unreached_methods(&totals.answered_methods)
+    } else {
+        Vec::new()
+    };
+    if !unreached.is_empty() {
+        let methods = unreached.join(", ");
+        writeln!(
+            stdout(),
+            "FAILED: no call of these methods succeeded: {methods}. Add a client's call, or a reason in reach.rs."
+        )?;
+    }
+    Ok(!has_gaps && unreached.is_empty())
 }
 
 /// Compares two runs with their histories, and a third without, as a search runs it.

@@ -11,18 +11,19 @@ use tokio::time::{sleep, timeout};
 
 use crate::conditions::{Conditions, NodeConditions, OUTSIDE};
 use crate::node::Surroundings;
-use crate::plan::{Fault, PlannedFault};
+use crate::plan::{Fault, Round};
 use crate::process::{Process, name_node};
 use crate::sale::Sale;
-use crate::world::{FAULTS_END, FaultKind, NODES};
+use crate::situations::Situation;
+use crate::world::{FaultKind, NODES_MAX};
 
-/// Injects the run's faults, and returns at `FAULTS_END`, when none is left.
-pub(crate) async fn inject_faults(around: &Surroundings, sale: &Sale, plan: &[PlannedFault]) {
-    let injected = plan.iter().map(async |planned| {
+/// Injects the faults of a round, and returns at its end. Every link then works, and every node runs that is not lost.
+pub(crate) async fn inject_faults(around: &Surroundings, sale: &Sale, round: &Round) {
+    let injected = round.faults.iter().map(async |planned| {
         sleep(planned.start).await;
-        let performance = &sale.performances[planned.performance].name;
+        let performance = &sale.performances[planned.performance % sale.performances.len()].name;
         let owner = if planned.strikes_owner { find_owner(around, performance).await } else { None };
-        let (fault, length) = (planned.draw_fault(performance, owner), planned.length);
+        let (fault, length) = (planned.draw_fault(performance, owner, around.world.nodes()), planned.length);
         around.world.note("FAULT", format_args!("{fault:?} for {length:?}"));
         let from = around.world.now();
         if let Some(kind) = inject(around, &fault, length).await {
@@ -30,16 +31,35 @@ pub(crate) async fn inject_faults(around: &Surroundings, sale: &Sale, plan: &[Pl
         }
         around.world.note("fault", format_args!("{fault:?} ends"));
     });
-    tokio::join!(futures::future::join_all(injected), sleep(FAULTS_END));
-    around.provider.calm_down();
+    tokio::join!(futures::future::join_all(injected), sleep(round.length));
     around.world.note("fault", "all faults have ended");
+}
+
+/// Lets time pass at once for all hosts, as if they had been suspended.
+pub(crate) async fn leap(around: &Surroundings, ms: u64) {
+    around.world.note("FAULT", format_args!("{ms} ms pass at once"));
+    let from = around.world.now();
+    around.conditions.lock().leap_ms = ms;
+    sleep(Duration::from_millis(ms)).await;
+    around.world.record_fault(FaultKind::Freeze { node: 0, stops_clock: false }, from);
+}
+
+/// Restarts the nodes one after another, without their limit on the format.
+pub(crate) async fn upgrade(around: &Surroundings) {
+    around.world.note("FAULT", "the nodes are upgraded");
+    around.conditions.lock().is_upgraded = true;
+    for node in 0..around.world.nodes() {
+        let from = around.world.now();
+        inject(around, &Fault::Drain { node }, Duration::from_secs(1)).await;
+        around.world.record_fault(FaultKind::Move, from);
+    }
 }
 
 async fn find_owner(around: &Surroundings, performance: &str) -> Option<usize> {
     let bucket = bucket_of(performance.rsplit('/').next()?);
     let view = around.database.connect_directly().view().await.ok()?;
     let owner = view.owners.iter().find(|owner| owner.bucket.number() == bucket)?;
-    (0..NODES).find(|node| owner.node.as_str() == name_node(*node))
+    (0..NODES_MAX).find(|node| owner.node.as_str() == name_node(*node))
 }
 
 /// Returns the kind under which the checks must know the fault. The supervisors record crashes themselves.
@@ -52,7 +72,7 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
             None
         }
         Fault::CrashAtFailpoint { failpoint } => {
-            let processes: Vec<Arc<Process>> = (0..NODES).filter_map(process_of).collect();
+            let processes: Vec<Arc<Process>> = (0..NODES_MAX).filter_map(process_of).collect();
             processes.iter().for_each(|process| process.crash_at(Some(failpoint)));
             sleep(length).await;
             processes.iter().for_each(|process| process.crash_at(None));
@@ -152,6 +172,32 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
             around.provider.set_silent(false);
             Some(FaultKind::ProviderSilence)
         }
+        Fault::SlowCalls => {
+            raise(around, length, |all| vec![&mut all.slow_calls]).await;
+            Some(FaultKind::SlowCalls)
+        }
+        Fault::FlakyCalls => {
+            raise(around, length, |all| vec![&mut all.flaky_calls]).await;
+            Some(FaultKind::StoreOutage)
+        }
+        Fault::CrashAfterWrite => {
+            around.conditions.lock().crashes_after_write = true;
+            sleep(length).await;
+            around.conditions.lock().crashes_after_write = false;
+            None
+        }
+        Fault::Loss { node } => {
+            let others_remain = around.conditions.lock().list_remaining_nodes(around.world.nodes()).len() > 1;
+            around.conditions.lock().nodes[node].is_lost |= others_remain;
+            process_of(node).inspect(|process| process.end("CRASHES"));
+            around.world.count(Situation::NodeLost);
+            sleep(length).await;
+            Some(FaultKind::Crash { node })
+        }
+        Fault::ReceiverDown => {
+            raise(around, length, |all| vec![&mut all.receiver_down]).await;
+            None
+        }
     }
 }
 
@@ -169,7 +215,7 @@ async fn fail_over(around: &Surroundings, length: Duration) {
     around.conditions.lock().store_generation += 1;
     around.world.record_fault(FaultKind::StoreFailover, from);
     let from = around.world.now();
-    raise_on_nodes(around, length / 2, &(0..NODES), |node| &mut node.store_down).await;
+    raise_on_nodes(around, length / 2, &(0..NODES_MAX), |node| &mut node.store_down).await;
     around.world.record_fault(FaultKind::StoreOutage, from);
 }
 
@@ -192,7 +238,7 @@ async fn raise_on_nodes(
 }
 
 fn pick_cuts(
-    cuts: &mut [[u32; NODES + 1]; NODES + 1],
+    cuts: &mut [[u32; NODES_MAX + 1]; NODES_MAX + 1],
     is_cut: impl Fn(usize, usize) -> bool,
 ) -> Vec<&mut u32> {
     let links = cuts

@@ -1,7 +1,7 @@
 //! Puts the nodes' logs into the history, and collects their panics.
 
-use std::cell::Cell;
 use std::fmt::Write as _;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 use tracing::field::Field;
@@ -9,20 +9,26 @@ use tracing::level_filters::LevelFilter;
 use tracing::{Event, Subscriber};
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt as _};
 
+use crate::conditions::OUTSIDE;
 use crate::process::name_node;
 use crate::world::World;
 
-thread_local! {
-    /// The node whose host is being stepped.
-    pub(crate) static RUNNING_NODE: Cell<Option<usize>> = const { Cell::new(None) };
-}
-
+/// The host that is being stepped.
+static RUNNING_HOST: AtomicUsize = AtomicUsize::new(OUTSIDE);
 static PANICS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 struct HistoryLayer(World);
 
-fn name_running_host() -> String {
-    RUNNING_NODE.get().map_or_else(|| "outside".to_owned(), name_node)
+pub(crate) fn set_running_host(host: usize) {
+    RUNNING_HOST.store(host, Ordering::Relaxed);
+}
+
+pub(crate) fn is_node_running() -> bool {
+    RUNNING_HOST.load(Ordering::Relaxed) != OUTSIDE
+}
+
+pub(crate) fn name_running_host() -> String {
+    if is_node_running() { name_node(RUNNING_HOST.load(Ordering::Relaxed)) } else { "outside".to_owned() }
 }
 
 impl<S: Subscriber> Layer<S> for HistoryLayer {

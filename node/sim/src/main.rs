@@ -1,32 +1,45 @@
-//! `simulate`: three real nodes under simulated time. `docs/internals/simulation.md` explains what is simulated.
+//! `simulate`: real nodes under simulated time. `docs/internals/simulation.md` explains what is simulated.
 //!
 //! ```text
 //!  cli.rs ──► search.rs ──► run.rs, one process for each seed
-//!                             ├─ three supervisors, each with a host that runs node.rs ──store_link.rs──► the store in memory
-//!                             │                                              ▲ network.rs
-//!                             └─ one host with buyers/, provider.rs, checks/ ┘, and faults.rs, which follows plan.rs and sets conditions.rs
+//!                             ├─ supervisors, each with a host that runs node.rs ──store_link.rs──► the store in memory
+//!                             │                                        ▲ network.rs
+//!                             ├─ one host with set_up/, clients/, provider.rs, bank.rs and receiver.rs
+//!                             ├─ faults.rs, which follows plan.rs and sets conditions.rs
+//!                             └─ checks/, which compare the clients' record with model/
 //! ```
 
-mod buyers;
+mod bank;
 mod checks;
 mod cli;
+mod clients;
 mod conditions;
+mod describe;
+mod dice;
 mod entropy;
 mod faults;
 mod host;
 mod logs;
+mod methods;
+mod model;
 mod network;
 mod node;
 mod plan;
 mod process;
 mod provider;
+mod reach;
+mod receiver;
 mod run;
 mod sale;
 mod search;
+mod set_up;
+mod settings;
 mod situations;
 mod store_link;
 mod supervisor;
 mod told;
+mod watchdog;
+mod wire;
 mod world;
 
 use std::io;

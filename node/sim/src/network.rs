@@ -23,7 +23,7 @@ use tower::ServiceExt as _;
 use crate::conditions::{OUTSIDE, SharedConditions};
 use crate::host::fall_behind;
 use crate::process::{Process, name_node};
-use crate::world::{NODES, World};
+use crate::world::{NODES_MAX, World};
 
 /// A real connection ends after so long without an answer to its keep-alive ping.
 const SILENCE_MAX: Duration = Duration::from_secs(2);
@@ -237,7 +237,7 @@ impl Wire {
         let mut silence = Duration::ZERO;
         while silence < SILENCE_MAX {
             sleep(WATCH_EVERY).await;
-            let is_frozen = sender < NODES && self.network.conditions.lock().nodes[sender].frozen > 0;
+            let is_frozen = sender < NODES_MAX && self.network.conditions.lock().nodes[sender].frozen > 0;
             let is_silent = is_frozen || self.is_cut(sender, receiver) || self.is_cut(receiver, sender);
             silence = if is_silent { silence + WATCH_EVERY } else { Duration::ZERO };
         }
@@ -260,7 +260,7 @@ pub(crate) struct SimulatedPeers {
 
 impl Peers for SimulatedPeers {
     fn connect(&self, address: &str) -> Result<Transport, TransportError> {
-        let node = (0..NODES).find(|&node| address_of(node) == address);
+        let node = (0..NODES_MAX).find(|&node| address_of(node) == address);
         let node = node.ok_or_else(|| TransportError(format!("no node has the address {address}").into()))?;
         Ok(self.network.connect_node(Some(Arc::clone(&self.process)), node))
     }

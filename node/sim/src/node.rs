@@ -1,30 +1,35 @@
-//! The `main` of a simulated node: its settings, its start with the simulated environment, and its exit.
+//! The `main` of a simulated node: its start with the simulated environment, and its exit.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use async_trait::async_trait;
 use earlybird::api::in_process::InProcessApi;
-use earlybird_core::config::{Config, PaymentsConfig, Rebalance};
+use earlybird_core::config::{Config, PaymentsConfig};
 use earlybird_core::deliveries::ReceiverNetwork;
 use earlybird_core::node::{Env, Node};
 use earlybird_core::payments::open_gateway;
-use earlybird_core::runtime::transport::Transport;
+use earlybird_core::payments::webhooks::WebhookOutcome;
+use earlybird_core::runtime::transport::{Transport, TransportError};
 use earlybird_persistence::MemoryDatabase;
+use http::{Request, Response, StatusCode};
+use http_body_util::BodyExt as _;
 use parking_lot::Mutex;
 use rand::Rng as _;
 use rand::rngs::StdRng;
-use rand::seq::IndexedRandom as _;
 use tokio::runtime::Handle;
+use tonic::body::Body;
+use tower::ServiceExt as _;
 use url::Url;
 
 use crate::conditions::SharedConditions;
-use crate::network::{Network, SimulatedPeers, address_of};
+use crate::network::{Network, SimulatedPeers};
 use crate::process::{Process, name_node};
-use crate::provider::Provider;
+use crate::provider::{Provider, WEBHOOK_PATH};
+use crate::receiver::Receiver;
+use crate::settings::draw_config;
 use crate::situations::Situation;
 use crate::store_link::FaultyLink;
-use crate::world::{LEASE, World};
+use crate::world::World;
 
 /// The parts of a run that every node is started with.
 pub(crate) struct Surroundings {
@@ -33,44 +38,21 @@ pub(crate) struct Surroundings {
     pub network: Arc<Network>,
     pub database: MemoryDatabase,
     pub provider: Arc<Provider>,
-    /// The runtime of the buyers and the provider.
+    pub receiver: Receiver,
+    /// The runtime of the clients, the provider and the receiver.
     pub outside: Handle,
-}
-
-/// The settings of a node. All nodes of a run draw the same values, many of them extreme, so that rare paths are common.
-fn draw_config(world: &World, node: usize) -> Config {
-    let rng = &mut world.rng("config");
-    let pick = |rng: &mut StdRng, values: &[u64]| *values.choose(rng).expect("there are values");
-    let mut config = Config::default();
-    config.node.id = name_node(node);
-    config.cluster.address = address_of(node);
-    config.cluster.key = Some("the key of the simulation".into());
-    config.cluster.lease = LEASE;
-    config.cluster.rebalance = if rng.random_bool(0.25) { Rebalance::Auto } else { Rebalance::Manual };
-    config.shard.snapshot_every_entries = pick(rng, &[3, 10, 50_000]);
-    config.shard.passivate_after = Duration::from_millis(pick(rng, &[500, 300_000]));
-    config.lane.count = pick(rng, &[1, 2]) as usize;
-    config.lane.flush_entries_max = pick(rng, &[1, 3, 1_024]) as usize;
-    config.lane.ack_timeout = Duration::from_millis(pick(rng, &[700, 1_500]));
-    config.store.call_timeout = Duration::from_millis(pick(rng, &[600, 2_000]));
-    // A restarted node makes up 24 runs of the reconciliation, which are cheap if their periods are short. None reaches the sale,
-    // since a run leaves out the last two minutes.
-    config.payments.reconcile_every = Duration::from_secs(60);
-    config.jobs.poll_every = Duration::from_secs(60);
-    config.grpc.drain_timeout = Duration::from_secs(4);
-    Provider::configure(&mut config.payments, pick(rng, &[500, 2_000]));
-    config
 }
 
 /// Runs on the process's host until the process ends.
 pub(crate) async fn run_node(around: Arc<Surroundings>, process: Arc<Process>, rng: StdRng) {
-    let config = draw_config(&around.world, process.node);
+    let is_upgraded = around.conditions.lock().is_upgraded;
+    let config = draw_config(&around.world, process.node, is_upgraded).expect("the settings are valid");
     let node = match start_node(&around, &process, &config, rng).await {
         Ok(node) => node,
         Err(error) => return process.end(format_args!("cannot start: {error:#}")),
     };
     let api = InProcessApi::new(&config, Arc::clone(&node));
-    process.api.get_or_init(|| api.connect());
+    process.api.get_or_init(|| add_webhook_route(api.connect(), Arc::clone(&node)));
     around.world.note(name_node(process.node), "serves");
     let run_ended = node.cluster.run_ended();
     tokio::select! {
@@ -112,6 +94,11 @@ async fn start_node(
         store.clone(),
     )
     .await?;
+    let receiver = around.network.connect_outside(
+        Arc::clone(process),
+        around.outside.clone(),
+        around.receiver.transport(),
+    );
     let peers =
         Arc::new(SimulatedPeers { network: Arc::clone(&around.network), process: Arc::clone(process) });
     let env = Env {
@@ -119,17 +106,46 @@ async fn start_node(
         machine: process.clone(),
         peers,
         gateway,
-        receivers: Arc::new(NoReceivers),
+        receivers: Arc::new(OneReceiver(receiver)),
         beacon: None,
     };
     Node::start(config, env).await
 }
 
-struct NoReceivers;
+/// Adds the route for the provider's webhooks, which a real node has on its HTTP port.
+fn add_webhook_route(api: Transport, node: Arc<Node>) -> Transport {
+    Transport::new(tower::service_fn(move |request: Request<Body>| {
+        let (api, node) = (api.clone(), Arc::clone(&node));
+        async move {
+            if !request.uri().path().starts_with(WEBHOOK_PATH) {
+                return api.oneshot(request).await;
+            }
+            let transmission = request.uri().query().map(str::to_owned);
+            let body = request
+                .into_body()
+                .collect()
+                .await
+                .map_err(|status| TransportError(status.into()))?
+                .to_bytes();
+            let mut response = Response::new(Body::empty());
+            *response.status_mut() = match node.webhooks.receive_webhook(transmission.as_deref(), &body).await
+            {
+                WebhookOutcome::Taken | WebhookOutcome::Repeated | WebhookOutcome::Ignored => StatusCode::OK,
+                WebhookOutcome::Malformed(_) => StatusCode::BAD_REQUEST,
+                WebhookOutcome::Forbidden => StatusCode::FORBIDDEN,
+                WebhookOutcome::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
+            };
+            Ok(response)
+        }
+    }))
+}
+
+/// Every URL leads to the run's one receiver.
+struct OneReceiver(Transport);
 
 #[async_trait]
-impl ReceiverNetwork for NoReceivers {
-    async fn connect(&self, url: &Url, _: bool) -> anyhow::Result<Transport> {
-        anyhow::bail!("the simulation has no webhook receiver at {url}")
+impl ReceiverNetwork for OneReceiver {
+    async fn connect(&self, _: &Url, _: bool) -> anyhow::Result<Transport> {
+        Ok(self.0.clone())
     }
 }

@@ -1,4 +1,4 @@
-//! Draws the faults of a run: their kinds, their times, and the performances that they aim at.
+//! Draws the rounds of a run and their faults: their kinds, their times, and the performances that they aim at.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -8,11 +8,24 @@ use rand::seq::IndexedRandom as _;
 use rand::{Rng as _, SeedableRng as _};
 
 use crate::conditions::OUTSIDE;
-use crate::world::{FAULTS_END, NODES};
+use crate::settings::{NEWEST_FORMAT, Profile};
+use crate::world::{DAY_MS, World};
 
 /// Prefixes of the failpoints in the core.
-const FAILPOINTS: [&str; 6] =
-    ["lane-committed", "lane-decided", "pay-begun", "pay-answered", "pay-noted", "refund-"];
+const FAILPOINTS: [&str; 12] = [
+    "lane-committed",
+    "lane-decided",
+    "pay-begun",
+    "pay-answered",
+    "pay-noted",
+    "refund-",
+    "refund-answered",
+    "coupon-",
+    "deposit-",
+    "late-",
+    "re",
+    "shard-hand",
+];
 /// The store's calls whose lost answer is rare by chance.
 const RARE_CALLS: [&str; 4] = ["append", "append_room_batch", "claim_free", "declare_dead"];
 /// The share of runs that may have a failover of the store. It excuses lost changes, so most runs go without.
@@ -74,6 +87,14 @@ pub(crate) enum Fault {
         node: usize,
     },
     ProviderSilence,
+    SlowCalls,
+    FlakyCalls,
+    CrashAfterWrite,
+    /// The node crashes and never returns, unless it is the last.
+    Loss {
+        node: usize,
+    },
+    ReceiverDown,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -94,10 +115,15 @@ enum Kind {
     Move,
     Drain,
     ProviderSilence,
+    SlowCalls,
+    FlakyCalls,
+    CrashAfterWrite,
+    Loss,
+    ReceiverDown,
 }
 
 /// A kind that is listed several times is drawn more often.
-const KINDS: [Kind; 16] = {
+const KINDS: [Kind; 23] = {
     use Kind::*;
     [
         Crash,
@@ -116,6 +142,13 @@ const KINDS: [Kind; 16] = {
         Move,
         Drain,
         ProviderSilence,
+        SlowCommits,
+        SlowCalls,
+        SlowCalls,
+        FlakyCalls,
+        CrashAfterWrite,
+        Loss,
+        ReceiverDown,
     ]
 };
 
@@ -123,7 +156,7 @@ const KINDS: [Kind; 16] = {
 pub(crate) struct PlannedFault {
     pub start: Duration,
     pub length: Duration,
-    /// An index into `Sale::performances`.
+    /// An index into `Sale::performances`, modulo their number.
     pub performance: usize,
     /// Whether the fault strikes the node that owns the performance at that time, instead of a random node.
     pub strikes_owner: bool,
@@ -133,17 +166,43 @@ pub(crate) struct PlannedFault {
     seed: u64,
 }
 
+/// A span in which clients call and faults strike.
+pub(crate) struct Round {
+    pub length: Duration,
+    pub faults: Vec<PlannedFault>,
+    /// So much time passes at once after the round, for the rules that count in minutes and days.
+    pub leap_ms: u64,
+}
+
+impl Round {
+    pub(crate) fn may_lose_commits(&self) -> bool {
+        self.faults.iter().any(|fault| fault.kind == Kind::StoreFailover)
+    }
+}
+
 /// Each run uses only some kinds of fault, so that those meet each other more often than in an even mix.
-pub(crate) fn draw_plan(rng: &mut StdRng, performances: usize) -> Vec<PlannedFault> {
+pub(crate) fn draw_rounds(world: &World) -> Vec<Round> {
+    let rng = &mut world.rng("faults");
     let mut kinds: Vec<Kind> = (0..rng.random_range(2..=7)).map(|_| pick(rng, &KINDS)).collect();
-    if rng.random_bool(FAILOVER_SHARE) {
+    // Before format 9, no call commits without changing a seat. The checks need one to find the end of a lost history.
+    if rng.random_bool(FAILOVER_SHARE) && Profile::of_world(world).format == NEWEST_FORMAT {
         kinds.push(Kind::StoreFailover);
     }
-    let end_ms = FAULTS_END.as_millis() as u64;
+    let (count, has_faults) = (pick(rng, &[1, 1, 1, 2, 2, 3]), Profile::of_world(world).has_faults);
+    let draw_round = |_| {
+        let length_ms = rng.random_range(9_000..=14_000) / if count > 1 { 2 } else { 1 };
+        let faults = if has_faults { draw_faults(rng, &kinds, length_ms) } else { Vec::new() };
+        let leap_ms = pick(rng, &[0, 0, 0, 0, 0, 0, 150_000, 150_000, 2_400_000, DAY_MS + 7_200_000]);
+        Round { length: Duration::from_millis(length_ms), faults, leap_ms }
+    };
+    (0..count).map(draw_round).collect()
+}
+
+fn draw_faults(rng: &mut StdRng, kinds: &[Kind], end_ms: u64) -> Vec<PlannedFault> {
     let (mut plan, mut start_ms) = (Vec::new(), 0);
     let mut hasty_left = rng.random_range(1..=2);
-    for _ in 0..rng.random_range(4..=12) {
-        let kind = pick(rng, &kinds);
+    for _ in 0..rng.random_range(end_ms / 4_000..=end_ms / 1_400) {
+        let kind = pick(rng, kinds);
         let length_ms =
             if rng.random_bool(0.4) { rng.random_range(50..600) } else { rng.random_range(600..3_000) };
         // Some faults strike while the cluster still recovers from the one before.
@@ -158,8 +217,8 @@ pub(crate) fn draw_plan(rng: &mut StdRng, performances: usize) -> Vec<PlannedFau
         let fault = PlannedFault {
             start: Duration::from_millis(start_ms),
             length: Duration::from_millis(length_ms),
-            // Hasty buyers have no time for the waiting room, which is before the last performance.
-            performance: rng.random_range(0..performances - usize::from(has_hasty_buyers)),
+            // Hasty buyers have no time for a waiting room, and the first performance never has one.
+            performance: if has_hasty_buyers { 0 } else { rng.random_range(0..6) },
             strikes_owner: has_hasty_buyers || rng.random_bool(0.3),
             has_hasty_buyers,
             kind,
@@ -196,7 +255,10 @@ impl Kind {
     /// Whether the fault can give a performance another owner, or cost it entries.
     fn can_change_history(self) -> bool {
         use Kind::*;
-        matches!(self, Crash | Freeze | Isolate | StoreDown | StoreFrozen | StoreFailover | Move | Drain)
+        matches!(
+            self,
+            Crash | Freeze | Isolate | StoreDown | StoreFrozen | StoreFailover | Move | Drain | Loss
+        )
     }
 }
 
@@ -213,17 +275,18 @@ impl PlannedFault {
         self.has_hasty_buyers.then(|| self.start.saturating_sub(lead)..self.start + length)
     }
 
-    /// `owner` is the node to strike, if it is known.
-    pub(crate) fn draw_fault(&self, performance: &str, owner: Option<usize>) -> Fault {
+    /// `owner` is the node to strike, if it is known, and `count` the number of nodes.
+    pub(crate) fn draw_fault(&self, performance: &str, owner: Option<usize>, count: usize) -> Fault {
         let rng = &mut StdRng::seed_from_u64(self.seed);
-        let node = owner.unwrap_or_else(|| rng.random_range(0..NODES));
-        let nodes = if rng.random_bool(0.5) { 0..NODES } else { node..node + 1 };
+        let node = owner.unwrap_or_else(|| rng.random_range(0..count));
+        let nodes = if rng.random_bool(0.5) { 0..count } else { node..node + 1 };
         match self.kind {
             Kind::Crash => Fault::Crash { node },
             Kind::CrashAtFailpoint => Fault::CrashAtFailpoint { failpoint: pick(rng, &FAILPOINTS) },
             Kind::Freeze => Fault::Freeze { node, stops_clock: rng.random_bool(0.4) },
             Kind::Partition => {
-                let other = (node + rng.random_range(1..=NODES)) % (OUTSIDE + 1);
+                let other =
+                    Some(rng.random_range(0..count)).filter(|other| *other != node).unwrap_or(OUTSIDE);
                 let (from, to) = if rng.random_bool(0.5) { (node, other) } else { (other, node) };
                 Fault::Partition { from, to, is_two_way: rng.random_bool(0.5) }
             }
@@ -239,12 +302,17 @@ impl PlannedFault {
             Kind::Clock => Fault::ClockDrift { node, parts_per_million: rng.random_range(-20_000..=20_000) },
             Kind::Move => Fault::Move {
                 performance: performance.to_owned(),
-                to: (node + rng.random_range(1..NODES)) % NODES,
-                via: rng.random_range(0..NODES),
+                to: (node + rng.random_range(1..count.max(2))) % count,
+                via: rng.random_range(0..count),
                 loses_answer: rng.random_bool(0.3),
             },
             Kind::Drain => Fault::Drain { node },
             Kind::ProviderSilence => Fault::ProviderSilence,
+            Kind::SlowCalls => Fault::SlowCalls,
+            Kind::FlakyCalls => Fault::FlakyCalls,
+            Kind::CrashAfterWrite => Fault::CrashAfterWrite,
+            Kind::Loss => Fault::Loss { node },
+            Kind::ReceiverDown => Fault::ReceiverDown,
         }
     }
 }

@@ -4,20 +4,23 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use earlybird_core::config::{Gateway, PaymentsConfig};
 use earlybird_core::runtime::transport::{Transport, TransportError};
 use http::{Request, Response};
 use rand::Rng as _;
 use rand::seq::IndexedRandom as _;
 use tonic::body::Body;
 use toss_sim::ledger::Ledger;
-use toss_sim::{Behaviour, InProcessSimulator, SECRET_KEY, Shares};
+use toss_sim::{Behaviour, InProcessSimulator, Shares};
 
+use crate::settings::Profile;
 use crate::situations::Situation;
 use crate::world::World;
 
 /// The shares of calls that each kind of fault may hit. Some runs lack a kind, so that it cannot hide the others.
 const FAULT_SHARES: [f64; 4] = [0.0, 0.0, 0.02, 0.08];
+
+/// The path at which a node takes webhooks. The query is the transmission id.
+pub(crate) const WEBHOOK_PATH: &str = "/webhooks/toss";
 
 #[derive(Clone)]
 pub(crate) struct Provider {
@@ -29,16 +32,6 @@ pub(crate) struct Provider {
 }
 
 impl Provider {
-    /// Sets a node up for this provider. A node's pauses between tries double, so a payment settles at most about as long after the
-    /// faults as they have kept it open: ten seconds after twenty.
-    pub(crate) fn configure(config: &mut PaymentsConfig, read_timeout_ms: u64) {
-        config.gateway = Gateway::Toss;
-        config.retry_after = Duration::from_millis(10);
-        config.toss.base_url = "http://provider.invalid".to_owned();
-        config.toss.secret_key = Some(SECRET_KEY.into());
-        config.toss.read_timeout = Duration::from_millis(read_timeout_ms);
-    }
-
     /// Call this on the buyers' runtime.
     pub(crate) fn start(world: &World) -> Self {
         let mut rng = world.rng("provider");
@@ -46,7 +39,9 @@ impl Provider {
         let toss = InProcessSimulator::start(rng.random(), move || clock.unix_ms());
         // With the highest of both, one call in fifty is carried out after its caller has given up.
         let (latency_median_ms, latency_sigma) = (rng.random_range(5.0..60.0), rng.random_range(0.2..1.0));
-        let mut draw_share = || FAULT_SHARES.choose(&mut rng).copied().unwrap_or_default();
+        let has_faults = Profile::of_world(world).has_faults;
+        let mut draw_share =
+            || FAULT_SHARES.choose(&mut rng).copied().filter(|_| has_faults).unwrap_or_default();
         let shares = Shares {
             decline: 0.05 + draw_share(),
             silent: draw_share(),
@@ -93,6 +88,11 @@ impl Provider {
     /// `Ledger::lines` has each payment with the amounts that were captured and refunded.
     pub(crate) fn read_ledger<T>(&self, look: impl FnOnce(&Ledger) -> T) -> T {
         self.toss.provider().read(look)
+    }
+
+    /// The provider itself, for the actions of banks and of staff in its console.
+    pub(crate) fn inner(&self) -> &Arc<toss_sim::provider::Provider> {
+        self.toss.provider()
     }
 
     fn behave(&self, behaviour: Behaviour) {

@@ -1,8 +1,8 @@
 //! One run: a sale under the faults of one seed, and its checks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
-use std::time::Duration;
 
 use earlybird_persistence::MemoryDatabase;
 use earlybird_persistence::UnixMillis;
@@ -10,23 +10,24 @@ use rand::Rng as _;
 use rand::seq::SliceRandom as _;
 use serde::{Deserialize, Serialize};
 
-use crate::conditions::SharedConditions;
-use crate::faults::inject_faults;
+use crate::bank::run_bank;
+use crate::clients::Crowd;
+use crate::conditions::{OUTSIDE, SharedConditions};
 use crate::host::Host;
-use crate::logs::{self, RUNNING_NODE};
 use crate::network::Network;
 use crate::node::Surroundings;
-use crate::plan::draw_plan;
+use crate::plan::draw_rounds;
 use crate::provider::Provider;
+use crate::receiver::Receiver;
 use crate::supervisor::Supervisor;
-use crate::world::{NODES, World};
-use crate::{buyers, checks, entropy};
+use crate::world::World;
+use crate::{checks, entropy, faults, logs, set_up, watchdog};
 
-/// Every wait of the buyers and the checks is bounded, so a run that gets this far is stuck.
-const SIMULATED_MS_MAX: u64 = 300_000;
-/// A task that never sleeps stops the simulated clock, so only the real one can end such a run.
-const REAL_TIME_MAX: Duration = Duration::from_secs(120);
+/// Every wait of the clients and the checks is bounded, so a run that gets this far is stuck. Leaps do not count.
+const STEPPED_MS_MAX: u64 = 400_000;
 const STACK_BYTES: usize = 64 << 20;
+
+static STEPPED_MS: AtomicU64 = AtomicU64::new(0);
 
 #[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct RunOutcome {
@@ -34,6 +35,9 @@ pub(crate) struct RunOutcome {
     pub violations: Vec<String>,
     /// How often each rare situation occurred, by its description.
     pub situations: BTreeMap<String, u64>,
+    /// The methods that have succeeded.
+    pub answered_methods: BTreeSet<String>,
+    /// Without leaps.
     pub simulated_ms: u64,
     /// The number of moments that were taken, which differs if two runs of a seed differ at all in their calls.
     pub moments: u64,
@@ -51,19 +55,20 @@ pub(crate) fn run_seed(seed: u64, keeps_history: bool) -> anyhow::Result<RunOutc
     // The simulation needs a new thread, whose hash maps are not seeded yet. This thread only waits.
     let (finish, finished) = mpsc::channel();
     let simulated = world.clone();
-    std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || step_hosts(&simulated, finish))?;
-    let found =
-        finished.recv_timeout(REAL_TIME_MAX).unwrap_or_else(|_| vec!["the run did not finish".to_owned()]);
+    let thread =
+        std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || step_hosts(&simulated, finish))?;
+    let found = watchdog::watch_run(&world, &thread, &finished);
     let end = world.now();
     Ok(RunOutcome {
         seed,
-        violations: [logs::take_panics(), found].concat(),
+        violations: [logs::take_panics(), world.take_violations(), found].concat(),
         situations: world
             .situations()
             .into_iter()
             .map(|(situation, count)| (situation.describe().to_owned(), count))
             .collect(),
-        simulated_ms: end.ms,
+        answered_methods: world.answered_methods().into_iter().map(str::to_owned).collect(),
+        simulated_ms: STEPPED_MS.load(Ordering::Relaxed),
         moments: end.order,
         history: world.take_history(),
     })
@@ -74,23 +79,31 @@ fn step_hosts(world: &World, finish: mpsc::Sender<Vec<String>>) {
     let mut rng = world.rng("steps");
     let mut outside = Host::new(&mut rng);
     let around = build_surroundings(world, &outside);
-    let mut supervisors: Vec<_> = (0..NODES).map(|node| Supervisor::new(Arc::clone(&around), node)).collect();
-    let mut script = outside.handle().spawn(play_and_check(around));
-    let step_ms = [2, 5, 10, 10][rng.random_range(0..4)];
-    while !script.is_finished() && world.now().ms < SIMULATED_MS_MAX {
+    let mut supervisors: Vec<_> =
+        (0..world.nodes()).map(|node| Supervisor::new(Arc::clone(&around), node)).collect();
+    let mut script = outside.handle().spawn(play_and_check(Arc::clone(&around)));
+    let step_ms = [2, 5, 10, 10, 10, 10][rng.random_range(0..6)];
+    while !script.is_finished() && STEPPED_MS.load(Ordering::Relaxed) < STEPPED_MS_MAX {
         outside.step(step_ms, 0);
         supervisors.shuffle(&mut rng);
         for supervisor in &mut supervisors {
-            RUNNING_NODE.set(Some(supervisor.node));
+            logs::set_running_host(supervisor.node);
             supervisor.step(step_ms);
         }
-        RUNNING_NODE.set(None);
+        logs::set_running_host(OUTSIDE);
         world.advance(step_ms);
+        STEPPED_MS.fetch_add(step_ms, Ordering::Relaxed);
+        let leap_ms = std::mem::take(&mut around.conditions.lock().leap_ms);
+        if leap_ms > 0 {
+            world.advance(leap_ms);
+            supervisors.iter_mut().for_each(|supervisor| supervisor.leap(leap_ms));
+            outside.skip(leap_ms);
+        }
     }
     let found = futures::FutureExt::now_or_never(&mut script).and_then(Result::ok);
     // The hosts are not dropped: their tasks would add lines to the history while it is read.
     std::mem::forget((outside, supervisors));
-    finish.send(found.unwrap_or_else(|| vec!["the buyers or the checks did not finish".to_owned()])).ok();
+    finish.send(found.unwrap_or_else(|| vec!["the clients or the checks did not finish".to_owned()])).ok();
     drop(finish);
 }
 
@@ -103,6 +116,7 @@ fn build_surroundings(world: &World, outside: &Host) -> Arc<Surroundings> {
     let timed = world.clone();
     Arc::new(Surroundings {
         world: world.clone(),
+        receiver: Receiver::new(world, Arc::clone(&conditions)),
         conditions,
         network,
         database: MemoryDatabase::new(Arc::new(move || UnixMillis(timed.store_unix_ms().cast_unsigned()))),
@@ -112,18 +126,30 @@ fn build_surroundings(world: &World, outside: &Host) -> Arc<Surroundings> {
 }
 
 async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
-    let world = &around.world;
-    let sale = match buyers::set_up(world).await {
-        Ok(sale) => sale,
+    let (world, rounds) = (&around.world, draw_rounds(&around.world));
+    let crowd = match set_up::set_up(world, &rounds).await {
+        Ok((sale, told)) => Crowd::new(&around, sale, told),
         Err(error) => return vec![format!("the sale cannot be set up: {error:#}")],
     };
-    let plan = draw_plan(&mut world.rng("faults"), sale.performances.len());
-    let faults_and_recovery = async {
-        inject_faults(&around, &sale, &plan).await;
-        checks::check_recovery(world, &sale).await
-    };
-    let (told, mut violations) = tokio::join!(buyers::play(world, &sale, &plan), faults_and_recovery);
-    let store = around.database.connect_directly();
-    violations.extend(checks::check_run(world, &sale, &told, &store, &around.provider).await);
+    tokio::spawn(run_bank(Arc::clone(&around)));
+    let (readers, mut violations) = (crowd.start_readers(), Vec::new());
+    for (number, round) in rounds.iter().enumerate() {
+        if number == 1 && !crowd.sale.has_newest_format() {
+            faults::upgrade(&around).await;
+        }
+        let faults_and_recovery = async {
+            faults::inject_faults(&around, &crowd.sale, round).await;
+            if number + 1 == rounds.len() {
+                around.provider.calm_down();
+            }
+            checks::check_recovery(&crowd).await
+        };
+        violations.extend(tokio::join!(crowd.play(round), faults_and_recovery).1);
+        if round.leap_ms > 0 {
+            faults::leap(&around, round.leap_ms).await;
+            violations.extend(checks::check_recovery(&crowd).await);
+        }
+    }
+    violations.extend(checks::check_run(&crowd, readers).await);
     violations
 }

@@ -1,6 +1,6 @@
 //! Runs many seeds, each in a process of its own, on all cores.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -19,6 +19,8 @@ pub(crate) struct SearchTotals {
     pub failure: Option<RunOutcome>,
     /// The number of seeds that reached each situation.
     pub situations: BTreeMap<String, u64>,
+    /// The methods that have succeeded in any seed.
+    pub answered_methods: BTreeSet<String>,
     pub simulated: Duration,
     /// The real time of all runs added up, including the start of their processes.
     pub spent: Duration,
@@ -79,6 +81,7 @@ impl SearchTotals {
         for situation in outcome.situations.keys() {
             *self.situations.entry(situation.clone()).or_default() += 1;
         }
+        self.answered_methods.extend(outcome.answered_methods.iter().cloned());
         if outcome.violations.is_empty() {
             self.seeds_passed += 1;
         } else if self.failure.as_ref().is_none_or(|first| outcome.seed < first.seed) {

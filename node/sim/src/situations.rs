@@ -29,8 +29,12 @@ situations! {
     RoomLogLostAnswer: "the answer to a waiting room's commit is lost",
     CrashAtFailpoint: "a node crashes between two steps of a commit or a payment",
     RunEnded: "a node learns that it was declared dead",
+    NodeLost: "a node never returns",
 
     // The provider.
+    DepositReverted: "a bank takes a deposit back",
+    SoldLate: "money that was captured after a decline buys the seats",
+    ReturnedLate: "money that was captured after a decline goes back",
     CaptureLostAnswer: "the provider captures a payment while it is silent",
     RefundLostAnswer: "the provider refunds a payment while it is silent",
 
@@ -46,6 +50,10 @@ situations! {
     SeatExchanged: "a buyer exchanges a seat",
     SecondScanRefused: "the door refuses a ticket that is inside",
     VoidTicketRefused: "the door refuses a refunded or exchanged ticket",
+    CodeOutOfTickets: "an access code has no tickets left",
+    BuyerErased: "a buyer is erased in a journal",
+    WaiterDrawn: "a seat is offered by a draw",
+    OrdersForgotten: "declined orders leave the memory after a day",
 
     // The checks.
     MemoryHoldLost: "a hold that was acknowledged from memory is lost",

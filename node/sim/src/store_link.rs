@@ -24,8 +24,26 @@ const CONGESTED_MS_MAX: u64 = 120;
 /// The latest that a write lands after its caller was told that its outcome is unknown.
 const LATE_MS_MAX: u64 = 600;
 const SLOW_COMMIT_MS: RangeInclusive<u64> = 50..=300;
+const SLOW_CALL_MS_MAX: u64 = 200;
 /// The longest that a node needs to connect again after a doomed call.
 const RECONNECT_MS_MAX: u64 = 800;
+/// Calls that nodes make all the time. A fault that skips them is likely to hit a rare call.
+const ROUTINE_CALLS: [&str; 14] = [
+    "append",
+    "begun_jobs",
+    "committed_rows",
+    "count_venue_changes",
+    "last_listing_change",
+    "lead",
+    "leader",
+    "next_commit",
+    "now",
+    "receivers",
+    "renew",
+    "renewals",
+    "take_job",
+    "view",
+];
 const THAW_CHECK_EVERY: Duration = Duration::from_millis(20);
 
 pub(crate) struct FaultyLink {
@@ -54,12 +72,22 @@ impl FaultyLink {
         fall_behind(turns).await;
     }
 
+    /// Lets other calls overtake a rare one, on its way to the store or back.
+    async fn dawdle(&self, call: &StoreCall) {
+        if self.conditions.lock().slow_calls > 0 && !ROUTINE_CALLS.contains(&call.name) {
+            let ms = self.rng.lock().random_range(0..=SLOW_CALL_MS_MAX);
+            sleep(Duration::from_millis(ms)).await;
+        }
+    }
+
     fn is_down(&self) -> bool {
         self.conditions.lock().nodes[self.process.node].store_down > 0
     }
 
-    fn draw_loss(&self) -> bool {
-        self.conditions.lock().nodes[self.process.node].store_lossy > 0 && self.rng.lock().random_bool(LOSS)
+    fn draw_loss(&self, call: &StoreCall) -> bool {
+        let conditions = self.conditions.lock();
+        let is_flaky = conditions.flaky_calls > 0 && !ROUTINE_CALLS.contains(&call.name);
+        (is_flaky || conditions.nodes[self.process.node].store_lossy > 0) && self.rng.lock().random_bool(LOSS)
     }
 
     fn note(&self, call: &StoreCall, fate: &str) {
@@ -106,11 +134,12 @@ impl StoreLink for FaultyLink {
             let ms = self.rng.lock().random_range(SLOW_COMMIT_MS);
             sleep(Duration::from_millis(ms)).await;
         }
+        self.dawdle(call).await;
         self.travel().await;
         if self.is_down() {
             return Delivery::Refused;
         }
-        if !self.draw_loss() {
+        if !self.draw_loss(call) {
             return Delivery::Now;
         }
         self.note(call, "does not arrive");
@@ -130,11 +159,16 @@ impl StoreLink for FaultyLink {
         } else if call.is_write && !matches!(call.name, "renew" | "lead") && !call.name.contains("_job") {
             self.note(call, "commits");
         }
+        let is_rare_write = call.is_write && !is_refused && !ROUTINE_CALLS.contains(&call.name);
+        if is_rare_write && std::mem::take(&mut self.conditions.lock().crashes_after_write) {
+            self.process.end(format_args!("CRASHES after the commit of {}", call.name));
+        }
+        self.dawdle(call).await;
         self.travel().await;
         // A refused call has changed nothing. Each handoff begins with such a transfer, to prepare the connection.
         let is_doomed =
             !is_refused && self.conditions.lock().doomed_call.take_if(|name| *name == call.name).is_some();
-        if !is_doomed && !self.is_down() && !self.draw_loss() {
+        if !is_doomed && !self.is_down() && !self.draw_loss(call) {
             return true;
         }
         self.note(call, "loses its answer");

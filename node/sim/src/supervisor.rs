@@ -35,7 +35,12 @@ impl Supervisor {
         self.remove_ended_process();
         let (is_kept_down, is_frozen, is_clock_stopped, drift) = {
             let node = &self.around.conditions.lock().nodes[self.node];
-            (node.kept_down > 0, node.frozen > 0, node.clock_stopped > 0, node.drift_parts_per_million)
+            (
+                node.kept_down > 0 || node.is_lost,
+                node.frozen > 0,
+                node.clock_stopped > 0,
+                node.drift_parts_per_million,
+            )
         };
         match &mut self.running {
             None if self.delay_ms == 0 && !is_kept_down => self.start_process(),
@@ -52,6 +57,11 @@ impl Supervisor {
             }
         }
         self.remove_ended_process();
+    }
+
+    /// The node finds this time gone at its next step.
+    pub(crate) fn leap(&mut self, ms: u64) {
+        self.frozen_ms += if self.running.is_some() { ms } else { 0 };
     }
 
     fn start_process(&mut self) {

@@ -1,43 +1,54 @@
-//! The record of every call that the buyers made, and of every answer that they got.
+//! The record of every call that the clients made, and of every answer that they got.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use bytes::Bytes;
 use earlybird_proto::{Reason, v1};
+use prost::Message;
 
+use crate::methods::Request;
 use crate::world::Moment;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Told {
     /// In the order of their first attempts.
     pub calls: Vec<Call>,
+    pub offer_watches: Vec<OfferWatch>,
+    pub feeds: Vec<FeedReading>,
+    /// The payment keys of refunds that staff made in the provider's console.
+    pub refunded_by_hand: Vec<String>,
 }
 
-/// One request. A buyer has one attempt under way at a time, and buys for one performance only.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(crate) struct Call {
-    pub buyer: String,
-    /// An index into `Sale::performances`.
-    pub performance: usize,
-    pub request: Request,
-    /// At least one. All send the same request with the same id: retries, and also repeats of a mutation that already had a reply.
-    /// A repeat may come after later calls of the buyer. A read has one attempt.
+    /// The name of the client. That of a buyer is the buyer's id.
+    pub client: String,
+    /// The first performance that the request names, as an index into `Sale::performances`.
+    pub performance: Option<usize>,
+    pub request: Arc<Request>,
+    /// The scanner whose token it carries.
+    pub scanner: Option<Arc<v1::Scanner>>,
+    pub first_sent: Moment,
+    /// Retries and repeats, in the order of their ends. They may overlap.
     pub attempts: Vec<Attempt>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(crate) struct Attempt {
     pub node: usize,
-    /// Whether it went through a `Session` stream.
-    pub in_session: bool,
+    /// For one of several commands that were sent at once in a session, its position among them. They share `sent`.
+    pub position: Option<usize>,
     pub sent: Moment,
-    /// When the answer came or the buyer gave up. After an unknown outcome the request may still take effect later.
+    /// When the answer came or the client gave up. After an unknown outcome the request may still take effect later.
     pub ended: Moment,
     pub outcome: Outcome,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(crate) enum Outcome {
-    Replied(Reply),
+    /// The encoded messages of the reply. Only a stream has more than one.
+    Replied(Vec<Bytes>),
     /// A definite error. It includes the retryable errors that promise that this attempt changed nothing: see `Failure::is_temporary`.
     Refused(Failure),
     /// A time-out, a broken connection (both with `Reason::Unspecified`), `OWNER_LOST`, `OWNER_SILENT`, `STORE_UNAVAILABLE`,
@@ -51,6 +62,97 @@ pub(crate) struct Failure {
     /// As in the `ErrorInfo` of a unary call. The seats of a `SessionError` are put here too.
     pub metadata: BTreeMap<String, String>,
     pub message: String,
+}
+
+/// One `WatchOffers` stream, from its response to its end.
+#[derive(Clone)]
+pub(crate) struct OfferWatch {
+    pub buyer: String,
+    pub performance: usize,
+    pub opened: Moment,
+    pub closed: Moment,
+    pub known: Vec<v1::Offer>,
+    pub news: Vec<v1::watch_offers_response::News>,
+}
+
+/// The changes that one reader has processed, over all its streams.
+#[derive(Clone, Default)]
+pub(crate) struct FeedReading {
+    pub filter: v1::ReadChangesRequest,
+    pub changes: Vec<v1::Change>,
+    /// It has read on for long enough to have every change from before this Unix time.
+    pub complete_until: u64,
+    /// Whether a node has refused its cursor.
+    pub has_restarted: bool,
+}
+
+impl Call {
+    /// Whether the request may have taken effect.
+    pub(crate) fn may_be_executed(&self) -> bool {
+        // A reissue is refused after its commit if the new ticket is void already.
+        let was_reissued = |failure: &Failure| {
+            failure.reason == Reason::TicketNotFound && failure.message.contains("has reissued")
+        };
+        self.attempts
+            .iter()
+            .any(|attempt| attempt.refusal().is_none_or(was_reissued) || attempt.is_acknowledged())
+    }
+
+    pub(crate) fn first_reply(&self) -> Option<&Attempt> {
+        self.attempts.iter().find(|attempt| attempt.is_replied())
+    }
+}
+
+impl Attempt {
+    pub(crate) fn is_replied(&self) -> bool {
+        matches!(self.outcome, Outcome::Replied(_))
+    }
+
+    /// Whether the answer says that the request was accepted. The provider's refusals come after that.
+    pub(crate) fn is_acknowledged(&self) -> bool {
+        let is_providers =
+            |failure: &Failure| matches!(failure.reason, Reason::PaymentDeclined | Reason::RefundFailed);
+        self.is_replied() || self.refusal().is_some_and(is_providers)
+    }
+
+    pub(crate) fn refusal(&self) -> Option<&Failure> {
+        if let Outcome::Refused(failure) = &self.outcome { Some(failure) } else { None }
+    }
+
+    pub(crate) fn reply<M: Message + Default>(&self) -> Option<M> {
+        self.outcome.read().ok()
+    }
+
+    pub(crate) fn replies<M: Message + Default>(&self) -> Vec<M> {
+        let Outcome::Replied(messages) = &self.outcome else { return Vec::new() };
+        messages.iter().map(decode).collect()
+    }
+}
+
+impl Outcome {
+    pub(crate) fn of_reply(reply: &impl Message) -> Self {
+        Self::Replied(vec![reply.encode_to_vec().into()])
+    }
+
+    /// The last message of the reply.
+    pub(crate) fn read<M: Message + Default>(&self) -> Result<M, Failure> {
+        match self {
+            Self::Replied(messages) => Ok(messages.last().map(decode).unwrap_or_default()),
+            Self::Refused(failure) | Self::Unknown(failure) => Err(failure.clone()),
+        }
+    }
+
+    pub(crate) fn needs_retry(&self) -> bool {
+        match self {
+            Self::Replied(_) => false,
+            Self::Refused(failure) => failure.is_temporary(),
+            Self::Unknown(_) => true,
+        }
+    }
+}
+
+pub(crate) fn decode<M: Message + Default>(bytes: &Bytes) -> M {
+    M::decode(bytes.clone()).expect("a reply has the type of its method")
 }
 
 impl Failure {
@@ -67,78 +169,4 @@ impl Failure {
         let listed = self.metadata.get("seats").into_iter().flat_map(|seats| seats.split(','));
         listed.filter_map(|seat| seat.parse().ok()).collect()
     }
-}
-
-/// Each comment names the variant of `Reply` that answers the request.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Request {
-    /// `Entrant`. The request names one buyer.
-    EnterRoom(v1::EnterWaitingRoomRequest),
-    /// `Entrant`.
-    TakeTurn(v1::TakeTurnRequest),
-    /// `Hold`.
-    HoldSeats(v1::HoldSeatsRequest),
-    /// `Hold`.
-    HoldBest(v1::HoldBestAvailableRequest),
-    /// `Hold`.
-    ExtendHold(v1::ExtendHoldRequest),
-    /// `Hold`.
-    ReleaseHold(v1::ReleaseHoldRequest),
-    /// `Holds`, with the offers.
-    ListHolds(v1::ListHoldsRequest),
-    /// `Position`.
-    JoinWaitlist(v1::JoinWaitlistRequest),
-    /// `Left`.
-    LeaveWaitlist(v1::LeaveWaitlistRequest),
-    /// `Positions`.
-    ListPositions(v1::ListWaitlistEntriesRequest),
-    /// `Order`. Each call has a `payment_key` of its own.
-    PayHold(v1::PayHoldRequest),
-    /// `Order`.
-    GetOrder(v1::GetOrderRequest),
-    /// `Order`.
-    RefundOrder(v1::RefundOrderRequest),
-    /// `Order`.
-    ExchangeSeats(v1::ExchangeSeatsRequest),
-    /// `Tickets`, of one order.
-    ListTickets(v1::ListTicketsRequest),
-    /// `Scan`. The request has one online scan, an entry or an exit, with a code from an earlier `ListTickets`.
-    CheckIn(v1::CheckInRequest),
-}
-
-impl Request {
-    /// The `request_id` or the scan's id. Reads and the calls of the waiting room have none.
-    pub(crate) fn id(&self) -> Option<&str> {
-        match self {
-            Self::HoldSeats(request) => Some(&request.request_id),
-            Self::HoldBest(request) => Some(&request.request_id),
-            Self::ExtendHold(request) => Some(&request.request_id),
-            Self::ReleaseHold(request) => Some(&request.request_id),
-            Self::JoinWaitlist(request) => Some(&request.request_id),
-            Self::LeaveWaitlist(request) => Some(&request.request_id),
-            Self::PayHold(request) => Some(&request.request_id),
-            Self::RefundOrder(request) => Some(&request.request_id),
-            Self::ExchangeSeats(request) => Some(&request.request_id),
-            Self::CheckIn(request) => request.scans.first().map(|scan| scan.id.as_str()),
-            Self::EnterRoom(_)
-            | Self::TakeTurn(_)
-            | Self::ListHolds(_)
-            | Self::ListPositions(_)
-            | Self::GetOrder(_)
-            | Self::ListTickets(_) => None,
-        }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Reply {
-    Entrant(v1::Entrant),
-    Hold(v1::Hold),
-    Holds(Vec<v1::Hold>),
-    Position(v1::WaitlistEntry),
-    Positions(Vec<v1::WaitlistEntry>),
-    Left,
-    Order(Box<v1::Order>),
-    Tickets(Vec<v1::IssuedTicket>),
-    Scan(v1::RecordedScan),
 }

@@ -1,6 +1,6 @@
 //! The state that all parts of one run share: its seed, its time, its history and its faults.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
@@ -14,9 +14,10 @@ use rand::rngs::StdRng;
 
 use crate::situations::Situation;
 
-pub(crate) const NODES: usize = 3;
-/// The faults end so long after the set-up. Every node then runs again, and every link works.
-pub(crate) const FAULTS_END: Duration = Duration::from_secs(20);
+pub(crate) const NODES_MAX: usize = 7;
+/// A run has one of these numbers of nodes.
+const NODE_COUNTS: [usize; 20] = [1, 1, 1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 4, 5, 6, NODES_MAX];
+pub(crate) const DAY_MS: u64 = 86_400_000;
 /// The nodes' `cluster.lease`.
 pub(crate) const LEASE: Duration = Duration::from_secs(1);
 /// The store's time at the start of every run: 2027-01-15T08:00:00Z.
@@ -53,6 +54,8 @@ pub(crate) enum FaultKind {
     ClockDrift { node: usize, parts_per_million: i64 },
     /// An operator moves a performance, or stops a node in order.
     Move,
+    /// Calls to the store other than commits and renewals are slow.
+    SlowCalls,
     /// The provider acts, but its answers are lost.
     ProviderSilence,
 }
@@ -80,6 +83,8 @@ struct Shared {
     situations: Mutex<BTreeMap<Situation, u64>>,
     faults: Mutex<Vec<FaultSpan>>,
     dialer: OnceLock<Dialer>,
+    violations: Mutex<Vec<String>>,
+    answered_methods: Mutex<BTreeSet<&'static str>>,
 }
 
 impl World {
@@ -93,14 +98,29 @@ impl World {
             situations: Mutex::default(),
             faults: Mutex::default(),
             dialer: OnceLock::new(),
+            violations: Mutex::default(),
+            answered_methods: Mutex::default(),
         }))
     }
 
     /// A random stream that depends only on the seed and on `name`, so that a change in one part leaves the draws of the others alone.
     pub(crate) fn rng(&self, name: &str) -> StdRng {
+        StdRng::seed_from_u64(self.hash(name))
+    }
+
+    pub(crate) fn hash(&self, name: &str) -> u64 {
         let mut hasher = DefaultHasher::new();
         (self.0.seed, name).hash(&mut hasher);
-        StdRng::seed_from_u64(hasher.finish())
+        hasher.finish()
+    }
+
+    pub(crate) fn nodes(&self) -> usize {
+        NODE_COUNTS[self.hash("nodes") as usize % NODE_COUNTS.len()]
+    }
+
+    /// As `now().ms`, without taking a moment.
+    pub(crate) fn elapsed_ms(&self) -> u64 {
+        self.0.ms.load(Ordering::Relaxed)
     }
 
     pub(crate) fn now(&self) -> Moment {
@@ -146,6 +166,25 @@ impl World {
         self.0.situations.lock().clone()
     }
 
+    /// Records a violation that a client sees by itself.
+    pub(crate) fn report(&self, violation: String) {
+        self.note("VIOLATION", &violation);
+        self.0.violations.lock().push(violation);
+    }
+
+    pub(crate) fn take_violations(&self) -> Vec<String> {
+        std::mem::take(&mut self.0.violations.lock())
+    }
+
+    pub(crate) fn count_answered(&self, method: &'static str) {
+        self.0.answered_methods.lock().insert(method);
+    }
+
+    /// The methods that have succeeded at least once.
+    pub(crate) fn answered_methods(&self) -> BTreeSet<&'static str> {
+        self.0.answered_methods.lock().clone()
+    }
+
     /// Records a fault that began at `from` and ends now.
     pub(crate) fn record_fault(&self, kind: FaultKind, from: Moment) {
         self.0.faults.lock().push(FaultSpan { kind, from, until: self.now() });
@@ -160,7 +199,7 @@ impl World {
         assert!(self.0.dialer.set(dialer).is_ok(), "a run has one network");
     }
 
-    /// The way from the buyers to the API of a node, from 0 to `NODES - 1`: `SeatingClient::new(world.connect(0))`. A call fails with a
+    /// The way from the buyers to the API of a node, from 0 to `nodes() - 1`. A call fails with a
     /// transport error if the node is down or crashes, or after two seconds of a partition or a freeze. The nodes' ids are `node-0` and so
     /// on.
     pub(crate) fn connect(&self, node: usize) -> Transport {

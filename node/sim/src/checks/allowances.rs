@@ -1,5 +1,7 @@
 //! The exceptions to the product's promises that the faults of a run justify.
 
+use std::ops::RangeInclusive;
+
 use crate::told::Attempt;
 use crate::world::{FaultKind, FaultSpan, LEASE, World};
 
@@ -75,9 +77,33 @@ impl Allowances {
         })
     }
 
+    /// Whether no fault, and no aftermath of one, falls into a span of `Moment::ms`. Wrong clocks and lost commits last for good.
+    pub(super) fn is_calm(&self, from_ms: u64, until_ms: u64) -> bool {
+        self.faults.iter().all(|fault| {
+            let lasts = matches!(
+                fault.kind,
+                FaultKind::ClockStep { .. }
+                    | FaultKind::Freeze { stops_clock: true, .. }
+                    | FaultKind::StoreFailover
+            );
+            until_ms < fault.from.ms || !lasts && fault.until.ms + AFTERMATH_MS < from_ms
+        })
+    }
+
+    /// The Unix times that a node's clock may have shown during an attempt.
+    pub(super) fn find_clock_span(&self, attempt: &Attempt) -> RangeInclusive<u64> {
+        let error_ms = self.clock_error_ms(attempt.ended.ms);
+        self.start_unix_ms + attempt.sent.ms - error_ms..=self.start_unix_ms + attempt.ended.ms + error_ms
+    }
+
+    /// The error of the clock that has dated something to this Unix time.
+    pub(super) fn find_error_at(&self, unix_ms: u64) -> u64 {
+        self.clock_error_ms(unix_ms.saturating_sub(self.start_unix_ms) + self.clock_error_ms(u64::MAX))
+    }
+
     /// Whether a node's clock may have reached a deadline by the end of an attempt.
     pub(super) fn may_have_passed(&self, deadline_unix_ms: u64, attempt: &Attempt) -> bool {
-        deadline_unix_ms <= self.start_unix_ms + attempt.ended.ms + self.clock_lead_ms(attempt.ended.ms)
+        deadline_unix_ms <= *self.find_clock_span(attempt).end()
     }
 
     /// Whether a fault may have delayed an expiry that a node's clock dates from `deadline_unix_ms` to `expired_unix_ms`.
@@ -93,6 +119,7 @@ impl Allowances {
             FaultKind::Freeze { .. }
             | FaultKind::StoreOutage
             | FaultKind::SlowCommits
+            | FaultKind::SlowCalls
             | FaultKind::ClockDrift { .. } => {
                 fault.from.ms <= expired_ms + CLOCK_ERROR_MS && deadline_ms <= fault.until.ms + AFTERMATH_MS
             }
@@ -100,12 +127,13 @@ impl Allowances {
         })
     }
 
-    /// The most by which a node's clock can be ahead of the true time at `ms`.
-    fn clock_lead_ms(&self, ms: u64) -> u64 {
+    /// The most by which a node's clock can differ from the true time at `ms`.
+    fn clock_error_ms(&self, ms: u64) -> u64 {
         let begun = || self.faults.iter().filter(|fault| fault.from.ms <= ms);
         let length_ms = |fault: &FaultSpan| fault.until.ms - fault.from.ms;
         let shifts = begun().map(|fault| match fault.kind {
-            FaultKind::ClockStep { ms } => ms.max(0).unsigned_abs(),
+            FaultKind::ClockStep { ms } => ms.unsigned_abs(),
+            FaultKind::Freeze { stops_clock: true, .. } => length_ms(fault),
             FaultKind::ClockDrift { parts_per_million, .. } => {
                 length_ms(fault) * parts_per_million.unsigned_abs() / 1_000_000
             }

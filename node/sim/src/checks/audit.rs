@@ -1,34 +1,70 @@
 //! The product's own audit, run by the owner node. It replays the journal against an independent ledger, and compares it with the
 //! newest snapshot, the table of orders and the live state (I12).
 
-use earlybird_persistence::Store;
 use earlybird_proto::v1;
-use earlybird_proto::v1::admin_client::AdminClient;
 
 use super::allowances::Allowances;
 use super::journal::SaleJournal;
-use super::recovery::retry_until_recovered;
-use crate::world::World;
+use super::records::Records;
+use crate::clients::Crowd;
 
-pub(super) async fn check_audit(
-    world: &World,
-    store: &dyn Store,
-    journal: &mut SaleJournal,
-    allowances: &Allowances,
-) -> anyhow::Result<Vec<String>> {
-    let name = journal.name.clone();
-    let audited = retry_until_recovered(|| {
-        let (request, mut client) =
-            (v1::AuditPerformanceRequest { name: name.clone() }, AdminClient::new(world.connect(0)));
-        async move { client.audit_performance(request).await }
-    });
-    match audited.await {
-        Ok(report) => {
-            journal.catch_up(store).await?;
-            Ok(read_report(&report, journal, allowances))
-        }
-        Err(error) => Ok(vec![format!("L1: {name} cannot be audited: {error}")]),
+/// A report, or else the last error, for each performance.
+pub(super) async fn run_audits(crowd: &Crowd) -> Vec<Result<v1::AuditReport, String>> {
+    let (auditor, mut reports) = (crowd.hire("auditor", 0), Vec::new());
+    for performance in &crowd.sale.performances {
+        reports.push(
+            auditor.probe(None, || v1::AuditPerformanceRequest { name: performance.name.clone() }).await,
+        );
     }
+    reports
+}
+
+pub(super) fn read_reports(
+    reports: &[Result<v1::AuditReport, String>],
+    records: &Records<'_>,
+    allowances: &Allowances,
+) -> Vec<String> {
+    let read = |(report, journal): (&Result<_, String>, &SaleJournal)| match report {
+        Ok(report) => [read_report(report, journal, allowances), compare_counts(report, journal)].concat(),
+        Err(error) => vec![format!("L1: {} cannot be audited: {error}", journal.name)],
+    };
+    reports.iter().zip(&records.journals).flat_map(read).collect()
+}
+
+/// The audit's own figures must be those of the journal.
+fn compare_counts(report: &v1::AuditReport, journal: &SaleJournal) -> Vec<String> {
+    let last = journal.len().min(report.last_sequence as usize);
+    let (mut events, money) = (std::collections::HashMap::new(), report.money.clone().unwrap_or_default());
+    for event in journal.entries()[..last].iter().flat_map(|entry| &entry.events) {
+        *events.entry(event.kind().to_owned()).or_insert(0) += 1;
+    }
+    let orders = || journal.state(last).orders.values().map(|order| &order.wire);
+    let captured_minor: i64 = orders()
+        .filter(|order| {
+            order.pay_time.is_some() || order.captured_late && order.state() != v1::order::State::Declined
+        })
+        .map(|order| order.amount_minor)
+        .sum();
+    // The audit takes reverted deposits out of the sum.
+    let mut causes = orders().flat_map(|order| &order.refunds).map(v1::Refund::reason);
+    let has_reversal = causes.any(|cause| cause == v1::refund::Reason::DepositReverted);
+    let captured_minor = if has_reversal { money.captured_minor.min(captured_minor) } else { captured_minor };
+    let is_clean = report.checks.iter().all(|check| check.violations == 0);
+    let expected =
+        (last as u64, is_clean, captured_minor, orders().map(|order| order.refunded_minor).sum(), true);
+    let told = (
+        report.entries,
+        report.clean,
+        money.captured_minor,
+        money.refunded_minor,
+        events.iter().all(|(kind, count)| report.events.get(kind) == Some(count)),
+    );
+    Vec::from_iter((told != expected).then(|| {
+        format!(
+            "audit: entries, verdict, money and events of {} are {told:?} instead of {expected:?}",
+            journal.name
+        )
+    }))
 }
 
 fn read_report(report: &v1::AuditReport, journal: &SaleJournal, allowances: &Allowances) -> Vec<String> {
@@ -43,9 +79,8 @@ fn read_report(report: &v1::AuditReport, journal: &SaleJournal, allowances: &All
     let mut violations = Vec::new();
     for check in &report.checks {
         let examples = check.examples.iter().filter(|example| !is_excused(example));
-        violations.extend(
-            examples.map(|example| format!("{}: the audit of {} reports: {example}", check.id, journal.name)),
-        );
+        violations
+            .extend(examples.map(|example| format!("audit: {} of {}: {example}", check.id, journal.name)));
     }
     violations
 }
@@ -55,27 +90,4 @@ fn parse_late_expiry(example: &str) -> Option<(usize, u64)> {
     let numbers = example.strip_prefix("entry ")?.strip_suffix(" ms after its deadline")?;
     let (sequence, late_ms) = numbers.split_once(": a hold expired ")?;
     Some((sequence.parse().ok()?, late_ms.parse().ok()?))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::checks::fixture_for_tests::{Scene, assert_one};
-    use crate::world::FaultKind;
-
-    #[test]
-    fn freeze_excuses_a_late_expiry_and_nothing_else() {
-        let mut scene = Scene::new();
-        scene.hold("kim", 1, 3, 100);
-        let examples = ["entry 1: a hold expired 300 ms after its deadline", "entry 1: two claims"]
-            .map(String::from)
-            .into();
-        let report = v1::AuditReport {
-            checks: vec![v1::AuditCheck { examples, ..Default::default() }],
-            ..Default::default()
-        };
-        assert_eq!(read_report(&report, &scene.journal, &scene.allowances).len(), 2);
-        scene.fault(FaultKind::Freeze { node: 0, stops_clock: false }, 600, 990);
-        assert_one(&read_report(&report, &scene.journal, &scene.allowances), "two claims");
-    }
 }

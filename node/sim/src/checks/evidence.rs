@@ -1,41 +1,60 @@
-//! Places the buyers' calls to one performance along its journal.
+//! Places the clients' calls to one performance along its journal.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use earlybird_engine::{Event, OrderId, OrderStateName, SeatIndex, State};
-use earlybird_proto::v1::order::State as WireOrderState;
-use earlybird_proto::{Reason, time, v1};
+use earlybird_engine::Event;
+use earlybird_proto::v1;
+use prost::Message;
 
 use super::allowances::{Allowances, LEASE_MS};
-use super::journal::{SaleJournal, parse_number};
-use crate::told::{Attempt, Call, Outcome, Reply, Request};
+use super::journal::SaleJournal;
+use super::records::Records;
+use crate::describe::{describe_attempt, describe_difference};
+use crate::methods::Request;
+use crate::model::{Outside, SaleModel, parse_number};
+use crate::told::{Attempt, Call, Outcome};
 use crate::world::Moment;
 
+/// Without faults, every read shows an entry of this age. Seat maps and lists lag by much less.
+const VISIBLE_WITHIN_MS: u64 = 1_200;
+
 pub(super) struct Evidence<'a> {
+    pub records: &'a Records<'a>,
+    pub outside: &'a Outside<'a>,
+    pub index: usize,
     pub journal: &'a SaleJournal,
     pub allowances: &'a Allowances,
     pub calls: Vec<&'a Call>,
+    /// The entries that each call has caused, by the moment of its first attempt and its request id.
+    caused: BTreeMap<(Moment, Option<&'a str>), Vec<usize>>,
     /// For each failover, the span in which a node may have answered from the commits that it lost, in `Moment::ms`.
     lost_histories: Vec<RangeInclusive<u64>>,
-    /// A buyer was told at this moment of the entry with this sequence number.
+    /// A client was told at this moment of the entry with this sequence number.
     revealed: Vec<(Moment, usize)>,
-    /// The entry with this sequence number was first asked for at this moment.
-    requested: Vec<(Moment, usize)>,
 }
 
 impl<'a> Evidence<'a> {
-    pub(super) fn new(
-        journal: &'a SaleJournal,
-        calls: impl Iterator<Item = &'a Call>,
-        allowances: &'a Allowances,
-    ) -> Self {
-        let calls: Vec<&Call> = calls.collect();
-        let requested = calls
-            .iter()
-            .filter_map(|call| Some((first_sent(call), *journal.find_entries(call).first()?)))
-            .collect();
-        let mut evidence =
-            Self { journal, allowances, calls, lost_histories: Vec::new(), revealed: Vec::new(), requested };
+    pub(super) fn new(records: &'a Records<'a>, index: usize, allowances: &'a Allowances) -> Self {
+        let (journal, mut caused) = (&records.journals[index], BTreeMap::<_, Vec<usize>>::new());
+        for sequence in 1..=journal.len() {
+            if let Some(call) = journal.find_call(&records.told, sequence) {
+                caused.entry((call.first_sent, call.request.id())).or_default().push(sequence);
+            }
+        }
+        let calls = records.told.calls.iter().filter(|call| call.performance == Some(index)).collect();
+        let outside = &records.outside;
+        let mut evidence = Self {
+            records,
+            outside,
+            index,
+            journal,
+            allowances,
+            calls,
+            caused,
+            lost_histories: Vec::new(),
+            revealed: Vec::new(),
+        };
         evidence.lost_histories = allowances
             .failovers()
             .map(|fault| fault.from.ms..=evidence.find_reload_ms(fault.until))
@@ -52,18 +71,71 @@ impl<'a> Evidence<'a> {
         self.calls.iter().flat_map(|&call| call.attempts.iter().map(move |attempt| (call, attempt)))
     }
 
-    /// The states that an attempt may have seen, by sequence number. They have every entry that any buyer was told of before it
-    /// began, and none that was asked for after it ended.
-    pub(super) fn window(&self, attempt: &Attempt) -> RangeInclusive<usize> {
-        let known = self.revealed.iter().filter(|(at, _)| *at < attempt.sent).map(|(_, sequence)| *sequence);
-        let later =
-            self.requested.iter().filter(|(at, _)| *at > attempt.ended).map(|(_, sequence)| sequence - 1);
-        let first = if self.allowances.may_be_stale(attempt) { 0 } else { known.max().unwrap_or(0) };
-        first..=later.min().unwrap_or(self.journal.len())
+    /// The attempts whose answers the model can judge in detail.
+    pub(super) fn judged_attempts(&self) -> impl Iterator<Item = (&'a Call, &'a Attempt)> {
+        let is_judged = |call: &Call| self.outside.sale.has_newest_format() && !self.is_about_erased(call);
+        self.attempts().filter(move |(call, attempt)| !self.may_see_lost_history(attempt) && is_judged(call))
     }
 
-    pub(super) fn states(&self, window: RangeInclusive<usize>) -> impl Iterator<Item = &'a State> + Clone {
+    pub(super) fn is_about_erased(&self, call: &Call) -> bool {
+        self.outside.erased.iter().any(|buyer| names_buyer(call, buyer))
+    }
+
+    /// The sequence numbers of the entries that a call has caused.
+    pub(super) fn find_entries(&self, call: &'a Call) -> &[usize] {
+        self.caused.get(&(call.first_sent, call.request.id())).map_or(&[], Vec::as_slice)
+    }
+
+    /// The states that an attempt may have seen, by sequence number. They have every entry that any client was told of before it
+    /// began, and none that was asked for after it ended.
+    pub(super) fn window(&self, attempt: &Attempt) -> RangeInclusive<usize> {
+        let (first, last) = self.lagging_window(attempt).into_inner();
+        let known = self.revealed.iter().filter(|(at, _)| *at < attempt.sent).map(|(_, sequence)| *sequence);
+        (if self.allowances.may_be_stale(attempt) { 0 } else { known.fold(first, usize::max) })..=last
+    }
+
+    /// The same for a read that is correct as of a moment ago.
+    pub(super) fn lagging_window(&self, attempt: &Attempt) -> RangeInclusive<usize> {
+        let (earliest, latest) = self.allowances.find_clock_span(attempt).into_inner();
+        let entries = self.journal.entries();
+        let later = self.caused.range((attempt.ended, None)..).map(|(_, entries)| entries[0] - 1);
+        let last = later.fold(
+            entries.iter().rposition(|entry| entry.at.0 <= latest).map_or(0, |index| index + 1),
+            usize::min,
+        );
+        let is_calm =
+            self.allowances.is_calm(attempt.sent.ms.saturating_sub(VISIBLE_WITHIN_MS), attempt.ended.ms);
+        let first =
+            entries.iter().take_while(|entry| is_calm && entry.at.0 + VISIBLE_WITHIN_MS < earliest).count();
+        first.min(last)..=last
+    }
+
+    pub(super) fn states(
+        &self,
+        window: RangeInclusive<usize>,
+    ) -> impl DoubleEndedIterator<Item = &'a SaleModel> + Clone {
         window.map(|sequence| self.journal.state(sequence))
+    }
+
+    /// The violation, unless the answer is the one that `show` makes of a state in the window.
+    pub(super) fn find_misfit<M: Message + Default + PartialEq>(
+        &self,
+        (call, attempt): (&Call, &Attempt),
+        window: RangeInclusive<usize>,
+        told: &M,
+        show: impl Fn(&SaleModel) -> Option<M>,
+    ) -> Option<String> {
+        let shown = self.states(window.clone()).rev().filter_map(&show);
+        if shown.clone().any(|expected| expected == *told) {
+            return None;
+        }
+        let nearest = shown.map(|expected| describe_difference(&expected, told)).min_by_key(String::len);
+        let difference = nearest.unwrap_or_else(|| "there is no such thing".to_owned());
+        Some(format!(
+            "reads: {difference}: {} fits no state {}",
+            describe_attempt(call, attempt),
+            describe_window(&window)
+        ))
     }
 
     /// Whether the attempt may have been answered from commits that a failover lost.
@@ -75,57 +147,56 @@ impl<'a> Evidence<'a> {
 
     /// Whether the reply to this call does not wait for its commit.
     pub(super) fn is_acked_from_memory(&self, call: &Call) -> bool {
-        self.journal.acks_from_memory && is_new_hold(call)
+        self.journal.acks_from_memory && call.request.is_new_hold()
     }
 
     /// An owner notices a failover at its next commit. A second owner, whose claim was lost, notices it within its lease.
     fn find_reload_ms(&self, failover: Moment) -> u64 {
         let commits = self.attempts().filter(|(call, attempt)| {
-            first_sent(call) > failover
-                && is_acknowledged(attempt)
+            call.first_sent > failover
+                && attempt.is_acknowledged()
                 && !self.is_acked_from_memory(call)
-                && !self.journal.find_entries(call).is_empty()
+                && !self.find_entries(call).is_empty()
         });
         commits.map(|(_, attempt)| attempt.ended.ms + 2 * LEASE_MS).min().unwrap_or(u64::MAX)
     }
 
     /// The latest entry that an answer shows to exist.
-    fn find_revealed(&self, call: &Call, attempt: &Attempt) -> Option<usize> {
-        let own = self.journal.find_entries(call).first().copied().filter(|_| is_acknowledged(attempt));
-        match &attempt.outcome {
-            Outcome::Replied(Reply::Order(order)) => (0..=self.journal.len())
-                .find(|sequence| has_order(self.journal.state(*sequence), order))
-                .max(own),
-            // The entry may be that of a retry, after the acknowledged hold was lost.
-            Outcome::Replied(Reply::Hold(told)) if self.is_acked_from_memory(call) => {
-                own.filter(|sequence| {
-                    let first = &self.journal.entry(*sequence).events[0];
-                    matches!(first, Event::Held { hold, .. } if hold.0 == parse_number(&told.name))
+    fn find_revealed(&self, call: &'a Call, attempt: &Attempt) -> Option<usize> {
+        let own = self.find_entries(call).first().copied().filter(|_| attempt.is_acknowledged());
+        if let Some(order) = read_order(call, attempt) {
+            let is_shown = |sequence: &usize| {
+                let known = self.journal.state(*sequence).orders.get(&parse_number(&order.name));
+                known.is_some_and(|known| {
+                    (known.wire.state, known.wire.update_time) == (order.state, order.update_time)
                 })
-            }
-            _ => own,
+            };
+            return (0..=self.journal.len()).find(is_shown).max(own);
         }
+        // The entry may be that of a retry, after the acknowledged hold was lost.
+        let is_told = |sequence: &usize| {
+            let number = attempt.reply::<v1::Hold>().map(|told| parse_number(&told.name));
+            matches!(&self.journal.entry(*sequence).events[0], Event::Held { hold, .. } if Some(hold.0) == number)
+        };
+        own.filter(|sequence| !self.is_acked_from_memory(call) || is_told(sequence))
     }
 }
 
-pub(super) fn first_sent(call: &Call) -> Moment {
-    call.attempts[0].sent
+/// The order in the reply, if the method returns one.
+pub(super) fn read_order(call: &Call, attempt: &Attempt) -> Option<v1::Order> {
+    let method = call.request.method();
+    let is_of_order = method.starts_with("Orders/")
+        && !matches!(*call.request, Request::ListOrders(_) | Request::QuoteRefund(_));
+    (is_of_order || method.starts_with("BoxOffice/") || matches!(*call.request, Request::EndRefund(_)))
+        .then(|| attempt.reply())?
 }
 
-pub(super) fn is_new_hold(call: &Call) -> bool {
-    matches!(call.request, Request::HoldSeats(_) | Request::HoldBest(_))
+/// No buyer's id in a run is a part of another's.
+pub(super) fn names_buyer(call: &Call, buyer: &str) -> bool {
+    call.request.encode().windows(buyer.len()).any(|part| part == buyer.as_bytes())
 }
 
-/// Whether the answer says that the request was accepted. The provider's refusals come after that.
-pub(super) fn is_acknowledged(attempt: &Attempt) -> bool {
-    match &attempt.outcome {
-        Outcome::Replied(_) => true,
-        Outcome::Refused(failure) => matches!(failure.reason, Reason::PaymentDeclined | Reason::RefundFailed),
-        Outcome::Unknown(_) => false,
-    }
-}
-
-/// Whether a request of the call may have been decided by the end of `other`, without its buyer knowing when `other` began.
+/// Whether a request of the call may have been decided by the end of `other`, without its client knowing when `other` began.
 pub(super) fn is_open_during(call: &Call, other: &Attempt) -> bool {
     call.attempts.iter().filter(|attempt| attempt.sent < other.ended).any(|attempt| match &attempt.outcome {
         Outcome::Unknown(_) => true,
@@ -134,26 +205,6 @@ pub(super) fn is_open_during(call: &Call, other: &Attempt) -> bool {
     })
 }
 
-pub(super) fn are_same_seats(seats: &[SeatIndex], told: &[u32]) -> bool {
-    seats.iter().map(|seat| seat.0).eq(told.iter().copied())
-}
-
-/// Whether a state has the order exactly as a buyer was told.
-pub(super) fn has_order(state: &State, told: &v1::Order) -> bool {
-    state.order(OrderId(parse_number(&told.name))).is_some_and(|order| {
-        let told_state = match told.state() {
-            WireOrderState::Unspecified => return false,
-            WireOrderState::Paying | WireOrderState::AwaitingDeposit => OrderStateName::Paying,
-            WireOrderState::Paid | WireOrderState::PartiallyRefunded => OrderStateName::Paid,
-            WireOrderState::Declined => OrderStateName::Declined,
-            WireOrderState::Refunding => OrderStateName::Refunding,
-            WireOrderState::Refunded => OrderStateName::Refunded,
-        };
-        order.state == told_state
-            && told.update_time == Some(time::timestamp(order.changed_at.0))
-            && (order.buyer.0.as_str(), order.hold.0) == (told.buyer_id.as_str(), parse_number(&told.hold))
-            && (order.amount_minor, order.refunded_minor) == (told.amount_minor, told.refunded_minor)
-            && are_same_seats(order.lines.seats(), &told.seats)
-            && are_same_seats(order.lines.sold_seats(), &told.seats_left)
-    })
+pub(super) fn describe_window(window: &RangeInclusive<usize>) -> String {
+    format!("from entry {} to entry {}", window.start(), window.end())
 }

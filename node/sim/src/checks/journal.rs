@@ -1,89 +1,97 @@
-//! The journal of a performance, with the state after each entry.
+//! The journal of a performance, with the model's state after each entry and the call that has caused it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use anyhow::{Context as _, ensure};
-use earlybird_core::catalog::{PerformanceInfo, Venue, VenueBytes as _};
-use earlybird_engine::{Entry, Event, RequestId, State, decode_entry, evolve};
+use anyhow::{Context as _, anyhow, ensure};
+use earlybird_engine::{Entry, Event, RequestId, decode_entry};
 use earlybird_persistence::{PerformanceId, Sequence, Store};
-use earlybird_proto::names;
+use earlybird_proto::v1;
 use uuid::Uuid;
 
-use crate::told::Call;
+use crate::methods::Request;
+use crate::model::changes::{ExpectedChange, expect_change};
+use crate::model::{Outside, SaleModel, last_segment};
+use crate::sale::Sale;
+use crate::told::{Call, Told};
 
 pub(super) struct SaleJournal {
-    id: PerformanceId,
     /// `performances/{performance}`.
     pub name: String,
     /// Whether holds are acknowledged from memory.
     pub acks_from_memory: bool,
-    /// Whether the entries were written under more than one epoch.
-    pub has_changed_owner: bool,
-    last_epoch: Option<u64>,
+    pub changes: Vec<ExpectedChange>,
+    erasures: u64,
     entries: Vec<Entry>,
+    epochs: Vec<u64>,
+    /// For each entry, an index into `Told::calls`.
+    causes: Vec<Option<usize>>,
     /// By sequence number, so the first is the empty state.
-    states: Vec<State>,
-    /// The entries of each hashed request id and of each scan id.
-    by_request: BTreeMap<RequestId, Vec<usize>>,
+    states: Vec<SaleModel>,
 }
 
 impl SaleJournal {
-    pub(super) fn new(id: PerformanceId, empty: State, acks_from_memory: bool) -> Self {
+    pub(super) fn new(sale: &Sale, index: usize) -> Self {
+        let terms = &sale.performances[index];
         Self {
-            name: names::of_performance(&id),
-            id,
-            acks_from_memory,
-            has_changed_owner: false,
-            last_epoch: None,
+            name: terms.name.clone(),
+            acks_from_memory: terms.hold_ack() == v1::HoldAck::Memory,
+            changes: Vec::new(),
+            erasures: 0,
             entries: Vec::new(),
-            states: vec![empty],
-            by_request: BTreeMap::new(),
+            epochs: Vec::new(),
+            causes: Vec::new(),
+            states: vec![SaleModel::new(Arc::clone(&sale.hall), terms)],
         }
     }
 
-    /// Reads the terms of a performance, and no entry yet.
-    pub(super) async fn open(store: &dyn Store, name: &str) -> anyhow::Result<Self> {
-        let id = PerformanceId::from(last_segment(name));
-        let row = store.performance(&id).await?.with_context(|| format!("{name} is gone"))?;
-        let venue = store.venue(&row.venue).await?.with_context(|| format!("the venue of {name} is gone"))?;
-        let info = PerformanceInfo::from_row(&row, &Venue::decode(&venue.body, &[])?)?;
-        let empty = State::new(Arc::clone(&info.layout), Arc::clone(&info.settings));
-        Ok(Self::new(id, empty, info.hold_ack_memory))
-    }
-
-    /// Reads the entries that were committed since the last call.
-    pub(super) async fn catch_up(&mut self, store: &dyn Store) -> anyhow::Result<()> {
-        for record in store.journal(&self.id, Sequence(self.len() as u64), 100_000).await? {
-            let entry = decode_entry(&record.body)?;
+    /// Reads the entries that were committed since the last call, or all of them after an erasure. Fails if the model cannot follow one.
+    pub(super) async fn catch_up(
+        &mut self,
+        store: &dyn Store,
+        index: usize,
+        outside: &Outside<'_>,
+        told: &Told,
+    ) -> anyhow::Result<()> {
+        let id = PerformanceId::from(last_segment(&self.name));
+        let erasures = store.erasures(&id).await?;
+        if erasures != self.erasures {
+            *self = Self { erasures, ..Self::new(outside.sale, index) };
+        }
+        let records = store.journal(&id, Sequence(self.len() as u64), 100_000).await?;
+        let calls = if records.is_empty() { BTreeMap::new() } else { index_calls(told) };
+        for record in records {
+            let entry = decode_entry(&record.body)
+                .with_context(|| format!("I12: entry {} of {id} cannot be read", record.sequence))?;
             ensure!(
                 entry.sequence.0 == self.len() as u64 + 1,
-                "{} lacks entry {}",
+                "I12: {} lacks entry {}",
                 self.name,
                 self.len() + 1
             );
-            self.has_changed_owner |=
-                self.last_epoch.replace(record.epoch.0).is_some_and(|epoch| epoch != record.epoch.0);
-            self.push(entry);
+            let cause = match entry.events.first() {
+                Some(Event::Scanned { scan }) => calls.get(&(scan.id, scan.scanner)),
+                _ => entry.request.and_then(|stamp| calls.get(&(stamp.id, 0))),
+            }
+            .copied();
+            let mut state = self.last_state().clone();
+            for event in &entry.events {
+                let applied =
+                    state.apply(outside, &entry, event, cause.map(|call| &*told.calls[call].request));
+                applied.map_err(|violation| {
+                    anyhow!("{violation}, in entry {} of {}: {event:?}", entry.sequence, self.name)
+                })?;
+            }
+            let changes: Vec<_> = (0..entry.events.len())
+                .filter_map(|part| expect_change(self.last_state(), &state, &entry, part))
+                .collect();
+            self.changes.extend(changes);
+            self.states.push(state);
+            self.entries.push(entry);
+            self.epochs.push(record.epoch.0);
+            self.causes.push(cause);
         }
         Ok(())
-    }
-
-    pub(super) fn push(&mut self, mut entry: Entry) {
-        // The engine asserts that it sees a request once, and would panic before the check that names the buyer.
-        let request = entry.request.take();
-        let last = self.len();
-        let mut state = self.states[last].fork();
-        evolve(&mut state, &entry, &mut Vec::new());
-        let scan = entry.events.iter().find_map(|event| match event {
-            Event::Scanned { scan } => Some(scan.id.hashed()),
-            _ => None,
-        });
-        if let Some(id) = scan.or(request.map(|stamp| stamp.id)) {
-            self.by_request.entry(id).or_default().push(last + 1);
-        }
-        self.states.push(state);
-        self.entries.push(entry);
     }
 
     pub(super) fn len(&self) -> usize {
@@ -94,32 +102,58 @@ impl SaleJournal {
         &self.entries[sequence - 1]
     }
 
-    /// The events of the entries up to `last`.
-    pub(super) fn events_until(&self, last: usize) -> impl Iterator<Item = &Event> {
-        self.entries[..last].iter().flat_map(|entry| &entry.events)
+    pub(super) fn entries(&self) -> &[Entry] {
+        &self.entries
     }
 
-    pub(super) fn state(&self, sequence: usize) -> &State {
+    pub(super) fn epoch(&self, sequence: usize) -> u64 {
+        self.epochs[sequence - 1]
+    }
+
+    pub(super) fn has_changed_owner(&self) -> bool {
+        self.epochs.iter().any(|epoch| *epoch != self.epochs[0])
+    }
+
+    /// The index of the call that has caused an entry.
+    pub(super) fn cause(&self, sequence: usize) -> Option<usize> {
+        self.causes[sequence - 1]
+    }
+
+    pub(super) fn find_call<'t>(&self, told: &'t Told, sequence: usize) -> Option<&'t Call> {
+        self.cause(sequence).map(|index| &told.calls[index])
+    }
+
+    pub(super) fn state(&self, sequence: usize) -> &SaleModel {
         &self.states[sequence]
     }
 
-    pub(super) fn last_state(&self) -> &State {
+    pub(super) fn last_state(&self) -> &SaleModel {
         self.state(self.len())
     }
+}
 
-    /// The sequence numbers of the entries that a call has caused.
-    pub(super) fn find_entries(&self, call: &Call) -> &[usize] {
-        let id = call.request.id().and_then(|id| Uuid::try_parse(id).ok());
-        id.and_then(|id| self.by_request.get(&RequestId(id.into_bytes()).hashed())).map_or(&[], Vec::as_slice)
+/// The first call with each request id, or scan id and scanner. From format 7 on, entries have the hash of a request id.
+fn index_calls(told: &Told) -> BTreeMap<(RequestId, u32), usize> {
+    let mut calls = BTreeMap::new();
+    for (index, call) in told.calls.iter().enumerate().rev() {
+        let (scans, scanner) = match &*call.request {
+            Request::CheckIn(sent) if call.may_be_executed() => {
+                (&*sent.scans, call.scanner.as_ref().map_or(0, |scanner| scanner.number))
+            }
+            _ => (&[][..], 0),
+        };
+        for id in call
+            .request
+            .id()
+            .into_iter()
+            .chain(scans.iter().map(|scan| &*scan.id))
+            .filter_map(|id| Uuid::try_parse(id).ok())
+        {
+            calls.extend(
+                [RequestId(id.into_bytes()), RequestId(id.into_bytes()).hashed()]
+                    .map(|id| ((id, scanner), index)),
+            );
+        }
     }
-}
-
-/// The id in a resource name.
-pub(super) fn last_segment(name: &str) -> &str {
-    name.rsplit_once('/').map_or(name, |(_, id)| id)
-}
-
-/// The number in the name of a hold or an order. Without one it is 0, which no hold or order has.
-pub(super) fn parse_number(name: &str) -> u64 {
-    last_segment(name).parse().unwrap_or(0)
+    calls
 }

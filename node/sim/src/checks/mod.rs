@@ -1,95 +1,102 @@
-//! The checks of a run. Each returns its violations as sentences.
+//! The checks of a run. Each returns its violations as sentences that start with the broken promise.
 //!
-//! The journals as they are at the end are the truth. Every answer that a buyer got must fit a state that its performance had
-//! during the call: `evidence.rs` finds those states. `allowances.rs` has all exceptions that the product documents for faults.
+//! The journals as they are at the end are the truth, and `model/` follows them. Each entry must obey the rules. Each answer that a client
+//! got must fit a state that its performance had during the call: `evidence.rs` finds those states. `allowances.rs` has all exceptions
+//! that the product documents for faults.
 
 mod allowances;
 mod audit;
-mod door;
+mod availability;
+mod best_seats;
+mod codes;
+mod coupons;
 mod effects;
+mod entries;
+mod erasure;
 mod evidence;
-#[cfg(test)]
-mod fixture_for_tests;
+mod feed;
 mod hold_numbers;
 mod journal;
+mod lists;
 mod money;
+mod offers;
 mod reads;
+mod records;
 mod recovery;
 mod refusals;
+mod retries;
 mod room;
 mod settling;
-mod wording;
+mod turns;
+mod watches;
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_persistence::Store;
+use tokio::time::sleep;
 
 use self::allowances::Allowances;
 use self::evidence::Evidence;
-use self::journal::SaleJournal;
+use self::records::Records;
 pub(crate) use self::recovery::check_recovery;
-use crate::provider::Provider;
-use crate::sale::Sale;
-use crate::told::Told;
-use crate::world::World;
+use crate::clients::{Crowd, Readers};
 
-/// How many seconds a run may take to settle after the buyers' last call.
+/// How many seconds a run may take to settle after the clients' last call.
 const SETTLES_WITHIN_S: u32 = 90;
+/// A reconciliation runs so often while something is owed, as an operator would start one.
+const RECONCILES_EVERY_S: u32 = 8;
 
 /// Waits until the sale has settled, and then runs all checks.
-pub(crate) async fn check_run(
-    world: &World,
-    sale: &Sale,
-    told: &Told,
-    store: &Arc<dyn Store>,
-    provider: &Provider,
-) -> Vec<String> {
-    let checked = run_checks(world, sale, told, &**store, provider).await;
-    checked.unwrap_or_else(|error| vec![format!("I12: the stored data cannot be read: {error:#}")])
+pub(crate) async fn check_run(crowd: &Crowd, readers: Readers) -> Vec<String> {
+    run_checks(crowd, readers).await.unwrap_or_else(|error| vec![format!("{error:#}")])
 }
 
-async fn run_checks(
-    world: &World,
-    sale: &Sale,
-    told: &Told,
-    store: &dyn Store,
-    provider: &Provider,
-) -> anyhow::Result<Vec<String>> {
-    let mut journals = Vec::new();
-    for performance in &sale.performances {
-        journals.push(SaleJournal::open(store, &performance.name).await?);
-    }
-    let mut violations = Vec::new();
-    for _ in 0..SETTLES_WITHIN_S {
+async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<String>> {
+    let (world, store) = (&crowd.around.world, crowd.around.database.connect_directly());
+    crowd.wrap_up().await;
+    let (mut records, mut violations) = (Records::new(&crowd.sale), Vec::new());
+    for second in 1..=SETTLES_WITHIN_S {
         // The wait comes first, because a hold that was acknowledged from memory may still await its commit.
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        for journal in &mut journals {
-            journal.catch_up(store).await?;
-        }
-        let ledger = provider.read_ledger(toss_sim::ledger::Ledger::lines);
-        violations = journals.iter().flat_map(settling::find_stuck).collect();
-        violations.extend(money::check_money(&journals, &ledger, told, &Allowances::of_world(world)));
+        sleep(Duration::from_secs(1)).await;
+        records.catch_up(crowd, &*store).await?;
+        violations = settling::find_owed(&records, &Allowances::of_world(world));
         if violations.is_empty() {
             break;
         }
-    }
-
-    let allowances = Allowances::of_world(world);
-    for (index, journal) in journals.iter_mut().enumerate() {
-        violations.extend(audit::check_audit(world, store, journal, &allowances).await?);
-        let calls = told.calls.iter().filter(|call| call.performance == index);
-        let evidence = Evidence::new(journal, calls, &allowances);
-        violations.extend(effects::check_effects(&evidence, |situation| world.count(situation)));
-        violations.extend(hold_numbers::check_hold_numbers(&evidence));
-        violations.extend(reads::check_reads(&evidence));
-        violations.extend(refusals::check_refusals(&evidence));
-        violations.extend(door::check_door(&evidence));
-        if sale.is_behind_room(index) {
-            let arrivals = room::read_arrivals(store, &sale.room.name).await?;
-            violations.extend(room::check_numbers(&evidence, &arrivals));
-            violations.extend(room::check_admissions(&evidence));
+        // A fault can cut off the review of a payment whose webhook was accepted. Other work must not need a reconciliation.
+        let lacks_review =
+            crowd.sale.profile.has_faults && violations.iter().all(|owed| owed.starts_with("I3"));
+        if second % RECONCILES_EVERY_S == 0
+            && (crate::bank::loses_webhooks(world) || crowd.sale.may_lose_commits || lacks_review)
+        {
+            crowd.reconcile().await;
         }
     }
+    crowd.inspect(readers).await;
+    records.catch_up(crowd, &*store).await?;
+    violations.extend(turns::check_room_admits(crowd, &records).await);
+    let audits = audit::run_audits(crowd).await;
+    records.catch_up(crowd, &*store).await?;
+
+    let allowances = Allowances::of_world(world);
+    let evidences: Vec<_> =
+        (0..records.journals.len()).map(|index| Evidence::new(&records, index, &allowances)).collect();
+    for evidence in &evidences {
+        violations.extend(entries::check_entries(evidence, |situation| world.count(situation)));
+        violations.extend(effects::check_effects(evidence, |situation| world.count(situation)));
+        violations.extend(hold_numbers::check_hold_numbers(evidence));
+        violations.extend(refusals::check_refusals(evidence));
+        violations.extend(reads::check_reads(evidence));
+        violations.extend(lists::check_lists(evidence));
+        violations.extend(watches::check_offer_watches(evidence));
+    }
+    violations.extend(retries::check_retries(&records));
+    violations.extend(availability::check_availability(&records, &allowances));
+    violations.extend(room::check_numbers(&records, &allowances));
+    violations.extend(turns::check_turns(&evidences));
+    violations.extend(coupons::check_coupons(&records, &allowances));
+    violations.extend(codes::check_codes(&records, &allowances));
+    violations.extend(feed::check_feeds(&records));
+    violations.extend(erasure::check_erasures(&records));
+    violations.extend(audit::read_reports(&audits, &records, &allowances));
     Ok(violations)
 }

@@ -1,15 +1,16 @@
-//! The provider's ledger and the orders agree on every payment (I3).
+//! The provider's ledger and the orders agree on every payment, and the shop's own payments follow its reports (I3).
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use earlybird_engine::{OrderId, OrderStateName};
-use earlybird_proto::names;
-use toss_sim::ledger::Line;
+use earlybird_proto::v1;
+use earlybird_proto::v1::refund::{Reason as Cause, State as RefundState};
 
 use super::allowances::Allowances;
-use super::evidence::{first_sent, is_acknowledged};
-use super::journal::{SaleJournal, parse_number};
-use crate::told::{Call, Request, Told};
+use super::records::Records;
+use crate::methods::Request;
+use crate::model::orders::Purchase;
+use crate::model::parse_number;
+use crate::told::Call;
 
 /// Both sides of one payment key. Each pair has the captured and the refunded amount.
 #[derive(Default)]
@@ -19,57 +20,73 @@ struct PaymentSides {
     orders: Vec<String>,
 }
 
-pub(super) fn check_money(
-    journals: &[SaleJournal],
-    ledger: &[Line],
-    told: &Told,
-    allowances: &Allowances,
-) -> Vec<String> {
-    let mut payments: BTreeMap<&str, PaymentSides> = BTreeMap::new();
-    for line in ledger {
+pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec<String> {
+    let (mut payments, mut violations) = (BTreeMap::<&str, PaymentSides>::new(), Vec::new());
+    for line in &records.ledger {
         payments.entry(line.payment_key.as_str()).or_default().provider_minor =
             (line.captured_amount, line.refunded_amount);
     }
-    for journal in journals {
-        for order in journal.last_state().orders() {
-            let sides = payments.entry(order.payment_key).or_default();
-            sides.orders.push(format!(
-                "{} of {}, {}",
-                names::of_order(&journal.name, order.order),
-                order.buyer.0,
-                order.state
-            ));
-            if !matches!(order.state, OrderStateName::Paying | OrderStateName::Declined) {
-                sides.orders_minor.0 += order.amount_minor;
-                sides.orders_minor.1 += order.refunded_minor;
-            }
+    for order in records.journals.iter().flat_map(|journal| journal.last_state().orders.values()) {
+        if order.is_outside() {
+            violations.extend(check_own_payment(records, order));
+            continue;
+        }
+        let sides = payments.entry(&order.wire.payment_key).or_default();
+        sides.orders.push(format!("{}, {}", order.wire.name, order.wire.state().as_str_name()));
+        let completed = order.wire.refunds.iter().filter(|refund| refund.state() == RefundState::Completed);
+        if completed.clone().any(|refund| refund.reason() == Cause::DepositReverted) {
+            continue;
+        }
+        if order.wire.pay_time.is_some() || order.wire.captured_late {
+            sides.orders_minor.0 += order.wire.amount_minor;
+            sides.orders_minor.1 += completed
+                .filter(|refund| refund.reason() != Cause::PaidOutside)
+                .map(|refund| refund.amount_minor)
+                .sum::<i64>();
         }
     }
 
     // A failover leaves the two differences that `docs/operations/backup.md` lists: a lost order and a lost refund.
-    let (mut lost_payments, mut lost_refunds) = (BTreeSet::new(), BTreeSet::new());
-    for call in told.calls.iter().filter(|call| may_be_lost(call, allowances)) {
-        match &call.request {
-            Request::PayHold(request) => {
-                lost_payments.insert(request.payment_key.as_str());
-            }
-            Request::RefundOrder(request) => {
-                let order =
-                    journals[call.performance].last_state().order(OrderId(parse_number(&request.name)));
-                lost_refunds.extend(order.map(|order| order.payment_key));
-            }
+    let (mut lost_payments, mut lost_refunds) =
+        (BTreeSet::new(), BTreeSet::from_iter(records.told.refunded_by_hand.iter().map(String::as_str)));
+    // The provider may still pay a refund that an operator has ended.
+    let orders = records.journals.iter().flat_map(|journal| journal.last_state().orders.values());
+    let is_ended = |refund: &v1::Refund| refund.failure.starts_with("ENDED_BY_HAND");
+    lost_refunds.extend(
+        orders.filter(|order| order.wire.refunds.iter().any(is_ended)).map(|order| &*order.wire.payment_key),
+    );
+    for call in records.told.calls.iter().filter(|call| may_be_lost(call, allowances)) {
+        let state = call.performance.map(|index| records.journals[index].last_state());
+        match &*call.request {
+            Request::PayHold(sent) => _ = lost_payments.insert(sent.payment_key.as_str()),
+            Request::RefundOrder(sent) => lost_refunds.extend(
+                state
+                    .and_then(|state| state.orders.get(&parse_number(&sent.name)))
+                    .map(|order| &*order.wire.payment_key),
+            ),
+            Request::CancelPerformance(_) => lost_refunds.extend(
+                state
+                    .into_iter()
+                    .flat_map(|state| state.orders.values())
+                    .map(|order| &*order.wire.payment_key),
+            ),
             _ => {}
         }
     }
 
-    let mut violations = Vec::new();
     for (
         key,
         PaymentSides { provider_minor: (captured, returned), orders_minor: (sold, refunded), orders },
     ) in payments
     {
         let is_lost = lost_payments.contains(key);
-        let fault = if captured < sold {
+        // Money that does not fit its order goes back without a refund in the journal.
+        let is_returned = sold == 0 && captured == returned;
+        // A refund that finds its deposit taken back by the bank is booked as paid, so that both sums cancel out.
+        let is_reverted = key.contains("virtual-account") && captured == 0 && sold == refunded;
+        let fault = if is_returned || is_reverted {
+            continue;
+        } else if captured < sold {
             "seats were sold without their capture"
         } else if captured > sold && !is_lost {
             "money was captured without a sale"
@@ -80,64 +97,45 @@ pub(super) fn check_money(
         } else {
             continue;
         };
-        violations.push(format!(
-            "I3: {fault}: for payment {key} the provider captured {captured} and refunded {returned}, but its orders [{}] have \
-             {sold} and {refunded}",
-            orders.join("; ")
-        ));
+        violations.push(format!("I3: {fault}: for payment {key} the provider captured {captured} and refunded {returned}, but its orders {orders:?} have {sold} and {refunded}"));
     }
     violations
+}
+
+/// The money of such an order moves only when the shop says so.
+fn check_own_payment(records: &Records<'_>, order: &Purchase) -> Option<String> {
+    let wire = &order.wire;
+    let has_moved = |refund: Option<u64>| {
+        records.told.calls.iter().filter(|call| call.may_be_executed()).any(|call| match &*call.request {
+            Request::SettlePayment(sent) => {
+                refund.is_none() && sent.name == wire.name && sent.outcome() == v1::MoneyOutcome::Moved
+            }
+            Request::SettleRefund(sent) => {
+                refund.is_some_and(|refund| sent.refund <= refund)
+                    && sent.name == wire.name
+                    && sent.outcome() == v1::MoneyOutcome::Moved
+            }
+            _ => false,
+        })
+    };
+    let is_paid_unasked = wire.pay_time.is_some()
+        && wire.amount_minor > 0
+        && wire.channel() == v1::SalesChannel::Online
+        && !has_moved(None);
+    let mut completed = wire
+        .refunds
+        .iter()
+        .filter(|refund| refund.state() == RefundState::Completed && refund.amount_minor > 0);
+    let is_refunded_unasked =
+        completed.any(|refund| refund.reason() != Cause::PaidOutside && !has_moved(Some(refund.number)));
+    (is_paid_unasked || is_refunded_unasked)
+        .then(|| format!("I3: money of {} has moved without a report of the shop", wire.name))
 }
 
 /// Whether the entry of a call may have been committed in the span of a failover.
 fn may_be_lost(call: &Call, allowances: &Allowances) -> bool {
     allowances.failovers().any(|fault| {
-        first_sent(call) < fault.until
-            && !call.attempts.iter().any(|attempt| is_acknowledged(attempt) && attempt.ended < fault.from)
+        call.first_sent < fault.until
+            && !call.attempts.iter().any(|attempt| attempt.is_acknowledged() && attempt.ended < fault.from)
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use earlybird_engine::{Event, Receipt};
-    use earlybird_proto::{Reason, v1};
-    use toss_sim::payment::Status;
-
-    use super::*;
-    use crate::checks::fixture_for_tests::{Scene, assert_one, failure};
-    use crate::told::Outcome;
-    use crate::world::FaultKind;
-
-    fn compare(scene: &Scene, captured_amount: i64, refunded_amount: i64) -> Vec<String> {
-        let line = Line {
-            order_id: "p-1".into(),
-            payment_key: "key".into(),
-            status: Status::Done,
-            captured_amount,
-            refunded_amount,
-        };
-        check_money(std::slice::from_ref(&scene.journal), &[line], &scene.told, &scene.allowances)
-    }
-
-    #[test]
-    fn sale_must_match_the_ledger() {
-        let mut scene = Scene::new();
-        scene.begin_payment();
-        assert_one(&compare(&scene, 100, 0), "captured without a sale");
-        scene.commit(None, Event::PaymentConfirmed { order: OrderId(1), receipt: Receipt::default() });
-        assert_eq!(compare(&scene, 100, 0), [""; 0]);
-        assert_one(&compare(&scene, 0, 0), "sold without their capture");
-        assert_one(&compare(&scene, 100, 50), "more was paid back");
-    }
-
-    #[test]
-    fn only_a_failover_may_lose_an_order() {
-        let mut scene = Scene::new();
-        let request =
-            Request::PayHold(v1::PayHoldRequest { payment_key: "key".into(), ..Default::default() });
-        scene.call("kim", request, 100, Outcome::Unknown(failure(Reason::PaymentUnknown)));
-        assert_one(&compare(&scene, 100, 0), "captured without a sale");
-        scene.fault(FaultKind::StoreFailover, 50, 200);
-        assert_eq!(compare(&scene, 100, 0), [""; 0]);
-    }
 }

@@ -1,163 +1,128 @@
 //! A refusal was true at some time during its call, and a request that was accepted is not refused when it is repeated (I8).
 
-use earlybird_engine::{BuyerId, HoldId, OrderId, OrderStateName, SeatClaim, SeatIndex, State};
 use earlybird_proto::Reason;
 
-use super::evidence::{Evidence, is_acknowledged, is_open_during};
-use super::journal::parse_number;
-use super::wording::{describe_attempt, describe_window};
-use crate::told::{Attempt, Call, Failure, Outcome, Request};
+use super::evidence::{Evidence, describe_window, is_open_during};
+use crate::describe::describe_attempt;
+use crate::methods::Request;
+use crate::model::SaleModel;
+use crate::told::{Attempt, Call, Failure};
 
 pub(super) fn check_refusals(evidence: &Evidence<'_>) -> Vec<String> {
-    let (mut violations, name) = (Vec::new(), &evidence.journal.name);
-    for (call, attempt) in evidence.attempts() {
-        let Outcome::Refused(failure) = &attempt.outcome else { continue };
-        if matches!(
-            failure.reason,
-            Reason::Internal | Reason::StoreCorrupt | Reason::RequestIdReused | Reason::PerformanceNotFound
-        ) {
-            let told = describe_attempt(call, attempt);
-            violations.push(format!("a correct client got an error: {told}: {}", failure.message));
+    let mut violations = Vec::new();
+    for (call, attempt) in evidence.judged_attempts() {
+        let Some(failure) =
+            attempt.refusal().filter(|failure| !failure.is_temporary() && !attempt.is_acknowledged())
+        else {
             continue;
-        }
-        if failure.is_temporary() || is_acknowledged(attempt) || evidence.may_see_lost_history(attempt) {
-            continue;
-        }
+        };
         let (first, mut last) = evidence.window(attempt).into_inner();
-        if let Some(&own) = evidence.journal.find_entries(call).first() {
+        if let Some(&own) = evidence.find_entries(call).first().filter(|_| call.request.is_journalled()) {
+            if failure.reason == Reason::TicketNotFound {
+                continue;
+            }
             if own <= first {
-                let told = describe_attempt(call, attempt);
-                violations.push(format!("I8: {told}, although it was entry {own} of {name} by then"));
+                violations.push(format!(
+                    "I8: {}, although it was entry {own} by then",
+                    describe_attempt(call, attempt)
+                ));
                 continue;
             }
             last = last.min(own - 1);
         }
-        if !evidence.states(first..=last).any(|state| is_justified(evidence, call, attempt, failure, state)) {
+        if is_of_coupon_or_code(failure) || may_rest_on_lost_entry(evidence, call, attempt, failure) {
+            continue;
+        }
+        if !evidence
+            .states(first..=last)
+            .rev()
+            .any(|state| is_justified(evidence, call, attempt, failure, state))
+        {
+            let now = *evidence.allowances.find_clock_span(attempt).end();
+            let objections =
+                evidence.journal.state(last).judge(evidence.outside, call, now, now).unwrap_or_default();
+            let (told, window) = (describe_attempt(call, attempt), describe_window(&(first..=last)));
             violations.push(format!(
-                "an untrue refusal: {}, which fits no state of {}",
-                describe_attempt(call, attempt),
-                describe_window(name, &(first..=last))
+                "refusals: {} is untrue: {told} fits no state {window}, the last of which has {objections:?}",
+                failure.reason.as_str_name()
             ));
         }
     }
     violations
 }
 
-/// Whether a state gives the reason. It is true for reasons that follow from the terms or from a buyer's limits.
+/// `coupons.rs` and `codes.rs` check these.
+pub(super) fn is_of_coupon_or_code(failure: &Failure) -> bool {
+    let reason = failure.reason.as_str_name();
+    let is_of_state = ["COUPON_", "CAMPAIGN_", "ACCESS_CODE_"].iter().any(|start| reason.starts_with(start));
+    is_of_state && failure.reason != Reason::CouponNotApplicable
+        || failure.metadata.get("limit").is_some_and(|limit| limit == "tickets_max")
+}
+
+/// Errors about the buyer's own order, seats or limits are durable. Others are sent at once, so they may rest on an entry that was lost.
+fn may_rest_on_lost_entry(
+    evidence: &Evidence<'_>,
+    call: &Call,
+    attempt: &Attempt,
+    failure: &Failure,
+) -> bool {
+    use Reason::*;
+    let is_durable = matches!(
+        failure.reason,
+        PaymentInProgress
+            | OrderState
+            | AlreadyWaiting
+            | AlreadyHolder
+            | SeatGivenBack
+            | LimitReached
+            | OrderNotFound
+    );
+    let is_quote = matches!(*call.request, Request::QuotePrice(_) | Request::QuoteRefund(_));
+    (!is_durable && failure.reason != SeatTaken || is_quote) && evidence.allowances.may_lose_entries(attempt)
+}
+
 fn is_justified(
     evidence: &Evidence<'_>,
     call: &Call,
     attempt: &Attempt,
     failure: &Failure,
-    state: &State,
+    state: &SaleModel,
 ) -> bool {
-    let buyer = BuyerId::from(call.buyer.as_str());
-    let (mut hold, mut order, mut seat) = (None, None, None);
-    let find_hold = |name: &str| state.hold(HoldId(parse_number(name)));
-    let find_order = |name: &str| state.order(OrderId(parse_number(name)));
-    match &call.request {
-        Request::ExtendHold(request) => hold = find_hold(&request.name),
-        Request::ReleaseHold(request) => hold = find_hold(&request.name),
-        Request::PayHold(request) => hold = find_hold(&request.hold),
-        Request::GetOrder(request) => order = find_order(&request.name),
-        Request::RefundOrder(request) => order = find_order(&request.name),
-        Request::ExchangeSeats(request) => order = find_order(&request.name),
-        Request::ListTickets(request) => order = find_order(&request.parent),
-        Request::JoinWaitlist(request) => seat = Some(SeatIndex(request.seat)),
-        Request::LeaveWaitlist(request) => seat = Some(SeatIndex(request.seat)),
-        _ => {}
+    if failure.reason == Reason::SeatTaken && evidence.allowances.may_lose_entries(attempt) {
+        return failure
+            .seats()
+            .into_iter()
+            .all(|seat| !state.is_free(seat) || is_contested(evidence, attempt, seat));
     }
-    let is_waiting = seat.is_some_and(|seat| state.waitlist_position(&buyer, seat).is_some());
-    let claim = seat.and_then(|seat| state.seat_claim(seat));
-    let may_have_passed = |deadline_ms| evidence.allowances.may_have_passed(deadline_ms, attempt);
-    // Some refusals are sent at once, so they may rest on an entry that was then lost.
-    let may_rest_on_lost_entry = evidence.allowances.may_lose_entries(attempt);
-    match failure.reason {
-        Reason::SeatTaken => failure.seats().into_iter().all(|seat| {
-            state.seat_claim(SeatIndex(seat)).is_some()
-                || may_rest_on_lost_entry && is_contested(evidence, attempt, seat, state)
-        }),
-        Reason::SeatFree => claim.is_none() || may_rest_on_lost_entry,
-        Reason::HoldNotFound => hold.is_none(),
-        Reason::HoldExpired => match hold {
-            Some(hold) => may_have_passed(hold.deadline.0),
-            None => may_rest_on_lost_entry,
-        },
-        Reason::NotHolder => {
-            let owner = hold.map(|hold| hold.buyer).or(order.map(|order| order.buyer));
-            owner.map_or(may_rest_on_lost_entry, |owner| *owner != buyer)
-        }
-        Reason::PaymentInProgress => hold.is_some_and(|hold| hold.order.is_some()),
-        Reason::OrderNotFound => order.is_none(),
-        Reason::OrderState => order.is_none_or(|order| order.state != OrderStateName::Paid),
-        Reason::AlreadyWaiting => is_waiting,
-        Reason::NotWaiting => !is_waiting,
-        Reason::AlreadyHolder => match claim {
-            Some(SeatClaim::Hold(hold)) => state.hold(hold).is_some_and(|hold| *hold.buyer == buyer),
-            Some(SeatClaim::Order(order)) => state.order(order).is_some_and(|order| *order.buyer == buyer),
-            None => false,
-        },
-        Reason::NotAdmitted => state
-            .admissions()
-            .filter(|admission| *admission.buyer == buyer)
-            .all(|own| may_have_passed(own.deadline.0)),
-        _ => true,
-    }
+    let span = evidence.allowances.find_clock_span(attempt);
+    let changes = state.terms.list_phase_changes().filter(|time| span.contains(time));
+    let times = [*span.end(), *span.start()].into_iter().chain(changes);
+    times.flat_map(|time| [(time, time), (*span.end(), time)]).any(|(now, true_time)| {
+        let objections = state.judge(evidence.outside, call, now, true_time);
+        objections.is_none_or(|objections| objections.iter().any(|objection| objection.explains(failure)))
+    })
 }
 
-/// Whether an entry that `state` does not have may have taken a seat by the end of the refused attempt.
-fn is_contested(evidence: &Evidence<'_>, refused: &Attempt, seat: u32, state: &State) -> bool {
+/// Whether an entry that was lost may have taken a seat by the end of the refused attempt.
+fn is_contested(evidence: &Evidence<'_>, refused: &Attempt, seat: u32) -> bool {
     let may_take_seat = |call: &Call| {
-        let asks = match &call.request {
-            Request::HoldSeats(request) => request.seats.contains(&seat),
-            Request::ExchangeSeats(request) => request.new_seats.contains(&seat),
-            Request::HoldBest(_) => true,
+        let asks = match &*call.request {
+            Request::HoldSeats(sent) => sent.seats.contains(&seat),
+            Request::ExchangeSeats(sent) => sent.new_seats.contains(&seat),
+            Request::UnblockSeats(_) | Request::ReleaseAllotment(_) | Request::UpdatePerformance(_) => true,
+            Request::HoldBestAvailable(_) | Request::IssueComplimentary(_) => true,
             _ => false,
         };
-        let is_in_state =
-            || evidence.journal.find_entries(call).iter().any(|entry| *entry as u64 <= state.sequence().0);
         let is_from_memory = evidence.is_acked_from_memory(call)
-            && call.attempts.iter().any(|attempt| attempt.sent < refused.ended && is_acknowledged(attempt));
+            && call.attempts.iter().any(|attempt| attempt.sent < refused.ended && attempt.is_acknowledged());
         // The refused attempt cannot be the cause of its own refusal.
-        let is_alone = matches!(&*call.attempts, [only] if only.sent == refused.sent);
-        asks && !is_alone && (is_from_memory || is_open_during(call, refused)) && !is_in_state()
+        let is_alone = matches!(&*call.attempts, [only] if std::ptr::eq(only, refused));
+        asks && !is_alone && (is_from_memory || is_open_during(call, refused))
     };
-    let mut orders = evidence.journal.last_state().orders();
+    let last = evidence.journal.last_state();
+    let is_freed_for_waiter =
+        evidence.states(evidence.window(refused)).any(|state| !state.list_waiters(seat).is_empty());
     evidence.calls.iter().any(|call| may_take_seat(call))
-        || orders.any(|order| order.captured_late && order.lines.seats().contains(&SeatIndex(seat)))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::checks::fixture_for_tests::{Scene, assert_one, failure, hold_request, refused};
-    use crate::world::FaultKind;
-
-    #[test]
-    fn seat_must_have_been_taken_during_the_call() {
-        let mut scene = Scene::new();
-        scene.hold("kim", 1, 3, 100);
-        scene.call("lee", hold_request(2, 3), 200, refused(Reason::SeatTaken));
-        assert_eq!(check_refusals(&scene.evidence()), [""; 0]);
-        scene.call("early", hold_request(3, 3), 50, refused(Reason::SeatTaken));
-        assert_one(&check_refusals(&scene.evidence()), "early's HoldSeats");
-    }
-
-    #[test]
-    fn seat_may_have_been_taken_by_a_lost_entry() {
-        let mut scene = Scene::new();
-        scene.fault(FaultKind::Crash { node: 0 }, 220, 500);
-        scene.call("lee", hold_request(2, 3), 200, refused(Reason::SeatTaken));
-        assert_one(&check_refusals(&scene.evidence()), "an untrue refusal");
-        scene.call("kim", hold_request(1, 3), 100, Outcome::Unknown(failure(Reason::OwnerLost)));
-        assert_eq!(check_refusals(&scene.evidence()), [""; 0]);
-    }
-
-    #[test]
-    fn repeat_of_an_accepted_request_must_not_be_refused() {
-        let mut scene = Scene::new();
-        scene.hold("kim", 1, 3, 100);
-        scene.call("kim", hold_request(1, 3), 200, refused(Reason::SeatTaken));
-        assert_one(&check_refusals(&scene.evidence()), "it was entry 1");
-    }
+        || is_freed_for_waiter
+        || last.orders.values().any(|order| order.wire.captured_late && order.sold_seats.contains(&seat))
 }

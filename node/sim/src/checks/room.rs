@@ -1,156 +1,149 @@
-//! Queue numbers are durable, stable and unique (I21), and only admitted buyers hold seats (I20).
+//! Queue numbers are durable, stable and unique, and follow the published draw (I21).
 
-use std::collections::BTreeMap;
-
-use anyhow::Context as _;
-use earlybird_engine::Event;
-use earlybird_persistence::{Sequence, Store};
+use earlybird_proto::v1::entrant::State;
 use earlybird_proto::{Reason, v1};
+use ring::digest::{SHA256, digest};
 
-use super::evidence::{Evidence, is_new_hold};
-use super::journal::last_segment;
-use super::wording::describe_attempt;
-use crate::told::{Attempt, Call, Outcome, Reply, Request};
+use super::allowances::Allowances;
+use super::evidence::names_buyer;
+use super::records::Records;
+use crate::describe::describe_attempt;
+use crate::methods::{Request, message};
+use crate::told::{Attempt, Call};
 
-/// The buyers in the room's log, in the order of their arrival.
-pub(super) async fn read_arrivals(store: &dyn Store, name: &str) -> anyhow::Result<Vec<String>> {
-    let room =
-        store.waiting_room(&last_segment(name).into()).await?.with_context(|| format!("{name} is gone"))?;
-    let (mut arrivals, mut after) = (Vec::new(), Sequence::NONE);
-    loop {
-        let page = store.room_batches(room.log, after).await?;
-        let Some(last) = page.last() else { return Ok(arrivals) };
-        after = last.sequence;
-        let buyers = page.iter().flat_map(|batch| &batch.buyers);
-        arrivals.extend(buyers.map(|buyer| buyer.as_ref().map(ToString::to_string).unwrap_or_default()));
-    }
-}
+/// An answer about one buyer. One who is not found has no arrival.
+pub(super) type Sighting<'r> = (&'r Call, &'r Attempt, v1::Entrant);
 
-pub(super) fn check_numbers(evidence: &Evidence<'_>, arrivals: &[String]) -> Vec<String> {
-    let mut attempts: Vec<_> = evidence.attempts().collect();
-    attempts.sort_by_key(|(_, attempt)| attempt.ended);
-    // The latest answer about each arrival that no failover can have undone.
-    let mut known: BTreeMap<u32, (&Call, &Attempt, &v1::Entrant)> = BTreeMap::new();
-    let mut violations = Vec::new();
-    for (call, attempt) in attempts {
-        let entrant = match &attempt.outcome {
-            Outcome::Replied(Reply::Entrant(entrant)) if entrant.arrival > 0 => Some(entrant),
-            Outcome::Refused(failure) if failure.reason == Reason::EntrantNotFound => None,
+/// In the order of their ends.
+pub(super) fn list_sightings<'r>(records: &'r Records<'_>) -> Vec<Sighting<'r>> {
+    let mut sightings = Vec::new();
+    for (call, attempt) in records.attempts() {
+        let entrants = match &*call.request {
+            Request::TakeTurn(sent)
+                if attempt.refusal().is_some_and(|failure| failure.reason == Reason::EntrantNotFound) =>
+            {
+                vec![message!(Entrant { buyer_id: sent.buyer_id.clone() })]
+            }
+            Request::EnterWaitingRoom(_) => {
+                attempt.reply::<v1::EnterWaitingRoomResponse>().unwrap_or_default().entrants
+            }
+            Request::TakeTurn(_) | Request::LeaveWaitingRoom(_) | Request::AdmitBuyer(_) => attempt.replies(),
             _ => continue,
         };
-        let is_fresh = !evidence.allowances.may_be_stale(attempt);
-        let clash = known.values().find(|(earlier_call, _, earlier)| {
-            let is_own = earlier_call.buyer == call.buyer;
-            let Some(entrant) = entrant else { return is_own && is_fresh };
+        sightings.extend(
+            entrants
+                .into_iter()
+                .filter(|entrant| !records.outside.is_erased(&entrant.buyer_id))
+                .map(|entrant| (call, attempt, entrant)),
+        );
+    }
+    sightings.sort_by_key(|(_, attempt, _)| attempt.ended);
+    sightings
+}
+
+/// Whether a call had asked for a new number or an admission for the buyer by the end of an attempt.
+pub(super) fn has_rejoined(records: &Records<'_>, buyer: &str, attempt: &Attempt) -> bool {
+    records.told.calls.iter().filter(|call| call.first_sent < attempt.ended).any(|call| {
+        match &*call.request {
+            Request::EnterWaitingRoom(sent) => sent.rejoin && names_buyer(call, buyer),
+            Request::AdmitBuyer(sent) => sent.buyer_id == buyer,
+            _ => false,
+        }
+    })
+}
+
+pub(super) fn check_numbers(records: &Records<'_>, allowances: &Allowances) -> Vec<String> {
+    let (Some(room), mut violations) = (&records.sale().room, Vec::new()) else { return Vec::new() };
+    let statuses =
+        records.attempts().filter(|(call, _)| matches!(*call.request, Request::GetWaitingRoomStatus(_)));
+    let draw = statuses
+        .filter_map(|(_, attempt)| attempt.reply::<v1::WaitingRoomStatus>()?.draw)
+        .filter(|draw| !draw.randomness.is_empty())
+        .last();
+    // The latest answer about each arrival that no failover can have undone.
+    let mut known: std::collections::BTreeMap<u32, Sighting<'_>> = Default::default();
+    for (call, attempt, entrant) in list_sightings(records) {
+        let mut report =
+            |fault: String| violations.push(format!("I21: {fault}: {}", describe_attempt(call, attempt)));
+        if let Request::EnterWaitingRoom(sent) = &*call.request {
+            let is_eligible = room.grades.is_empty()
+                || room.grades.contains(&records.outside.find_grade(
+                    &entrant.buyer_id,
+                    "",
+                    &sent.access_code,
+                ));
+            let may_be_inside =
+                records.entrants.contains(&entrant.buyer_id) || records.sale().may_lose_commits;
+            if if entrant.state() == State::NotEligible {
+                is_eligible
+            } else {
+                !is_eligible && !may_be_inside
+            } {
+                report(format!("the room's grades give {} another answer", entrant.buyer_id));
+            }
+        }
+        let is_fresh = !allowances.may_be_stale(attempt) && entrant.state() != State::NotEligible;
+        let clash = known.values().find(|(_, before, earlier)| {
+            let (is_own, is_later) =
+                (earlier.buyer_id == entrant.buyer_id, is_fresh && before.ended < attempt.sent);
             if entrant.arrival == earlier.arrival {
-                !is_own
+                return !is_own
                     || earlier.number > 0
                         && entrant.number != earlier.number
-                        && (is_fresh || entrant.number > 0)
-            } else {
-                let is_moved = if entrant.arrival < earlier.arrival {
-                    is_fresh
-                } else {
-                    !has_rejoined(evidence, call, attempt)
-                };
-                entrant.number > 0 && entrant.number == earlier.number || is_own && is_moved
+                        && (is_later || entrant.number > 0);
             }
+            let is_moved = if entrant.arrival < earlier.arrival {
+                is_own && is_later
+            } else {
+                is_own && !has_rejoined(records, &entrant.buyer_id, attempt)
+            };
+            entrant.number > 0 && entrant.number == earlier.number || is_moved
         });
         if let Some((earlier_call, earlier, _)) = clash {
-            let (earlier, later) = (describe_attempt(earlier_call, earlier), describe_attempt(call, attempt));
-            violations.push(format!("I21: {earlier}, and then {later}"));
+            report(format!("after {}, numbers clash", describe_attempt(earlier_call, earlier)));
         }
-        // The buyers' calls do not show when a room has noticed a failover.
-        let is_durable = !evidence.allowances.failovers().any(|fault| fault.from < attempt.ended);
-        let Some(entrant) = entrant.filter(|_| is_durable) else { continue };
-        if arrivals.get(entrant.arrival as usize - 1) != Some(&call.buyer) {
-            violations.push(format!(
-                "I21: {}, but the room's log lacks that arrival",
-                describe_attempt(call, attempt)
-            ));
+        // The clients' calls do not show when a room has noticed a failover.
+        if entrant.arrival == 0 || allowances.failovers().any(|fault| fault.from < attempt.ended) {
+            continue;
         }
-        if is_fresh {
+        if records.entrants.get(entrant.arrival as usize - 1) != Some(&entrant.buyer_id) {
+            report(format!("the room's log lacks arrival {}", entrant.arrival));
+        }
+        let is_new = known.get(&entrant.arrival).is_none_or(|(.., earlier)| earlier.number != entrant.number);
+        let number = match &draw {
+            Some(draw) if is_new && !records.sale().may_lose_commits => {
+                find_drawn_number(&room.name, draw, entrant.arrival)
+            }
+            _ if room.draw_time.is_none() => entrant.arrival,
+            _ => entrant.number,
+        };
+        if entrant.number != number && (entrant.number > 0 || room.draw_time.is_none()) {
+            report(format!("arrival {} must have the number {number}", entrant.arrival));
+        }
+        if is_fresh && is_new {
             known.insert(entrant.arrival, (call, attempt, entrant));
         }
     }
     violations
 }
 
-/// Whether the buyer of a call had asked for a new number by the end of its attempt.
-fn has_rejoined(evidence: &Evidence<'_>, call: &Call, attempt: &Attempt) -> bool {
-    evidence.attempts().any(|(other, rejoin)| {
-        matches!(&other.request, Request::EnterRoom(request) if request.rejoin)
-            && other.buyer == call.buyer
-            && rejoin.sent < attempt.ended
-    })
-}
-
-/// The audit checks the holds that are in the journal. This also covers lost holds from memory, and the room's answers.
-pub(super) fn check_admissions(evidence: &Evidence<'_>) -> Vec<String> {
-    let mut violations = Vec::new();
-    for (call, attempt) in evidence.attempts().filter(|(_, attempt)| !evidence.may_see_lost_history(attempt))
-    {
-        let needs_admission = match &attempt.outcome {
-            // No buyer leaves the room, so a turn is over only after its admission. A failover may have lost that.
-            Outcome::Replied(Reply::Entrant(entrant)) => match entrant.state() {
-                v1::entrant::State::Admitted => true,
-                v1::entrant::State::Over => evidence.allowances.failovers().next().is_none(),
-                _ => false,
-            },
-            // A hold from memory may rest on an admission that is lost with it.
-            Outcome::Replied(Reply::Hold(_)) if evidence.is_acked_from_memory(call) => {
-                !evidence.allowances.may_lose_entries(attempt)
-            }
-            Outcome::Replied(Reply::Hold(_)) => is_new_hold(call),
-            _ => false,
-        };
-        let is_admitted = || {
-            let mut events = evidence.journal.events_until(*evidence.window(attempt).end());
-            events.any(|event| matches!(event, Event::Admitted { buyer, .. } if buyer.0 == call.buyer))
-        };
-        if needs_admission && !is_admitted() {
-            let told = describe_attempt(call, attempt);
-            violations.push(format!("I20: {told}, but {} had not admitted the buyer", evidence.journal.name));
+/// As `QueueDraw` in `waiting_rooms.proto` defines it.
+fn find_drawn_number(room: &str, draw: &v1::QueueDraw, arrival: u32) -> u32 {
+    if arrival > draw.count {
+        return arrival;
+    }
+    let hash = |parts: &[&[u8]]| digest(&SHA256, &parts.concat());
+    let seed =
+        hash(&[b"earlybird draw 1\0", room.as_bytes(), b"\0", &draw.count.to_be_bytes(), &draw.randomness]);
+    (0..90u8).fold(arrival - 1, |index, round| {
+        let pivot = hash(&[seed.as_ref(), &[round]]).as_ref()[..8]
+            .iter()
+            .fold(0, |sum, byte| sum << 8 | u64::from(*byte));
+        let partner = ((pivot % u64::from(draw.count)) as u32 + draw.count - index) % draw.count;
+        if hash(&[seed.as_ref(), &[round], &index.max(partner).to_be_bytes()]).as_ref()[0] % 2 == 1 {
+            partner
+        } else {
+            index
         }
-    }
-    violations
-}
-
-#[cfg(test)]
-mod tests {
-    use earlybird_engine::Timestamp;
-
-    use super::*;
-    use crate::checks::fixture_for_tests::{Scene, assert_one};
-
-    /// Each answer is a buyer, an arrival and a number. The log has kim, lee and kim again.
-    fn tell(answers: &[(&str, u32, u32)]) -> Vec<String> {
-        let mut scene = Scene::new();
-        for (ms, &(buyer, arrival, number)) in (100..).step_by(100).zip(answers) {
-            let entrant = Reply::Entrant(v1::Entrant { arrival, number, ..Default::default() });
-            scene.call(buyer, Request::EnterRoom(Default::default()), ms, Outcome::Replied(entrant));
-        }
-        check_numbers(&scene.evidence(), &["kim", "lee", "kim"].map(String::from))
-    }
-
-    #[test]
-    fn numbers_are_stable_unique_and_logged() {
-        assert_eq!(tell(&[("kim", 1, 0), ("lee", 2, 1), ("kim", 1, 2)]), [""; 0]);
-        assert_one(&tell(&[("kim", 1, 1), ("kim", 1, 2)]), "and then kim's");
-        assert_one(&tell(&[("kim", 1, 1), ("kim", 3, 3)]), "and then kim's");
-        assert_one(&tell(&[("kim", 1, 1), ("lee", 2, 1)]), "and then lee's");
-        assert_one(&tell(&[("lee", 4, 4)]), "lacks that arrival");
-    }
-
-    #[test]
-    fn hold_needs_an_admission() {
-        let mut scene = Scene::new();
-        scene.commit(
-            None,
-            Event::Admitted { buyer: "kim".into(), room: "room".into(), deadline: Timestamp(9_000) },
-        );
-        scene.hold("kim", 1, 3, 100);
-        scene.hold("lee", 2, 4, 200);
-        assert_one(&check_admissions(&scene.evidence()), "lee's HoldSeats");
-    }
+    }) + 1
 }

@@ -1,37 +1,98 @@
-//! Once the faults and the buyers are gone, every hold expires and every payment and refund gets an outcome.
+//! Once the faults and the clients are gone, all work that is owed gets done.
 
+use earlybird_persistence::JobState;
+use earlybird_proto::v1;
+
+use super::allowances::Allowances;
 use super::journal::SaleJournal;
+use super::records::Records;
+use super::{coupons, feed, money};
+use crate::model::orders::Purchase;
+use crate::model::to_time;
 
-pub(super) fn find_stuck(journal: &SaleJournal) -> Vec<String> {
-    let (state, name) = (journal.last_state(), &journal.name);
-    let holds = state
-        .holds()
-        .filter(|hold| hold.order.is_none())
-        .map(|hold| format!("I5: hold {} of {} in {name} never expired", hold.hold, hold.buyer.0));
-    let payments = state.paying_orders().map(|order| {
-        format!("I3: the payment of order {} of {} in {name} was never settled", order.order, order.buyer.0)
-    });
-    let refunds = state.pending_refunds().map(|refund| {
-        format!("I3: refund {} of order {} in {name} was never settled", refund.refund, refund.order)
-    });
-    let mut stuck: Vec<String> = holds.chain(payments).chain(refunds).collect();
-    // The engine's order may depend on hashes, which differ between two runs of one seed.
-    stuck.sort();
+/// Work that has just become due is not owed yet.
+const GRACE_MS: u64 = 500;
+
+pub(super) fn find_owed(records: &Records<'_>, allowances: &Allowances) -> Vec<String> {
+    let mut owed: Vec<String> =
+        records.journals.iter().flat_map(|journal| find_stuck(records, journal)).collect();
+    owed.extend(money::check_money(records, allowances));
+    owed.extend(feed::find_undelivered(records).map(|id| format!("progress: the receiver never gets {id}")));
+    owed.extend(coupons::find_owed_coupon(records));
+    // The job of a cancellation waits for deposits and for the shop's own payments.
+    let waits = |journal: &SaleJournal| {
+        journal
+            .last_state()
+            .orders
+            .values()
+            .any(|order| order.is_paying() || order.find_pending_refund().is_some())
+    };
+    let open = records.jobs.iter().filter(|row| matches!(row.state, JobState::Pending | JobState::Running));
+    let stuck = open
+        .filter(|row| &*row.job.kind != "performance-cancellation" || !records.journals.iter().any(waits));
+    owed.extend(stuck.map(|row| format!("progress: the job {} never ends: {:?}", row.job.id, row.error)));
+    owed
+}
+
+fn find_stuck(records: &Records<'_>, journal: &SaleJournal) -> Vec<String> {
+    let (state, name, now) = (journal.last_state(), &journal.name, records.now - GRACE_MS);
+    let is_stopped = state.hold_time(now) < now;
+    let holds = state.holds.iter().filter(|(_, hold)| hold.order.is_none() && !is_stopped);
+    let mut stuck: Vec<String> =
+        holds.map(|(number, _)| format!("I5: hold {number} of {name} never expires")).collect();
+    let is_due = |allotment: &&v1::Allotment| {
+        to_time(allotment.release_time).is_some_and(|time| time < now)
+            && !state.released.contains(&allotment.id)
+    };
+    let allotments =
+        state.terms.wire.allotments.iter().filter(is_due).filter(|_| state.cancelled_at.is_none());
+    stuck.extend(
+        allotments
+            .map(|allotment| format!("I15: the allotment {} of {name} is never released", allotment.id)),
+    );
+    for order in state.orders.values() {
+        let may_be_paid_later = to_time(order.wire.deposit_deadline)
+            .is_some_and(|deadline| now < deadline + 60_000)
+            && !order.is_deposit_cancelled;
+        let fault = if order.is_paying() && !may_be_paid_later {
+            "is never settled"
+        } else if order.find_pending_refund().is_some()
+            && !order.is_outside()
+            && !may_wait_for_account(records, order)
+        {
+            "has a refund that is never settled"
+        } else if state.cancelled_at.is_some()
+            && order.is_paid()
+            && !was_refused(order)
+            && has_job(records, name)
+        {
+            "is never refunded after the cancellation"
+        } else {
+            continue;
+        };
+        stuck.push(format!("progress: {} {fault}", order.wire.name));
+    }
     stuck
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::checks::fixture_for_tests::{Scene, assert_one};
+/// A fault can lose the account that came with a request.
+fn may_wait_for_account(records: &Records<'_>, order: &Purchase) -> bool {
+    use v1::refund::Reason;
+    let is_the_houses =
+        |refund: &v1::Refund| matches!(refund.reason(), Reason::PerformanceCancelled | Reason::LateCapture);
+    order.has_virtual_account()
+        && (!order.is_deposit()
+            || records.sale().profile.has_faults
+            || order.find_pending_refund().is_some_and(is_the_houses))
+}
 
-    #[test]
-    fn open_hold_or_payment_is_stuck() {
-        let (mut holding, mut paying) = (Scene::new(), Scene::new());
-        assert_eq!(find_stuck(&holding.journal), [""; 0]);
-        holding.hold("kim", 1, 3, 100);
-        assert_one(&find_stuck(&holding.journal), "never expired");
-        paying.begin_payment();
-        assert_one(&find_stuck(&paying.journal), "never settled");
-    }
+/// A refund that has failed is a matter for an operator.
+fn was_refused(order: &Purchase) -> bool {
+    order.wire.refunds.last().is_some_and(|refund| refund.state() == v1::refund::State::Failed)
+}
+
+/// A failover can lose the job and keep nothing that would start it again.
+fn has_job(records: &Records<'_>, name: &str) -> bool {
+    !records.sale().may_lose_commits
+        || records.jobs.iter().any(|row| row.job.id.as_str().ends_with(crate::model::last_segment(name)))
 }

@@ -1,0 +1,68 @@
+//! A retry of a request that has succeeded gets the first answer (I8). `effects.rs` and `reads.rs` compare holds and orders.
+
+use earlybird_proto::{Reason, v1};
+
+use super::evidence::{names_buyer, read_order};
+use super::records::Records;
+use crate::describe::describe_attempt;
+use crate::methods::Request;
+use crate::told::{Attempt, Call};
+
+pub(super) fn check_retries(records: &Records<'_>) -> Vec<String> {
+    let mut violations = Vec::new();
+    if records.sale().may_lose_commits || !records.sale().has_newest_format() {
+        return violations;
+    }
+    for call in
+        records.told.calls.iter().filter(|call| {
+            call.request.id().is_some() && call.attempts.len() > 1 && !call.request.is_new_hold()
+        })
+    {
+        let Some(first) = call
+            .first_reply()
+            .filter(|_| !records.outside.erased.iter().any(|buyer| names_buyer(call, buyer)))
+        else {
+            continue;
+        };
+        let differs = |retry: &&Attempt| match retry.refusal() {
+            Some(failure) => {
+                let is_documented = matches!(
+                    (&*call.request, failure.reason),
+                    (Request::ReissueTicket(_), Reason::TicketNotFound)
+                        | (_, Reason::RefundFailed | Reason::PaymentDeclined)
+                );
+                retry.sent > first.ended && !failure.is_temporary() && !is_documented
+            }
+            None => retry.is_replied() && !is_same_answer(records, call, first, retry),
+        };
+        if let Some(retry) = call.attempts.iter().find(differs) {
+            violations.push(format!(
+                "I8: a retry gets another answer: {}, and then {}",
+                describe_attempt(call, first),
+                describe_attempt(call, retry)
+            ));
+        }
+    }
+    violations
+}
+
+fn is_same_answer(records: &Records<'_>, call: &Call, first: &Attempt, retry: &Attempt) -> bool {
+    if let Some(order) = read_order(call, first) {
+        return retry.reply::<v1::Order>().is_some_and(|again| again.name == order.name);
+    }
+    match *call.request {
+        Request::ExtendHold(_) | Request::ReleaseHold(_) => true,
+        Request::StartJob(_) | Request::IssueCoupons(_) => {
+            first.reply::<v1::Job>().map(|job| job.name) == retry.reply::<v1::Job>().map(|job| job.name)
+        }
+        // The reply has today's pause and cancellation.
+        Request::UpdatePerformance(_) | Request::CreatePerformance(_) => {
+            let [first, retry] = [first, retry].map(|attempt| {
+                attempt.reply().map(|terms| v1::Performance { pause: None, cancellation: None, ..terms })
+            });
+            first == retry
+        }
+        Request::ReissueTicket(_) | Request::RevokeCoupon(_) if !records.outside.erased.is_empty() => true,
+        _ => first.outcome == retry.outcome,
+    }
+}

@@ -1,0 +1,189 @@
+//! The organiser, who changes a sale while it runs.
+
+use earlybird_proto::v1;
+use prost_types::FieldMask;
+
+use super::caller::{Client, Gone, Step};
+use crate::methods::message;
+use crate::set_up::terms::{ALLOTMENTS, TermsDraft};
+
+const CHANGEABLE_FIELDS: [&str; 15] = [
+    "display_name",
+    "start_time",
+    "prices",
+    "ticket_types",
+    "seat_prices",
+    "booking_fee_minor",
+    "phases",
+    "limits",
+    "refund_policy",
+    "return_policy",
+    "deposit_ttl",
+    "allotments",
+    "companion_release_time",
+    "exchanges_max",
+    "reveal_before_start",
+];
+
+#[derive(Clone, Copy, Debug)]
+enum SaleChore {
+    Block,
+    Unblock,
+    Pause,
+    Resume,
+    UpdateTerms,
+    ReleaseAllotment,
+    Cancel,
+    TendRoom,
+    LookAtSale,
+}
+
+pub(super) fn write_mask(paths: &[&str]) -> Option<FieldMask> {
+    Some(FieldMask { paths: paths.iter().map(|path| (*path).to_owned()).collect() })
+}
+
+impl Client {
+    pub(super) async fn manage_sale(&self) -> Step {
+        use SaleChore::*;
+        let chores = [
+            (Block, 12),
+            (Unblock, 12),
+            (Pause, 14),
+            (Resume, 2),
+            (UpdateTerms, 32),
+            (ReleaseAllotment, 8),
+            (Cancel, 4),
+            (TendRoom, 14),
+            (LookAtSale, 8),
+        ];
+        let (performance, request_id) = (self.target(), self.dice.uuid());
+        match self.dice.pick_habit(&chores).ok_or(Gone)? {
+            Block => drop(
+                self.insist(v1::BlockSeatsRequest {
+                    performance,
+                    seats: self.draw_seats(self.draw_seat(&self.dice)),
+                    request_id,
+                })
+                .await?,
+            ),
+            Unblock => {
+                let mut seats =
+                    vec![self.recall(|board| &board.blocked)?, self.recall(|board| &board.blocked)?];
+                seats.dedup();
+                self.insist(v1::UnblockSeatsRequest { performance, seats, request_id }).await?.ok();
+            }
+            Pause => {
+                let pause = v1::PauseSaleRequest {
+                    performance,
+                    reason: "a lamp has fallen".into(),
+                    request_id,
+                    holds_wait: self.dice.roll(0.6),
+                };
+                self.insist(pause).await?.ok();
+                self.pause(100..=1_500).await;
+                self.insist(v1::ResumeSaleRequest {
+                    performance: self.target(),
+                    request_id: self.dice.uuid(),
+                })
+                .await?
+                .ok();
+            }
+            Resume => drop(self.insist(v1::ResumeSaleRequest { performance, request_id }).await?),
+            UpdateTerms => self.update_terms().await?,
+            ReleaseAllotment => drop(
+                self.insist(v1::ReleaseAllotmentRequest {
+                    performance,
+                    allotment: self.dice.text(&ALLOTMENTS),
+                    request_id,
+                })
+                .await?,
+            ),
+            // An early cancellation would leave nothing to refund, and little to do for the rest of the run.
+            Cancel if self.board.lock().orders.len() >= 5 => drop(
+                self.insist(v1::CancelPerformanceRequest { name: performance, reason: "illness".into() })
+                    .await?,
+            ),
+            TendRoom => self.tend_room().await?,
+            Cancel | LookAtSale => self.look_at_sale().await?,
+        }
+        Ok(())
+    }
+
+    async fn update_terms(&self) -> Step {
+        let first = &self.sale.performances[self.performance];
+        let (format, room) = (self.sale.profile.format, &first.phases[0].waiting_room);
+        let draft = TermsDraft {
+            dice: &self.dice,
+            hall: &self.sale.hall,
+            format,
+            now_ms: self.now_ms(),
+            room,
+            is_plain: false,
+        };
+        let mut terms = v1::Performance { name: self.target(), ..draft.draw() };
+        if self.dice.roll(0.3) {
+            terms.etag = self.obtain(v1::GetPerformanceRequest { name: self.target() }).await?.etag;
+        }
+        let mut paths = self.dice.pick_some(&CHANGEABLE_FIELDS, 0.2);
+        paths.push(self.dice.pick(&["limits", "limits", "prices", "phases", "allotments", "refund_policy"]));
+        paths.sort_unstable();
+        paths.dedup();
+        let update = v1::UpdatePerformanceRequest {
+            performance: Some(terms),
+            update_mask: write_mask(&paths),
+            request_id: self.dice.uuid(),
+        };
+        if self.dice.roll(0.15) {
+            let (performance, update_mask) = (update.performance.clone(), update.update_mask.clone());
+            self.ask(v1::ValidatePerformanceRequest {
+                performance,
+                update_mask,
+                venue: Some(self.sale.hall.venue.clone()),
+            })
+            .await?
+            .ok();
+        }
+        self.insist(update).await.map(drop)
+    }
+
+    async fn tend_room(&self) -> Step {
+        let name = self.sale.room.as_ref().ok_or(Gone)?.name.clone();
+        match self.dice.below(4) {
+            0 => drop(self.insist(v1::DrawLocallyRequest { name }).await?),
+            1 => {
+                let performance = self.dice.pick(&self.sale.performances[1..]).name;
+                self.insist(v1::AdmitBuyerRequest {
+                    name,
+                    buyer_id: self.dice.pick(&self.sale.buyers),
+                    performance,
+                })
+                .await?
+                .ok();
+            }
+            _ => {
+                self.obtain(self.pause_room(true)?).await?;
+                self.pause(300..=1_500).await;
+                self.obtain(self.pause_room(false)?).await?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn pause_room(&self, paused: bool) -> Step<v1::UpdateWaitingRoomRequest> {
+        let name = self.sale.room.as_ref().ok_or(Gone)?.name.clone();
+        Ok(v1::UpdateWaitingRoomRequest {
+            name,
+            waiting_room: Some(message!(WaitingRoom { paused })),
+            update_mask: write_mask(&["paused"]),
+        })
+    }
+
+    pub(super) async fn look_at_sale(&self) -> Step {
+        self.ask(v1::GetPerformanceRequest { name: self.target() }).await?.ok();
+        if let Ok(map) = self.ask(v1::GetSeatMapRequest { performance: self.target() }).await? {
+            self.check_counts(&map);
+        }
+        let buyer_id = self.dice.pick(&[self.dice.pick(&self.sale.buyers), String::new()]);
+        self.ask(message!(ListAllotmentsRequest { parent: self.target(), buyer_id })).await.map(drop)
+    }
+}

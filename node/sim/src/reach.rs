@@ -1,0 +1,35 @@
+//! The methods of the API that change something, and that a search must reach.
+
+use std::collections::BTreeSet;
+
+use earlybird_proto::methods::METHODS;
+
+/// Each with the reason why no client calls it.
+const UNCALLED_METHODS: [(&str, &str); 1] = [(
+    "Browsers/CreateBrowserSession",
+    "it stores nothing, and its token is for the port for browsers, which is not simulated",
+)];
+
+/// The mutating methods that have neither succeeded nor a reason.
+pub(crate) fn find_unreached_methods(answered: &BTreeSet<String>) -> Vec<&'static str> {
+    let mutating = METHODS.iter().filter(|method| !method.is_read_only).map(|method| method.name);
+    mutating
+        .filter(|name| {
+            !answered.contains(*name) && UNCALLED_METHODS.iter().all(|(excused, _)| excused != name)
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mutating_method_without_a_success_or_a_reason_is_listed() {
+        let unreached = find_unreached_methods(&["Seating/HoldSeats".to_owned()].into());
+        assert!(unreached.contains(&"Orders/PayHold"));
+        for name in ["Seating/HoldSeats", "Orders/GetOrder", UNCALLED_METHODS[0].0] {
+            assert!(!unreached.contains(&name), "{name}");
+        }
+    }
+}
