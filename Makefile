@@ -131,7 +131,7 @@ test-simulation: ## Whether simulated runs repeat, the kept seeds, and seeds 1 t
 	"$(TARGET)/programs/simulate" search --seeds 300
 
 .PHONY: simulate
-simulate: ## Run three nodes under simulated faults: SEEDS=1000 tries seeds from FIRST=1 on, and SEED=17 replays one
+simulate: ## Run up to seven nodes under simulated faults: SEEDS=1000 tries seeds from FIRST=1 on, and SEED=17 replays one
 	$(CARGO) run --locked --profile simulation -p earlybird-sim -- $(if $(SEED),replay $(SEED),search --seeds $(or $(SEEDS),1000) --first $(or $(FIRST),1))
 
 .PHONY: test-web
@@ -203,6 +203,14 @@ soak-disk: setup programs ## Run 200 seeded sales on each store while its disk f
 .PHONY: planted-bugs
 planted-bugs: ## Plant each bug in a copy of the checkout, and report how many seeds the simulation needs to find it
 	@CARGO="$(CARGO)" $(PYTHON) scripts/planted-bugs.py $(if $(SEEDS),--seeds $(SEEDS)) $(BUGS)
+
+.PHONY: mutants
+mutants: ## The share of a random sample of mutants that the simulation finds; SAMPLE=3 draws another sample, and SEEDS=300 is the limit
+	@CARGO="$(CARGO)" $(PYTHON) scripts/mutants.py $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(SEEDS),--seeds $(SEEDS))
+
+.PHONY: simulate-coverage
+simulate-coverage: ## The lines of the engine, the core and the API that SEEDS=1000 seeds of the simulation never execute
+	@CARGO="$(CARGO)" $(PYTHON) scripts/simulate-coverage.py $(if $(SEEDS),--seeds $(SEEDS))
 
 .PHONY: check-planted-bugs
 check-planted-bugs: ## Whether the patch of every planted bug still applies

@@ -1,0 +1,1 @@
+"""Scratch builds of the simulation, which measure its reach: coverage, mutants and planted bugs."""
