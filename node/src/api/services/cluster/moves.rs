@@ -95,7 +95,11 @@ impl Api {
         mut request: Request<v1::ApplyRebalanceRequest>,
     ) -> Result<BoxStream<'static, Result<v1::ApplyRebalanceResponse, Status>>, Status> {
         let cluster = &self.node.cluster;
-        let coordinator = cluster.find_coordinator().await;
+        // With manual rebalancing, the store still names the node of the last rebalance when its time as the coordinator is over.
+        let coordinator = match cluster.find_coordinator().await {
+            None => self.node.store.leader().await.map_err(Problem::from)?.map(|leader| leader.node),
+            found => found,
+        };
         let view = cluster.view();
         let row = coordinator.as_ref().and_then(|node| view.live_node(node.as_str()));
         let channel = row.and_then(|row| cluster.peer_channel(&row.address).ok());
