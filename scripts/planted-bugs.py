@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 from simulation.bugs import PATCHES, build_with_bugs, read_patches
-from simulation.hunt import hunt, run_seed
+from simulation.hunt import hunt, list_violations, name_checks, run_seed
 from simulation.scratch import StepError, format_row, read_checkout
 
 
@@ -19,12 +19,12 @@ def report_bugs(names: list[str], seeds: int) -> list[str]:
     program, bugs = build_with_bugs(read_checkout(), None)
     bugs = {number: bug for number, bug in bugs.items() if not names or bug.name in names}
     found = hunt(functools.partial(run_seed, program), bugs, seeds)
-    print("| bug | mistake | seeds | first violation |\n|---|---|---|---|")
+    print("| bug | mistake | seeds | checks that fail |\n|---|---|---|---|")
     for number, bug in bugs.items():
         failure = found.get(number)
-        result = (str(failure.seed), failure.violation) if failure else (f"over {seeds}", "not found")
+        checks = name_checks(list_violations(program, failure.seed, [number])) if failure else "not found"
         mistake = (PATCHES / f"{bug.name}.patch").read_text(encoding="utf-8").partition("\n")[0]
-        print(format_row(f"`{bug.name}`", mistake, *result))
+        print(format_row(f"`{bug.name}`", mistake, str(failure.seed) if failure else f"over {seeds}", checks))
     return [bug.name for number, bug in bugs.items() if number not in found]
 
 

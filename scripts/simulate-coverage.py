@@ -11,7 +11,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from simulation.scratch import ROOT, Scratch, StepError, format_row, read_checkout
+from simulation.scratch import ROOT, TEST_SUPPORT, Scratch, StepError, format_row, read_checkout
 
 PARTS = {"engine": "node/engine/src", "core": "node/core/src", "API": "node/src/api"}
 GAPS_SHOWN = 25
@@ -57,6 +57,7 @@ def print_report(scratch: Scratch, coverage: Coverage) -> None:
     missed: dict[Path, list[int]] = {}
     for part, folder in PARTS.items():
         files = {path: lines for path, lines in coverage.items() if path.is_relative_to(folder)}
+        files = {path: lines for path, lines in files.items() if not path.match(TEST_SUPPORT)}
         missed |= {path: [number for number, has_run in lines.items() if not has_run] for path, lines in files.items()}
         executed = [has_run for lines in files.values() for has_run in lines.values()]
         print(format_row(part, f"{len(executed):,}", f"{sum(executed) / len(executed):.1%}"))

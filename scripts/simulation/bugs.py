@@ -3,19 +3,20 @@
 import hashlib
 import json
 import os
-import random
+import re
 import shutil
 import subprocess
 import tempfile
+from collections import Counter
 from pathlib import Path
 
-from simulation.scratch import CARGO, ROOT, TARGET, Scratch, StepError, report_progress
+from simulation.scratch import CARGO, ROOT, TARGET, TEST_SUPPORT, Scratch, StepError, report_progress
 from simulation.switches import Bug, find_changed_bodies, plant
 
 PATCHES = ROOT / "node/sim/planted-bugs"
 CARGO_MUTANTS_VERSION = "27.1.0"
-# The first sample is for tuning the simulation. The last is the one whose result is published.
-SAMPLES = (1, 2)
+# The simulation was tuned on all of these samples but the last, whose result is published.
+SAMPLES = (1, 2, 3)
 # About a quarter of these do not compile.
 SAMPLE_SIZE = 150
 
@@ -57,17 +58,33 @@ def find_cargo_mutants() -> Path:
     return program
 
 
+def hash_text(text: str) -> str:
+    """A sample is the mutants with the lowest hashes."""
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def label_mutants(names: list[str]) -> dict[str, str]:
+    """Replaces the position in each name by a count, so that a sample stays the same when lines move."""
+    counts: Counter[str] = Counter()
+    labels = {}
+    for name in names:
+        label = re.sub(r":\d+:\d+:", ":", name, count=1)
+        counts[label] += 1
+        labels[name] = f"{label} {counts[label]}"
+    return labels
+
+
 def draw_samples(files: dict[Path, bytes], samples: list[int]) -> dict[int, list[Bug]]:
     """A mutant that no switch can hold is replaced by the next one."""
-    command = [str(find_cargo_mutants()), "mutants", "--list", "--json", "--exclude", "fuzz.rs"]
+    command = [str(find_cargo_mutants()), "mutants", "--list", "--json", "--exclude", "fuzz.rs", "--exclude", TEST_SUPPORT]
     command += ["-p", "earlybird-engine", "-p", "earlybird-core"]
     # cargo-mutants takes the variable for the path of a program, but ours may have arguments.
     env = {name: value for name, value in os.environ.items() if name != "CARGO"}
     mutants = json.loads(subprocess.check_output(command, cwd=ROOT, env=env))
-    mutants.sort(key=lambda mutant: mutant["name"])
+    labels = label_mutants([mutant["name"] for mutant in mutants])
     drawn: dict[int, list[Bug]] = {sample: [] for sample in samples}
     for sample, bugs in drawn.items():
-        for mutant in random.Random(sample).sample(mutants, len(mutants)):
+        for mutant in sorted(mutants, key=lambda mutant: hash_text(f"{sample} {labels[mutant['name']]}")):
             path = Path(mutant["file"])
             original = files[path].decode()
             lines = original.splitlines(keepends=True)

@@ -1,11 +1,13 @@
 """Finds the first seed that shows each bug of a scratch build.
 
 A seed runs with many bugs on at once, and only a failing group is split. A bug counts as found if the seed fails with
-that bug alone and passes without any. One bug can hide another in a group, so the result is a lower bound.
+that bug alone and passes without any. One bug can hide another in a group, so each seed gets other groups, and the
+result is a lower bound.
 """
 
 import json
 import os
+import random
 import subprocess
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -17,6 +19,7 @@ from simulation.switches import Bug
 
 # The simulation ends a busy loop by itself. This limit is for a bug that makes every step slow.
 RUN_SECONDS_MAX = 120
+GROUP_SIZE_MAX = 20
 
 # Runs a seed with some bugs on, and returns its first violation.
 Runner = Callable[[int, list[int]], str | None]
@@ -30,29 +33,41 @@ class Failure:
     violation: str
 
 
-def run_seed(program: Path, seed: int, numbers: list[int]) -> str | None:
-    """Returns the first violation. A crash is one."""
+def list_violations(program: Path, seed: int, numbers: list[int]) -> list[str]:
+    """Runs a seed with some bugs on. A crash is a violation."""
     env = {**os.environ, "PLANTED": ",".join(map(str, numbers)), "RUST_BACKTRACE": "0"}
     command = [str(program), "run", str(seed)]
     try:
         run = subprocess.run(command, env=env, capture_output=True, text=True, timeout=RUN_SECONDS_MAX, check=False)
     except subprocess.TimeoutExpired:
-        return f"the run takes more than {RUN_SECONDS_MAX} seconds"
+        return [f"the run takes more than {RUN_SECONDS_MAX} seconds"]
     if run.returncode != 0:
-        return f"the run ends with exit code {run.returncode}"
+        return [f"the run ends with exit code {run.returncode}"]
     violations: list[str] = json.loads(run.stdout)["violations"]
-    return violations[0] if violations else None
+    return violations
 
 
-def split_by_function(bugs: dict[int, Bug]) -> list[list[int]]:
+def run_seed(program: Path, seed: int, numbers: list[int]) -> str | None:
+    """Returns the first violation."""
+    return next(iter(list_violations(program, seed, numbers)), None)
+
+
+def name_checks(violations: list[str]) -> str:
+    """The checks that have failed. A violation begins with the name of its check, unless it is a panic."""
+    names = ("panic" if " panicked at " in violation else violation.partition(":")[0] for violation in violations)
+    return ", ".join(sorted(set(names)))
+
+
+def draw_groups(bugs: dict[int, Bug], seed: int) -> list[list[int]]:
     """Groups in which no two bugs change one function."""
-    groups: list[list[int]] = []
-    for number, bug in bugs.items():
-        free = (group for group in groups if not any(bug.bodies.keys() & bugs[other].bodies for other in group))
-        if (group := next(free, None)) is None:
-            groups.append([number])
+    groups: list[list[int]] = [[] for _ in range(0, len(bugs), GROUP_SIZE_MAX)]
+    for number in random.Random(seed).sample(sorted(bugs), len(bugs)):
+        functions = bugs[number].bodies.keys()
+        free = [group for group in groups if not any(functions & bugs[other].bodies for other in group)]
+        if free:
+            min(free, key=len).append(number)
         else:
-            group.append(number)
+            groups.append([number])
     return groups
 
 
@@ -71,9 +86,10 @@ def hunt(run: Runner, bugs: dict[int, Bug], seeds: int) -> dict[int, Failure]:
     found: dict[int, Failure] = {}
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         for first in range(1, seeds + 1, 2):
-            groups = split_by_function({number: bug for number, bug in bugs.items() if number not in found})
+            left = {number: bug for number, bug in bugs.items() if number not in found}
             pair = range(first, min(first + 2, seeds + 1))
-            tasks = [(seed, pool.submit(find_culprits, run, seed, group)) for seed in pair for group in groups]
+            groups = [(seed, group) for seed in pair for group in draw_groups(left, seed)]
+            tasks = [(seed, pool.submit(find_culprits, run, seed, group)) for seed, group in groups]
             for seed, task in tasks:
                 if culprits := task.result():
                     if violation := run(seed, []):

@@ -11,6 +11,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR") or ROOT / "target").resolve()
 CARGO = shlex.split(os.environ.get("CARGO") or "cargo")
+# These files are compiled with the product for the tests of other crates, and are not measured.
+TEST_SUPPORT = "*_for_tests.rs"
 
 
 class StepError(Exception):
