@@ -12,8 +12,17 @@ use crate::told::{Attempt, Call, Outcome};
 use crate::world::Moment;
 
 /// These fields have keys, salts or signatures in them, which differ between two processes with one seed.
-const UNSEEDED_FIELDS: [&str; 7] =
-    ["code", "cursor", "nextPageToken", "pageToken", "pairingLink", "publicKey", "token"];
+const UNSEEDED_FIELDS: [&str; 9] = [
+    "accessCode",
+    "accessCodes",
+    "code",
+    "cursor",
+    "nextPageToken",
+    "pageToken",
+    "pairingLink",
+    "publicKey",
+    "token",
+];
 const MESSAGE_CHARS_MAX: usize = 700;
 
 /// For example `kim's Seating/HoldSeats {seats:[3]} at node-0 from 1.200 s to 1.250 s got {name:…}`. It is formatted only if shown.
@@ -80,9 +89,10 @@ fn describe_bytes(descriptor: MessageDescriptor, bytes: Bytes) -> String {
     shorten(&to_json(descriptor, bytes))
 }
 
+/// It works on another thread, because each hash map that a thread creates changes the order in its later ones.
 fn to_json(descriptor: MessageDescriptor, bytes: Bytes) -> Value {
-    let message = DynamicMessage::decode(descriptor, bytes).ok();
-    let mut json = message.and_then(|message| serde_json::to_value(message).ok()).unwrap_or_default();
+    let convert = || serde_json::to_value(DynamicMessage::decode(descriptor, bytes).ok()?).ok();
+    let mut json = std::thread::scope(|scope| scope.spawn(convert).join().ok()?).unwrap_or_default();
     remove_unseeded(&mut json);
     json
 }
@@ -90,9 +100,9 @@ fn to_json(descriptor: MessageDescriptor, bytes: Bytes) -> Value {
 fn remove_unseeded(json: &mut Value) {
     match json {
         Value::Object(fields) => {
-            fields.retain(|key, value| {
-                !UNSEEDED_FIELDS.contains(&key.as_str()) || key == "code" && value.to_string().len() < 70
-            });
+            for (_, value) in fields.iter_mut().filter(|(key, _)| UNSEEDED_FIELDS.contains(&key.as_str())) {
+                *value = "…".into();
+            }
             fields.sort_keys();
             fields.values_mut().for_each(remove_unseeded);
         }

@@ -3,17 +3,19 @@
 //!
 //! tokio also mixes a process-wide counter into those choices, which is why each seed runs in a process of its own.
 
+use std::cell::RefCell;
 use std::ffi::{c_uint, c_void};
 
-use parking_lot::Mutex;
 use rand::rngs::SmallRng;
 use rand::{RngCore as _, SeedableRng as _};
 
-static SOURCE: Mutex<Option<SmallRng>> = Mutex::new(None);
+thread_local! {
+    static SOURCE: RefCell<Option<SmallRng>> = const { RefCell::new(None) };
+}
 
-/// Seeds the randomness of threads that start afterwards. std asks for it once per thread.
+/// Seeds the randomness of this thread. Call it before the thread's first hash map.
 pub(crate) fn seed_entropy(seed: u64) {
-    *SOURCE.lock() = Some(SmallRng::seed_from_u64(seed));
+    SOURCE.set(Some(SmallRng::seed_from_u64(seed)));
 }
 
 /// # Safety
@@ -22,7 +24,9 @@ pub(crate) fn seed_entropy(seed: u64) {
 #[unsafe(no_mangle)]
 unsafe extern "C" fn getrandom(buffer: *mut c_void, length: usize, _flags: c_uint) -> isize {
     let mut bytes = vec![0; length];
-    SOURCE.lock().get_or_insert_with(|| SmallRng::seed_from_u64(0)).fill_bytes(&mut bytes);
+    SOURCE.with_borrow_mut(|source| {
+        source.get_or_insert_with(|| SmallRng::seed_from_u64(0)).fill_bytes(&mut bytes)
+    });
     if length > 0 {
         // SAFETY: the caller guarantees the length, and `bytes` is a new allocation.
         unsafe { std::ptr::copy_nonoverlapping(bytes.as_ptr(), buffer.cast::<u8>(), length) };

@@ -1,4 +1,4 @@
-//! Puts the nodes' logs into the history, and collects their panics.
+//! Puts the nodes' logs into the history, and collects their complaints and panics.
 
 use std::fmt::Write as _;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use parking_lot::Mutex;
 use tracing::field::Field;
 use tracing::level_filters::LevelFilter;
-use tracing::{Event, Subscriber};
+use tracing::{Event, Level, Subscriber};
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt as _};
 
 use crate::conditions::OUTSIDE;
@@ -16,6 +16,15 @@ use crate::world::World;
 /// The host that is being stepped.
 static RUNNING_HOST: AtomicUsize = AtomicUsize::new(OUTSIDE);
 static PANICS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+static COMPLAINTS: Mutex<Vec<Complaint>> = Mutex::new(Vec::new());
+
+/// A warning or an error in a node's log.
+pub(crate) struct Complaint {
+    pub ms: u64,
+    pub is_error: bool,
+    /// Without its fields.
+    pub message: String,
+}
 
 struct HistoryLayer(World);
 
@@ -33,8 +42,17 @@ pub(crate) fn name_running_host() -> String {
 
 impl<S: Subscriber> Layer<S> for HistoryLayer {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
-        let mut line = format!("log {}:", event.metadata().level());
+        let level = *event.metadata().level();
+        let mut line = format!("log {level}:");
         event.record(&mut |field: &Field, value: &dyn std::fmt::Debug| {
+            // The hash of a seal covers salts that the seed does not decide.
+            if field.name() == "hash" {
+                return;
+            }
+            if field.name() == "message" && level <= Level::WARN {
+                let (ms, is_error) = (self.0.elapsed_ms(), level == Level::ERROR);
+                COMPLAINTS.lock().push(Complaint { ms, is_error, message: format!("{value:?}") });
+            }
             let name = if field.name() == "message" { String::new() } else { format!("{field}=") };
             write!(line, " {name}{value:?}").expect("a string takes any text");
         });
@@ -43,8 +61,9 @@ impl<S: Subscriber> Layer<S> for HistoryLayer {
 }
 
 /// Sends all logs of this process to the history of `world`.
-pub(crate) fn record_logs(world: &World) {
-    let subscriber = tracing_subscriber::registry().with(LevelFilter::INFO).with(HistoryLayer(world.clone()));
+pub(crate) fn record_logs(world: &World, keeps_history: bool) {
+    let level = if keeps_history { LevelFilter::INFO } else { LevelFilter::WARN };
+    let subscriber = tracing_subscriber::registry().with(level).with(HistoryLayer(world.clone()));
     tracing::subscriber::set_global_default(subscriber).expect("a process runs one seed");
 }
 
@@ -57,4 +76,16 @@ pub(crate) fn collect_panics() {
 
 pub(crate) fn take_panics() -> Vec<String> {
     std::mem::take(&mut PANICS.lock())
+}
+
+pub(crate) fn take_complaints() -> Vec<Complaint> {
+    std::mem::take(&mut COMPLAINTS.lock())
+}
+
+/// Forgets the panics of this work. The engine panics at an entry that contradicts its state, and the audit catches that.
+pub(crate) async fn expecting_panics<T>(work: impl Future<Output = T>) -> T {
+    let known = PANICS.lock().len();
+    let result = work.await;
+    PANICS.lock().truncate(known);
+    result
 }

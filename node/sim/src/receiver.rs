@@ -19,6 +19,8 @@ pub(crate) const SIGNING_KEYS: [&[u8]; 2] =
     [b"the first key of the receiver", b"the second key of the receiver"];
 /// Each failure costs a pause of at least a second, so their number in a run is limited.
 const FAILURES_MAX: usize = 5;
+/// A URL with this path and a status always gets that status. Drills use it.
+pub(crate) const STATUS_PATH: &str = "/status/";
 
 #[derive(Clone)]
 pub(crate) struct Arrival {
@@ -34,6 +36,8 @@ pub(crate) struct Receiver {
     conditions: SharedConditions,
     dice: Arc<Dice>,
     arrivals: Arc<Mutex<Vec<Arrival>>>,
+    /// The id and the time of each request to [`STATUS_PATH`].
+    drilled: Arc<Mutex<Vec<(String, u64)>>>,
 }
 
 pub(crate) fn write_secret(key: &[u8]) -> String {
@@ -47,6 +51,7 @@ impl Receiver {
             conditions,
             dice: Arc::new(Dice::new(world, "receiver")),
             arrivals: Arc::default(),
+            drilled: Arc::default(),
         }
     }
 
@@ -59,6 +64,11 @@ impl Receiver {
         self.arrivals.lock().clone()
     }
 
+    /// `change` is an id without its time.
+    pub(crate) fn list_drilled_times(&self, change: &str) -> Vec<u64> {
+        self.drilled.lock().iter().filter(|(id, _)| id.starts_with(change)).map(|(_, ms)| *ms).collect()
+    }
+
     async fn answer(self, request: Request<Body>) -> Result<Response<Body>, TransportError> {
         let (head, body) = request.into_parts();
         let body = body.collect().await.map_err(|status| TransportError(status.into()))?.to_bytes();
@@ -68,6 +78,13 @@ impl Receiver {
         let change_id = read_header(&head.headers, "webhook-id").to_owned();
         if !is_signed(&head.headers, &body) {
             self.world.report(format!("webhooks: {change_id} has no valid signature"));
+        }
+        if let Some(status) = head.uri.path().strip_prefix(STATUS_PATH) {
+            self.drilled.lock().push((change_id, self.world.elapsed_ms()));
+            return Response::builder()
+                .status(status)
+                .body(Body::empty())
+                .map_err(|error| TransportError(error.into()));
         }
         let mut arrivals = self.arrivals.lock();
         let may_fail = arrivals.iter().filter(|arrival| !arrival.is_accepted).count() < FAILURES_MAX;

@@ -47,16 +47,15 @@ pub(crate) struct RunOutcome {
 /// Runs a seed. Call it once per process.
 pub(crate) fn run_seed(seed: u64, keeps_history: bool) -> anyhow::Result<RunOutcome> {
     let world = World::new(seed, keeps_history);
-    if keeps_history {
-        logs::record_logs(&world);
-    }
+    logs::record_logs(&world, keeps_history);
     logs::collect_panics();
-    entropy::seed_entropy(seed);
     // The simulation needs a new thread, whose hash maps are not seeded yet. This thread only waits.
     let (finish, finished) = mpsc::channel();
     let simulated = world.clone();
-    let thread =
-        std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || step_hosts(&simulated, finish))?;
+    let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(move || {
+        entropy::seed_entropy(seed);
+        step_hosts(&simulated, finish)
+    })?;
     let found = watchdog::watch_run(&world, &thread, &finished);
     let end = world.now();
     Ok(RunOutcome {

@@ -71,6 +71,8 @@ pub(crate) struct OfferWatch {
     pub performance: usize,
     pub opened: Moment,
     pub closed: Moment,
+    /// Whether the node has ended it.
+    pub is_cut: bool,
     pub known: Vec<v1::Offer>,
     pub news: Vec<v1::watch_offers_response::News>,
 }

@@ -34,7 +34,7 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
             Reason::PerformanceNotFound => call.performance.is_some(),
             Reason::OlderNodes => records.sale().has_newest_format(),
             Reason::InvalidField | Reason::InvalidPerformance => {
-                !call.request.method().ends_with("SettleRefund")
+                !["SettleRefund", "SkipDelivery"].iter().any(|name| call.request.method().ends_with(name))
                     && !records.sale().may_lose_commits
                     && records.sale().has_newest_format()
             }

@@ -14,7 +14,7 @@ use crate::model::door::{name_scan, name_verdict};
 use crate::model::orders::name_cause;
 use crate::model::prices::{Checkout, sum_charges};
 use crate::model::rules::SeatWish;
-use crate::model::{SaleModel, is_alias, parse_number, to_ms, to_numbers, to_time};
+use crate::model::{Outside, SaleModel, is_alias, parse_number, to_ms, to_numbers, to_time};
 use crate::situations::Situation;
 use crate::told::Call;
 
@@ -360,6 +360,19 @@ impl Decision<'_> {
                     || state.cancelled_at.is_some()
                     || order.is_deposit_cancelled;
                 require!(*freed == is_over, "I5: a declined hold ends exactly if it is over");
+                let is_true = match &**reason {
+                    "DEPOSIT_CANCELLED" => order.is_deposit_cancelled,
+                    "PERFORMANCE_CANCELLED" => state.cancelled_at.is_some(),
+                    "DEPOSIT_NOT_PAID" => {
+                        to_time(order.wire.deposit_deadline) <= Some(at) || state.terms.starts_at() <= at
+                    }
+                    "PAYMENT_OF_ANOTHER_AMOUNT" => order.wire.payment_key.starts_with("sim.JPY."),
+                    _ => !reason.is_empty(),
+                };
+                require!(
+                    is_true || self.evidence.outside.sale.may_lose_commits,
+                    "I3: the reason of the decline is untrue"
+                );
                 if let Some(due_at) =
                     to_time(order.wire.settle_deadline).filter(|_| &**reason == "NOT_SETTLED")
                 {
@@ -435,6 +448,34 @@ impl Decision<'_> {
         Ok(())
     }
 
+    /// Whether nothing at all speaks against a late sale of an order whose hold is over.
+    fn are_seats_still_open(&self, order: &crate::model::orders::Purchase) -> bool {
+        let (state, buyer) = (self.before, &order.wire.buyer_id);
+        let is_public = |seat: &u32| {
+            state.is_free(*seat)
+                && state.allotment_of(*seat).is_empty()
+                && state.hall.seat(*seat).companion_of.is_none()
+        };
+        let is_open = |time: &u64| {
+            state.terms.find_phase(*time).is_some_and(|phase| phase.waiting_room.is_empty())
+                && *time < state.terms.starts_at()
+        };
+        let is_first = state.count_seats_of(buyer) == 0
+            && state.orders.values().filter(|other| other.wire.buyer_id == *buyer).count() == 1;
+        let is_running = state.pause.is_none() && state.cancelled_at.is_none() && state.terms.revision == 0;
+        let is_recent = to_time(order.wire.update_time) > Some(self.at - 60_000);
+        let Outside { sale, erased, .. } = self.evidence.outside;
+        is_first
+            && sale.codes.is_empty()
+            && erased.is_empty()
+            && is_running
+            && is_recent
+            && !order.wire.captured_late
+            && !order.is_outside()
+            && [self.earliest, self.at].iter().all(is_open)
+            && order.wire.seats.iter().all(is_public)
+    }
+
     fn check_refund(&self, state: &SaleModel, event: &Event) -> Checked {
         let Event::RefundBegun { order, seats, amount_minor, fee_minor, reason, note, .. } = event else {
             return Ok(());
@@ -462,6 +503,10 @@ impl Decision<'_> {
                     require!(
                         !(is_live && is_plain && state.cancelled_at.is_none()),
                         "I3: late money goes back although its hold is live"
+                    );
+                    require!(
+                        !(is_plain && self.are_seats_still_open(order)),
+                        "I3: late money goes back although its seats are free"
                     );
                     Ok(())
                 }

@@ -93,7 +93,8 @@ fn check_reading(records: &Records<'_>, reading: &FeedReading) -> Option<String>
 
 /// The first change of a performance that the receiver is still owed.
 pub(super) fn find_undelivered(records: &Records<'_>) -> Option<String> {
-    let receiver = records.sale().receiver.as_ref()?;
+    // An open stream does not always notice that a failover has reused the numbers of lost commits.
+    let receiver = records.sale().receiver.as_ref().filter(|_| !records.sale().may_lose_commits)?;
     let accepted: BTreeSet<&str> = records
         .arrivals
         .iter()

@@ -9,12 +9,14 @@ mod audit;
 mod availability;
 mod best_seats;
 mod codes;
+mod complaints;
 mod coupons;
 mod effects;
 mod entries;
 mod erasure;
 mod evidence;
 mod feed;
+mod forgery;
 mod hold_numbers;
 mod journal;
 mod lists;
@@ -98,5 +100,10 @@ async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<Strin
     violations.extend(feed::check_feeds(&records));
     violations.extend(erasure::check_erasures(&records));
     violations.extend(audit::read_reports(&audits, &records, &allowances));
+    violations.extend(complaints::check_complaints(&crowd.sale, &allowances));
+    violations.extend(forgery::check_forgeries(crowd, &records, &store).await?);
+    if violations.is_empty() {
+        violations.extend(crowd.run_drills().await);
+    }
     Ok(violations)
 }

@@ -83,7 +83,10 @@ pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec
         // Money that does not fit its order goes back without a refund in the journal.
         let is_returned = sold == 0 && captured == returned;
         // A refund that finds its deposit taken back by the bank is booked as paid, so that both sums cancel out.
-        let is_reverted = key.contains("virtual-account") && captured == 0 && sold == refunded;
+        // An order that was refunded before that, with a fee, or that waits for a refund account, keeps its books.
+        let is_given_back = orders.iter().all(|order| order.contains(", REFUND"));
+        let is_reverted =
+            key.contains("virtual-account") && captured == 0 && (sold == refunded || is_given_back);
         let fault = if is_returned || is_reverted {
             continue;
         } else if captured < sold {

@@ -8,6 +8,7 @@ use crate::describe::describe_attempt;
 use crate::methods::{Request, message};
 use crate::model::prices::Checkout;
 use crate::model::{Outside, SaleModel, parse_number, to_ms, to_time, wire_time};
+use crate::settings::Profile;
 use crate::told::{Attempt, Call};
 
 pub(super) fn check_reads(evidence: &Evidence<'_>) -> Vec<String> {
@@ -223,6 +224,21 @@ fn check_scanner_table(evidence: &Evidence<'_>, told @ (_, attempt): (&Call, &At
     )
 }
 
+/// Only an owner that has kept the performance in memory knows the calls of a scanner.
+fn lacks_contact(evidence: &Evidence<'_>, attempt: &Attempt, scanner: &v1::Scanner) -> bool {
+    let Profile { passivates, rebalances, .. } = evidence.outside.sale.profile;
+    let has_called = |(call, earlier): (&Call, &Attempt)| {
+        earlier.is_replied()
+            && earlier.ended < attempt.sent
+            && call.scanner.as_ref().is_some_and(|own| own.number == scanner.number)
+    };
+    let is_same_owner = !passivates
+        && !rebalances
+        && evidence.allowances.faults.is_empty()
+        && evidence.outside.erased.is_empty();
+    is_same_owner && scanner.contact_time.is_none() && evidence.attempts().any(has_called)
+}
+
 /// These reads may show entries that are not committed yet.
 fn check_recent_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &Attempt)) -> Option<String> {
     let (outside, window) = (evidence.outside, || evidence.lagging_window(attempt));
@@ -259,6 +275,15 @@ fn check_recent_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &A
         }
         Request::GetDoorStatus(_) => {
             let mut door = v1::DoorStatus { server_time: None, ..attempt.reply()? };
+            if let Some(scanner) =
+                door.scanners.iter().find(|scanner| lacks_contact(evidence, attempt, scanner))
+            {
+                return Some(format!(
+                    "reads: scanner {} has no contact: {}",
+                    scanner.number,
+                    describe_attempt(call, attempt)
+                ));
+            }
             door.scanners.iter_mut().for_each(|scanner| scanner.contact_time = None);
             let people = std::mem::take(&mut door.people_inside);
             evidence.find_misfit(told, window(), &door, |state| {

@@ -77,6 +77,9 @@ fn may_rest_on_lost_entry(
             | LimitReached
             | OrderNotFound
     );
+    // This limit follows from the terms alone.
+    let is_durable =
+        is_durable && failure.metadata.get("limit").is_none_or(|limit| limit != "seats_per_hold_max");
     let is_quote = matches!(*call.request, Request::QuotePrice(_) | Request::QuoteRefund(_));
     (!is_durable && failure.reason != SeatTaken || is_quote) && evidence.allowances.may_lose_entries(attempt)
 }

@@ -29,6 +29,7 @@ pub(super) fn check_retries(records: &Records<'_>) -> Vec<String> {
                 let is_documented = matches!(
                     (&*call.request, failure.reason),
                     (Request::ReissueTicket(_), Reason::TicketNotFound)
+                        | (Request::CancelDeposit(_), Reason::OrderState)
                         | (_, Reason::RefundFailed | Reason::PaymentDeclined)
                 );
                 retry.sent > first.ended && !failure.is_temporary() && !is_documented
@@ -63,6 +64,13 @@ fn is_same_answer(records: &Records<'_>, call: &Call, first: &Attempt, retry: &A
             first == retry
         }
         Request::ReissueTicket(_) | Request::RevokeCoupon(_) if !records.outside.erased.is_empty() => true,
+        // The time at which a code is revealed follows the present terms.
+        Request::ReissueTicket(_) => {
+            let [first, retry] = [first, retry].map(|attempt| {
+                attempt.reply().map(|ticket| v1::IssuedTicket { reveal_time: None, ..ticket })
+            });
+            first == retry
+        }
         _ => first.outcome == retry.outcome,
     }
 }

@@ -54,7 +54,9 @@ fn find_stuck(records: &Records<'_>, journal: &SaleJournal) -> Vec<String> {
         let may_be_paid_later = to_time(order.wire.deposit_deadline)
             .is_some_and(|deadline| now < deadline + 60_000)
             && !order.is_deposit_cancelled;
-        let fault = if order.is_paying() && !may_be_paid_later {
+        // A failover can lose the entry with the deadline, which the node goes on waiting for.
+        let may_await_deposit = order.has_virtual_account() && records.sale().may_lose_commits;
+        let fault = if order.is_paying() && !may_be_paid_later && !may_await_deposit {
             "is never settled"
         } else if order.find_pending_refund().is_some()
             && !order.is_outside()
@@ -88,7 +90,10 @@ fn may_wait_for_account(records: &Records<'_>, order: &Purchase) -> bool {
 
 /// A refund that has failed is a matter for an operator.
 fn was_refused(order: &Purchase) -> bool {
-    order.wire.refunds.last().is_some_and(|refund| refund.state() == v1::refund::State::Failed)
+    order.wire.refunds.iter().rev().enumerate().any(|(age, refund)| {
+        let is_decisive = age == 0 || refund.reason() == v1::refund::Reason::PerformanceCancelled;
+        is_decisive && refund.state() == v1::refund::State::Failed
+    })
 }
 
 /// A failover can lose the job and keep nothing that would start it again.

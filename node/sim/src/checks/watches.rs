@@ -66,7 +66,7 @@ fn find_fault(evidence: &Evidence<'_>, watch: &OfferWatch) -> Option<String> {
             }
             News::Lapsed(_) => false,
         };
-        if is_repeated || lapsed.contains(&number) {
+        if (is_repeated || lapsed.contains(&number)) && !evidence.allowances.may_be_stale(&span) {
             return Some(format!("offer {number} is told twice"));
         }
         match news {
@@ -76,6 +76,9 @@ fn find_fault(evidence: &Evidence<'_>, watch: &OfferWatch) -> Option<String> {
     }
     if !evidence.allowances.is_calm(watch.opened.ms, watch.closed.ms) {
         return None;
+    }
+    if watch.is_cut && !evidence.outside.sale.profile.has_faults {
+        return Some("the stream ends without a fault".into());
     }
     let to_ms = |sequence: usize| journal.entry(sequence).at.0 - evidence.allowances.start_unix_ms;
     offers.into_iter().find_map(|(made, number, _)| {

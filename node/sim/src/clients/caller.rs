@@ -237,7 +237,7 @@ impl Client {
         self.attempt_within(index, sent, node, Duration::from_millis(self.dice.between(patience_ms))).await
     }
 
-    async fn attempt_within(
+    pub(super) async fn attempt_within(
         &self,
         index: usize,
         sent: Moment,

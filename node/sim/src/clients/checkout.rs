@@ -11,7 +11,7 @@ use crate::set_up::terms::TICKET_TYPES;
 use crate::situations::Situation;
 
 /// The provider's simulator reads the start of a payment key. A slow payment is more likely to meet a fault.
-const CARDS: [(&str, u32); 13] = [
+const CARDS: [(&str, u32); 14] = [
     ("", 40),
     ("sim.delay-300.", 10),
     ("sim.delay-300.cancel-done-FAILED_INTERNAL_SYSTEM_PROCESSING.", 10),
@@ -21,6 +21,7 @@ const CARDS: [(&str, u32); 13] = [
     ("sim.done-REJECT_CARD_PAYMENT.", 3),
     ("sim.late-600-REJECT_CARD_PAYMENT.", 5),
     ("sim.silent-late-900.", 2),
+    ("sim.JPY.", 2),
     ("sim.PROVIDER_ERROR-2.", 2),
     ("sim.cancel-NOT_CANCELABLE_PAYMENT.", 4),
     ("sim.cancel-silent-done.", 3),

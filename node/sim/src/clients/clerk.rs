@@ -1,8 +1,6 @@
 //! The box office and customer service.
 
 use earlybird_proto::v1;
-use serde_json::json;
-use toss_sim::provider::{Order, Post};
 
 use super::buyer::Credentials;
 use super::caller::{Client, Gone, Step};
@@ -17,6 +15,7 @@ enum CounterChore {
     BookRefund,
     Settle,
     EndRefund,
+    NameAccount,
     CancelDeposit,
     ListOrders,
 }
@@ -32,6 +31,7 @@ impl Client {
             (BookRefund, 10),
             (Settle, 8),
             (EndRefund, 4),
+            (NameAccount, 10),
             (CancelDeposit, 3),
             (ListOrders, 5),
         ];
@@ -51,6 +51,7 @@ impl Client {
                     self.settle_refund(&order).await?
                 });
             }
+            NameAccount => self.name_account().await?,
             EndRefund => {
                 let refunding = message!(ListOrdersRequest {
                     parent: self.target(),
@@ -125,6 +126,20 @@ impl Client {
         .map(drop)
     }
 
+    /// For a refund that the house has begun, and that waits for an account.
+    async fn name_account(&self) -> Step {
+        let refunding = message!(ListOrdersRequest {
+            parent: self.target(),
+            states: vec![v1::order::State::Refunding.into()]
+        });
+        let waits = |order: &v1::Order| {
+            order.refunds.iter().any(|refund| refund.state() == v1::refund::State::AwaitingAccount)
+        };
+        let order = self.obtain(refunding).await?.orders.into_iter().find(waits).ok_or(Gone)?;
+        let draft = self.draw_refund(&order, &self.dice.text(&["", &order.buyer_id]));
+        self.insist(v1::RefundOrderRequest { seats: Vec::new(), fee_minor: None, ..draft }).await.map(drop)
+    }
+
     async fn give_away(&self) -> Step {
         let first = self.draw_seat(&self.dice);
         let (buyer_id, allotment) = (self.dice.pick(&self.sale.buyers), self.draw_allotment(first));
@@ -160,20 +175,8 @@ impl Client {
         };
         let amount_minor = self.obtain(quote).await?.amount_minor;
         if is_by_provider && amount_minor > 0 && self.dice.roll(0.8) {
-            self.world().note(
-                &self.name,
-                format_args!("pays {amount_minor} of {} back in the provider's console", order.name),
-            );
             self.told.lock().refunded_by_hand.push(order.payment_key.clone());
-            let cancel =
-                serde_json::from_value(json!({ "cancelReason": "by hand", "cancelAmount": amount_minor }))
-                    .expect("the provider knows the fields");
-            let post = Post {
-                order: Order::Cancel(order.payment_key.as_str().into(), cancel),
-                scope: None,
-                test_code: None,
-            };
-            self.around.provider.inner().post(post).await;
+            self.cancel_in_console(&order.payment_key, amount_minor).await;
             self.think().await?;
         }
         self.insist(refund).await.map(drop)

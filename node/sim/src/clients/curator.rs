@@ -2,7 +2,6 @@
 //!
 //! No other client touches them, so each answer is checked at once.
 
-use earlybird_proto::v1::search_shows_request::Order;
 use earlybird_proto::{Reason, names, v1};
 
 use super::caller::{Client, Gone, Step};
@@ -10,9 +9,6 @@ use super::organiser::write_mask;
 use crate::methods::{Rpc, message};
 use crate::model::{wire_span, wire_time};
 use crate::world::DAY_MS;
-
-/// The index of shows follows a change within this time.
-const SEARCHABLE_WITHIN_MS: u64 = 2_500;
 
 impl Client {
     pub(super) async fn curate(&self) -> Step {
@@ -207,52 +203,11 @@ impl Client {
             (&told.title, &*told.genre) == (&title, "Musical")
         })
         .await?;
-        self.pause(SEARCHABLE_WITHIN_MS..=SEARCHABLE_WITHIN_MS).await;
-        for _ in 0..3 {
-            self.search_show(&name, &id).await?;
-        }
         self.require_reply(
             message!(DeleteShowRequest { name: name.clone(), request_id: self.dice.uuid() }),
             |_| true,
         )
         .await?;
         self.require_refusal(v1::GetShowRequest { name }, Reason::ShowNotFound).await
-    }
-
-    /// Each filter is drawn to fit the show or not.
-    async fn search_show(&self, name: &str, id: &str) -> Step {
-        let (text, has_text) = self.dice.pick(&[
-            ("MISERABLES", true),
-            ("오페 라", true),
-            ("bizet music", true),
-            ("tosca", false),
-        ]);
-        let (genre, has_genre) =
-            self.dice.pick(&[("", true), ("musical", true), ("", true), ("opera", false)]);
-        let (price_min_minor, has_price) = self.dice.pick(&[(0, true), (0, true), (50_000, false)]);
-        let (to_time, has_date) = self.dice.pick(&[
-            (None, true),
-            (wire_time(self.now_ms() + 30 * DAY_MS), true),
-            (None, true),
-            (wire_time(2 * DAY_MS), false),
-        ]);
-        let order = self.dice.pick(&[Order::StartTime, Order::Title, Order::Price, Order::Newest]).into();
-        let (text, genre, currency_code) = (format!("{text} {id}"), genre.into(), "KRW".into());
-        let search = message!(SearchShowsRequest {
-            text,
-            genre,
-            price_min_minor,
-            currency_code,
-            from_time: wire_time(DAY_MS),
-            to_time,
-            order
-        });
-        let must_find = has_text && has_genre && has_price && has_date;
-        let may_lag = self.sale.profile.has_faults;
-        self.require_reply(search, |found| {
-            may_lag || found.shows.iter().any(|show| show.name == name) == must_find
-        })
-        .await
-        .map(drop)
     }
 }

@@ -7,7 +7,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::caller::{Client, Gone, Step};
 use super::{Crowd, Readers};
-use crate::methods::{Request, message};
+use crate::methods::{Request, Rpc, message};
 use crate::sale::CODE_SET;
 
 const PAGES_MAX: usize = 500;
@@ -18,13 +18,13 @@ macro_rules! read_pages {
         let (request, sent) = ($request, $client.world().now());
         let mut page_request = request.clone();
         page_request.page_size = $client.dice.pick(&[3, 20, 0, 0]);
-        let mut whole = $client.peek(page_request.clone()).await.map_err(|_| Gone)?;
+        let mut whole = $client.read_page(page_request.clone()).await?;
         for _ in 0..PAGES_MAX {
             if whole.next_page_token.is_empty() {
                 break;
             }
             page_request.page_token = std::mem::take(&mut whole.next_page_token);
-            let page = $client.peek(page_request.clone()).await.map_err(|_| Gone)?;
+            let page = $client.read_page(page_request.clone()).await?;
             whole.$items.extend(page.$items);
             whole.next_page_token = page.next_page_token;
         }
@@ -95,6 +95,18 @@ impl Crowd {
 }
 
 impl Client {
+    /// A page that fails is asked for again on the record, so that the checks judge the error.
+    async fn read_page<R: Rpc + Clone>(&self, request: R) -> Step<R::Reply> {
+        if let Ok(page) = self.peek(request.clone()).await {
+            return Ok(page);
+        }
+        let (index, sent) = self.add_call(request.into(), self.world().now());
+        if self.attempt(index, sent, None).await.read::<R::Reply>().is_ok() {
+            self.told.lock().calls[index].attempts.clear();
+        }
+        Err(Gone)
+    }
+
     pub(super) async fn list_orders(&self) -> Step {
         let mut list =
             message!(ListOrdersRequest { parent: self.target(), oldest_first: self.dice.roll(0.5) });

@@ -8,6 +8,7 @@ mod caller;
 mod checkout;
 mod clerk;
 mod curator;
+mod drills;
 mod inspector;
 mod operator;
 mod organiser;

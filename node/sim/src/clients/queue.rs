@@ -164,6 +164,7 @@ impl Client {
             performance,
             opened,
             closed,
+            is_cut: Instant::now() < until,
             known: request.known_offers,
             news,
         });

@@ -91,7 +91,7 @@ impl SaleModel {
             | Event::ScanAmended { .. }
             | Event::ScanUndone { .. }
             | Event::ScannerCreated { .. }
-            | Event::ScannerRevoked { .. } => self.apply_at_door(at, event, request)?,
+            | Event::ScannerRevoked { .. } => self.apply_at_door(entry, event, request)?,
             Event::RequestsForgotten | Event::RequestRecorded | Event::PerformanceDeleted => {}
             _ => self.apply_to_order(outside, at, event, request)?,
         }

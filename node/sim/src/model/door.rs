@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use earlybird_engine::{Event, Reading, Scan};
+use earlybird_engine::{Entry, Event, Reading, Scan, Sequence};
 use earlybird_proto::v1;
 use earlybird_proto::v1::issued_ticket::Presence;
 use earlybird_proto::v1::recorded_scan::Conflict;
@@ -33,6 +33,8 @@ pub(crate) struct DecidedScan {
     /// The line of its ticket, also if that is void.
     line: Option<OrderLine>,
     pub has_passed: bool,
+    /// The entry that has brought its offline verdict afterwards. The other scans of that entry are decided without it.
+    amended_in: Option<Sequence>,
 }
 
 impl DecidedScan {
@@ -129,7 +131,13 @@ impl SaleModel {
         scan.line.is_some_and(|line| self.find_ticket(self.orders[&line.0].wire.seats[line.1]) == Some(line))
     }
 
-    pub(super) fn apply_at_door(&mut self, at: u64, event: &Event, request: Option<&Request>) -> Applied {
+    pub(super) fn apply_at_door(
+        &mut self,
+        entry: &Entry,
+        event: &Event,
+        request: Option<&Request>,
+    ) -> Applied {
+        let at = entry.at.0;
         match event {
             Event::TicketReissued { seat, .. } => {
                 let line = self
@@ -139,7 +147,8 @@ impl SaleModel {
                 Arc::make_mut(&mut self.door).passages.remove(&line);
             }
             Event::Scanned { scan } => {
-                let (decided, door) = (self.decide_scan(scan, at), Arc::make_mut(&mut self.door));
+                let (decided, door) =
+                    (self.decide_scan(scan, at, entry.sequence), Arc::make_mut(&mut self.door));
                 if let Some(line) = decided.line.filter(|_| decided.has_passed) {
                     door.passages.entry(line).or_default().push(door.scans.len());
                 }
@@ -156,12 +165,13 @@ impl SaleModel {
                     .iter()
                     .position(|known| known.wire.id == id)
                     .ok_or_else(|| format!("I19: scan {id} is unknown"))?;
-                let wire = &mut Arc::make_mut(&mut door.scans[index]).wire;
+                let DecidedScan { wire, amended_in, .. } = Arc::make_mut(&mut door.scans[index]);
                 if matches!(event, Event::ScanUndone { .. }) {
                     wire.undone = true;
                     door.passages.values_mut().for_each(|passages| passages.retain(|other| *other != index));
                 } else {
                     wire.offline_verdict = scan.offline_verdict.map(name_verdict).unwrap_or_default().into();
+                    *amended_in = Some(entry.sequence);
                     wire.set_conflict(find_conflict(wire.verdict(), wire.offline_verdict()));
                 }
             }
@@ -188,7 +198,7 @@ impl SaleModel {
         Ok(())
     }
 
-    fn decide_scan(&self, input: &Scan, at: u64) -> DecidedScan {
+    fn decide_scan(&self, input: &Scan, at: u64, sequence: Sequence) -> DecidedScan {
         let (seat, scanner) = (input.reading.seat().map(|seat| seat.0), self.find_scanner(input.scanner));
         let present = seat.and_then(|seat| self.find_ticket(seat));
         let (line, valid) = match input.reading {
@@ -233,10 +243,18 @@ impl SaleModel {
             offline_verdict: shown.into(),
             conflict: conflict.into(),
             by_hand: matches!(input.reading, Reading::ByHand { .. }),
-            entry_time: entered.and_then(|entry| wire_time(find_passage_time(entry))),
+            entry_time: entered.and_then(|entry| {
+                let is_just_amended = self.find_scan(&entry.id)?.amended_in == Some(sequence);
+                if is_just_amended { entry.record_time } else { wire_time(find_passage_time(entry)) }
+            }),
             entry_scanner: entered.map_or(0, |entry| entry.scanner),
         });
-        DecidedScan { wire, line, has_passed: verdict == Verdict::Valid && conflict == Conflict::Unspecified }
+        DecidedScan {
+            amended_in: None,
+            wire,
+            line,
+            has_passed: verdict == Verdict::Valid && conflict == Conflict::Unspecified,
+        }
     }
 }
 

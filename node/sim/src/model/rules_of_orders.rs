@@ -96,6 +96,9 @@ impl<'m> Judge<'m> {
     pub(super) fn judge_payment(&mut self, sent: &Checkout<'_>) {
         let (model, limits) = (self.model, &self.model.terms.limits);
         let Some(hold) = self.find_usable_hold(sent.hold, sent.buyer) else { return };
+        if sent.amount_minor.is_none() && model.hold_time(self.now) >= hold.deadline {
+            self.allow(Reason::HoldNotFound);
+        }
         let mut charges = match model.price_hold(hold, sent.tickets) {
             Ok(charges) => charges,
             Err(reason) => {
