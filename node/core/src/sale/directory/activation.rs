@@ -254,12 +254,13 @@ impl Directory {
 
         // 3. Holds that are acknowledged from memory may have been lost in a crash. Skip as many numbers as each previous owner
         //    can have lost, so that a buyer's lost hold never has the number of somebody else's.
+        //    They count from the first number, which would otherwise swallow them.
+        state.number_holds_from(HoldId(self.parts.config.first_number));
         let hold_ack_memory = info.hold_ack_memory;
         if hold_ack_memory {
             let lost_max = (lane.config.outbox_entries_max + BATCH_COMMANDS_MAX) as u64;
             state.skip_hold_numbers(lost_max.saturating_mul(epoch.0));
         }
-        state.number_holds_from(HoldId(self.parts.config.first_number));
         state.number_orders_from(OrderId(self.parts.config.first_number));
         state.number_refunds_from(RefundId(self.parts.config.first_number));
         self.skip_lost_holds(id, &mut state);
