@@ -201,7 +201,7 @@ soak-disk: setup programs ## Run 200 seeded sales on each store while its disk f
 
 # BUGS are names of patches in node/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease payment-not-resumed" SEEDS=200
 .PHONY: planted-bugs
-planted-bugs: ## Plant each bug in a copy of the checkout, and report how many seeds the simulation needs to find it
+planted-bugs: ## Report how many seeds the simulation needs to find each planted bug, and which checks find it
 	@CARGO="$(CARGO)" $(PYTHON) scripts/planted-bugs.py $(if $(SEEDS),--seeds $(SEEDS)) $(BUGS)
 
 .PHONY: mutants

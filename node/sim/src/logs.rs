@@ -89,3 +89,8 @@ pub(crate) async fn expecting_panics<T>(work: impl Future<Output = T>) -> T {
     PANICS.lock().truncate(known);
     result
 }
+
+/// A node that reads a performance ahead during an erasure may find entries that contradict each other. It then loads it anew.
+pub(crate) fn forget_panics_of_replays() {
+    PANICS.lock().retain(|panic| !panic.contains("node/engine/src/evolve"));
+}

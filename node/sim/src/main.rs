@@ -6,7 +6,7 @@
 //!                             │                                        ▲ network.rs
 //!                             ├─ one host with set_up/, clients/, provider.rs, bank.rs and receiver.rs
 //!                             ├─ faults.rs, which follows plan.rs and sets conditions.rs
-//!                             └─ checks/, which compare the clients' record with model/
+//!                             └─ checks/, which compare the clients' record with model/, and then run clients/drills/
 //! ```
 
 mod bank;

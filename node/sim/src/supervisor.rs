@@ -42,6 +42,11 @@ impl Supervisor {
                 node.drift_parts_per_million,
             )
         };
+        if let Some(from) =
+            self.crashed_at.take_if(|_| self.around.conditions.lock().nodes[self.node].is_lost)
+        {
+            self.around.world.record_fault(FaultKind::Crash { node: self.node }, from);
+        }
         match &mut self.running {
             None if self.delay_ms == 0 && !is_kept_down => self.start_process(),
             None => self.delay_ms = self.delay_ms.saturating_sub(ms),

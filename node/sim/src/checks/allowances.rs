@@ -120,6 +120,7 @@ impl Allowances {
             | FaultKind::StoreOutage
             | FaultKind::SlowCommits
             | FaultKind::SlowCalls
+            | FaultKind::Move
             | FaultKind::ClockDrift { .. } => {
                 fault.from.ms <= expired_ms + CLOCK_ERROR_MS && deadline_ms <= fault.until.ms + AFTERMATH_MS
             }

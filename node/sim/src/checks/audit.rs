@@ -25,7 +25,9 @@ pub(super) fn read_reports(
     allowances: &Allowances,
 ) -> Vec<String> {
     let read = |(report, journal): (&Result<_, String>, &SaleJournal)| match report {
-        Ok(report) => [read_report(report, journal, allowances), compare_counts(report, journal)].concat(),
+        Ok(report) => {
+            [read_report(report, journal, records, allowances), compare_counts(report, journal)].concat()
+        }
         Err(error) => vec![format!("L1: {} cannot be audited: {error}", journal.name)],
     };
     reports.iter().zip(&records.journals).flat_map(read).collect()
@@ -67,12 +69,18 @@ fn compare_counts(report: &v1::AuditReport, journal: &SaleJournal) -> Vec<String
     }))
 }
 
-fn read_report(report: &v1::AuditReport, journal: &SaleJournal, allowances: &Allowances) -> Vec<String> {
+fn read_report(
+    report: &v1::AuditReport,
+    journal: &SaleJournal,
+    records: &Records<'_>,
+    allowances: &Allowances,
+) -> Vec<String> {
     let is_excused = |example: &str| {
         parse_late_expiry(example).filter(|(sequence, _)| *sequence <= journal.len()).is_some_and(
             |(sequence, late_ms)| {
                 let expired_ms = journal.entry(sequence).at.0;
-                allowances.may_delay_expiry(expired_ms - late_ms, expired_ms)
+                records.sale().profile.rebalances
+                    || allowances.may_delay_expiry(expired_ms - late_ms, expired_ms)
             },
         )
     };

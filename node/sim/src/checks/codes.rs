@@ -237,6 +237,8 @@ impl CodeJudge<'_> {
         let earlier = || self.uses.iter().filter(|(_, other)| other.first_sent < attempt.ended);
         let others =
             earlier().map(|(other, _)| *other).filter(|other| *other != buyer).collect::<BTreeSet<_>>().len();
+        // An erased buyer who comes back is another buyer.
+        let others = others + earlier().filter(|(other, _)| self.records.outside.is_erased(other)).count();
         match failure.reason {
             Reason::AccessCodeInvalid => {
                 let is_join = matches!(*call.request, Request::JoinWaitlist(_)) && self.counts_tickets();

@@ -20,6 +20,10 @@ pub(super) fn check_effects<'a>(evidence: &Evidence<'a>, count: impl Fn(Situatio
     for &call in &evidence.calls {
         let entries = evidence.find_entries(call);
         if entries.len() > 1 && call.request.is_journalled() {
+            // An order remembers its request beyond the performance's memory, but not beyond the erasure of its buyer.
+            if matches!(*call.request, Request::IssueComplimentary(_)) && evidence.is_about_erased(call) {
+                continue;
+            }
             violations.push(format!("I8: {} took effect in entries {entries:?}", describe_call(call)));
             continue;
         }
@@ -107,7 +111,7 @@ fn is_in_effect(evidence: &Evidence<'_>, call: &Call, attempt: &Attempt, state: 
         Request::UndoCheckIn(sent) => state.find_scan(&sent.scan_id).is_some_and(|scan| scan.wire.undone),
         Request::SettlePayment(sent) => read_order(call, attempt).is_none_or(|order| match sent.outcome() {
             v1::MoneyOutcome::Moved => order.pay_time.is_some() || order.captured_late,
-            _ => order.state() == State::Declined,
+            _ => !order.decline_reason.is_empty(),
         }),
         Request::SettleRefund(sent) => read_order(call, attempt).is_none_or(|order| {
             order

@@ -110,6 +110,15 @@ impl Decision<'_> {
     }
 
     fn check_acceptance(&self, call: &Call) -> Checked {
+        // An upload is always accepted, and may have the ids of an earlier request for a verdict.
+        if self
+            .entry
+            .events
+            .iter()
+            .all(|event| matches!(event, Event::Scanned { scan } if scan.offline_verdict.is_some()))
+        {
+            return Ok(());
+        }
         let changes =
             self.before.terms.list_phase_changes().filter(|time| (self.earliest..self.at).contains(time));
         let mut violation = String::new();

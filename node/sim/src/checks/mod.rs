@@ -100,6 +100,10 @@ async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<Strin
     violations.extend(feed::check_feeds(&records));
     violations.extend(erasure::check_erasures(&records));
     violations.extend(audit::read_reports(&audits, &records, &allowances));
+    if !records.outside.erased.is_empty() && !crowd.sale.may_lose_commits {
+        // If such a panic stops an actor, the node also logs an error.
+        crate::logs::forget_panics_of_replays();
+    }
     violations.extend(complaints::check_complaints(&crowd.sale, &allowances));
     violations.extend(forgery::check_forgeries(crowd, &records, &store).await?);
     if violations.is_empty() {

@@ -31,6 +31,12 @@ pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec
             violations.extend(check_own_payment(records, order));
             continue;
         }
+        if is_declined_unasked(order) && !records.sale().may_lose_commits {
+            violations.push(format!(
+                "I3: {} was declined, although the provider has only captured it",
+                order.wire.name
+            ));
+        }
         let sides = payments.entry(&order.wire.payment_key).or_default();
         sides.orders.push(format!("{}, {}", order.wire.name, order.wire.state().as_str_name()));
         let completed = order.wire.refunds.iter().filter(|refund| refund.state() == RefundState::Completed);
@@ -103,6 +109,13 @@ pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec
         violations.push(format!("I3: {fault}: for payment {key} the provider captured {captured} and refunded {returned}, but its orders {orders:?} have {sold} and {refunded}"));
     }
     violations
+}
+
+/// Only these cards are captured in spite of a refusal. A payment that is not found for a minute is declined too.
+fn is_declined_unasked(order: &Purchase) -> bool {
+    let may_be_late =
+        ["REJECT", "virtual-account", "JPY"].iter().any(|card| order.wire.payment_key.contains(card));
+    order.wire.captured_late && !may_be_late && order.wire.decline_reason != "NOT_FOUND_PAYMENT"
 }
 
 /// The money of such an order moves only when the shop says so.

@@ -47,6 +47,12 @@ fn has_free_seat(state: &SaleModel) -> bool {
 pub(super) fn check_turns(evidences: &[Evidence<'_>]) -> Vec<String> {
     let records = evidences[0].records;
     let (sightings, mut violations) = (list_sightings(records), Vec::new());
+    for (call, attempt, _) in sightings.iter().filter(|(.., entrant)| {
+        entrant.state() == State::Over && !has_used_turn(evidences, &entrant.buyer_id)
+    }) {
+        violations
+            .push(format!("I21: a turn is over without an admission: {}", describe_attempt(call, attempt)));
+    }
     for evidence in evidences.iter().filter(|evidence| records.sale().is_behind_room(evidence.index)) {
         for (call, attempt, entrant) in sightings.iter().filter(|(.., entrant)| {
             entrant.state() == State::Admitted && entrant.performance == evidence.journal.name
@@ -76,6 +82,19 @@ pub(super) fn check_turns(evidences: &[Evidence<'_>]) -> Vec<String> {
         }
     }
     violations
+}
+
+/// Whether the buyer was ever admitted, or has left.
+fn has_used_turn(evidences: &[Evidence<'_>], buyer: &str) -> bool {
+    let records = evidences[0].records;
+    let has_left = records
+        .told
+        .calls
+        .iter()
+        .any(|call| matches!(&*call.request, Request::LeaveWaitingRoom(sent) if sent.buyer_id == buyer));
+    has_left
+        || records.sale().may_lose_commits
+        || evidences.iter().flat_map(list_admissions).any(|(_, admitted, _)| admitted == buyer)
 }
 
 /// A buyer who was told of an admission with free seats has used the number up.

@@ -297,7 +297,15 @@ impl<'m> Judge<'m> {
                     objection.with("free", candidates.len());
                 }
             }
-            None => {}
+            None => {
+                // A companion seat is one of the other seats, also if it cannot be had alone.
+                let is_companion = |seat: &v1::Seat| {
+                    seat.companion_of.is_some() && model.allotment_of(seat.seat) == wish.allotment
+                };
+                if !wish.allotment.is_empty() && model.hall.seats.iter().any(is_companion) {
+                    self.allow(Reason::NotEnoughSeats);
+                }
+            }
         }
         if wish.is_box_office {
             self.check_not_cancelled();

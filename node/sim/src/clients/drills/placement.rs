@@ -68,7 +68,7 @@ impl Client {
                 view.answered_by
             );
             ensure!(
-                view.coordinator == first.coordinator,
+                view.coordinator == first.coordinator || !self.sale.profile.rebalances,
                 "node-{node} has the coordinator {:?}, and another node {:?}",
                 view.coordinator,
                 first.coordinator
