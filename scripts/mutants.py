@@ -36,7 +36,7 @@ def main() -> int:
         failure = found.get(number)
         result = (str(failure.seed), failure.violation[:VIOLATION_CHARS_MAX]) if failure else ("", "survives")
         print(format_row(f"`{mutant.name}`", *result))
-    print(f"\nSample {arguments.sample}: {len(mutants)} of {SAMPLE_SIZE} mutants compile.")
+    print(f"\nSample {arguments.sample}: {len(mutants)} of {SAMPLE_SIZE} mutants compile and are in no earlier sample.")
     print(f"{arguments.seeds} seeds find {len(found)} of them: {len(found) / len(mutants):.0%}.")
     return 0
 

@@ -76,8 +76,8 @@ def label_mutants(names: list[str]) -> dict[str, str]:
 
 def draw_samples(files: dict[Path, bytes], samples: list[int]) -> dict[int, list[Bug]]:
     """A mutant that no switch can hold is replaced by the next one."""
-    command = [str(find_cargo_mutants()), "mutants", "--list", "--json", "--exclude", "fuzz.rs", "--exclude", TEST_SUPPORT]
-    command += ["-p", "earlybird-engine", "-p", "earlybird-core"]
+    command = [str(find_cargo_mutants()), "mutants", "--list", "--json", "--exclude", "fuzz.rs"]
+    command += ["--exclude", TEST_SUPPORT, "-p", "earlybird-engine", "-p", "earlybird-core"]
     # cargo-mutants takes the variable for the path of a program, but ours may have arguments.
     env = {name: value for name, value in os.environ.items() if name != "CARGO"}
     mutants = json.loads(subprocess.check_output(command, cwd=ROOT, env=env))
@@ -105,6 +105,9 @@ def build_with_bugs(files: dict[Path, bytes], sample: int | None) -> tuple[Path,
     groups: dict[int | None, list[Bug]] = {None: read_patches(files)}
     groups.update(draw_samples(files, sorted({*SAMPLES, sample or SAMPLES[0]})).items())
     bugs = dict(enumerate(bug for group in groups.values() for bug in group))
+    # By chance, a mutant can be in two samples. It is fresh only in the first.
+    tuned = [bug for other, group in groups.items() if other and sample and other < sample for bug in group]
+    wanted = {id(bug) for bug in groups[sample] if bug not in tuned}
     keys = {number: hash_bug(bug, files) for number, bug in bugs.items()}
     scratch = Scratch("bugs", "--cap-lints allow")
     record = scratch.folder / "uncompilable.txt"
@@ -114,7 +117,7 @@ def build_with_bugs(files: dict[Path, bytes], sample: int | None) -> tuple[Path,
         report_progress(f"Building with {len(bugs)} bugs")
         planting = plant(files, bugs)
         if not (errors := scratch.build(planting.files)):
-            return scratch.program, {number: bug for number, bug in bugs.items() if bug in groups[sample]}
+            return scratch.program, {number: bug for number, bug in bugs.items() if id(bug) in wanted}
         for error in errors:
             suspects = [planting.owners[place] for place in error.places if place in planting.owners]
             numbers = min(suspects, key=len, default=[])

@@ -53,8 +53,9 @@ def run_seed(program: Path, seed: int, numbers: list[int]) -> str | None:
 
 
 def name_checks(violations: list[str]) -> str:
-    """The checks that have failed. A violation begins with the name of its check, unless it is a panic."""
-    names = ("panic" if " panicked at " in violation else violation.partition(":")[0] for violation in violations)
+    """The checks that have failed. A violation begins with the name of its check, except a panic or a loop."""
+    kinds = {" panicked at ": "panic", "a busy loop ": "busy loop"}
+    names = (next((kinds[part] for part in kinds if part in text), text.partition(":")[0]) for text in violations)
     return ", ".join(sorted(set(names)))
 
 

@@ -73,6 +73,6 @@ class Hunt(unittest.TestCase):
         self.assertEqual(name_checks(["I3: a", "node-0 panicked at a.rs:1", "I3: b: c"]), "I3, panic")
 
     def test_label_of_a_mutant_survives_moved_lines(self):
-        before, after = (label_mutants([f"a.rs:{line}:2: replace + with -" for line in two]) for two in [(1, 9), (3, 12)])
+        before, after = (label_mutants([f"a.rs:{line}:2: delete !" for line in two]) for two in [(1, 9), (3, 12)])
         self.assertEqual(list(before.values()), list(after.values()))
         self.assertEqual(len(set(before.values())), 2)
