@@ -25,7 +25,7 @@ use crate::runtime::time::to_store;
 /// The `provider_code` of such a difference. It is ours, not the provider's.
 const ANOTHER_ACCOUNT: &str = "ANOTHER_MERCHANT_ACCOUNT";
 /// States of orders whose money was captured, as their rows name them.
-const CAPTURED_STATES: [&str; 4] = ["PAID", "PARTIALLY_REFUNDED", "REFUNDING", "REFUNDED"];
+pub(super) const CAPTURED_STATES: [&str; 4] = ["PAID", "PARTIALLY_REFUNDED", "REFUNDING", "REFUNDED"];
 /// How far each search for a captured payment goes.
 const PAGES_MAX: usize = 10;
 const PAGE_ORDERS: usize = 100;

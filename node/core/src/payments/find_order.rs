@@ -3,6 +3,7 @@
 use earlybird_engine::{OrderId, RefundReason};
 use earlybird_persistence::{self as store, OrderRow, PerformanceId, StoreError};
 
+use super::changed_account::CAPTURED_STATES;
 use super::compare::OrderFacts;
 use super::reference::{hold_of, order_reference, payment_name};
 use super::{PaymentName, Payments, paid_outside};
@@ -34,6 +35,12 @@ impl Payments {
             rows.extend(row.filter(|row| row.details.settle_by_ms.is_none()));
         }
         Ok(rows)
+    }
+
+    /// Whether the store has an order that was paid with this payment. A former owner that has not learnt of its end sees none in
+    /// its own state.
+    pub(super) async fn has_paid_order(&self, payment: &PaymentName) -> Result<bool, StoreError> {
+        Ok(self.read_rows_of(payment).await?.iter().any(|row| CAPTURED_STATES.contains(&&*row.state)))
     }
 
     /// Lists the orders of a payment, the newest first. Both ids are compared: payment keys come from buyers, and a buyer who

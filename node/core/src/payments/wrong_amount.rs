@@ -88,6 +88,9 @@ impl Payments {
         loop {
             // The record is read before every attempt: only money that is still captured is sent back.
             match self.ask_about_charge(&bill.charge).await {
+                // The next owner may have sold the seats and refunded some, which looks like a wrong amount here.
+                Ok(ProviderAnswer::Definite(answer))
+                    if goes_back(&answer) && !matches!(self.has_paid_order(payment).await, Ok(false)) => {}
                 Ok(ProviderAnswer::Definite(answer)) if goes_back(&answer) => {
                     let key = return_key(&payment.order_reference, bill.order, began_at, attempt.get());
                     match self.send_cancellation(&bill.cancel_whole(MARK, key)).await {
