@@ -278,6 +278,12 @@ impl State {
         self.orders.iter_from(first).map(|(id, order)| self.order_view(id, order))
     }
 
+    /// How many orders have this number or a higher one.
+    #[must_use]
+    pub fn count_orders_from(&self, first: OrderId) -> usize {
+        self.orders.iter_from(first).count()
+    }
+
     /// The orders of a hold, by number, also when the hold is gone.
     pub fn orders_of_hold(&self, hold: HoldId) -> impl Iterator<Item = OrderView<'_>> {
         self.orders.of_hold(hold).map(|(id, order)| self.order_view(id, order))

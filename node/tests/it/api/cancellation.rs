@@ -45,6 +45,17 @@ pub(super) async fn finished(house: &House, job: &str) -> v1::Job {
 }
 
 #[tokio::test]
+async fn progress_counts_orders_and_not_their_numbers() {
+    let mut house = House::build(Plan::default()).await;
+    house.server.kill9().await;
+    house.server.set_variable("EARLYBIRD_SHARD__FIRST_NUMBER", "1000000");
+    let house = house.restart().await;
+    house.pay(&house.hold("alice", &[0]).await.expect("a free seat")).await.expect("it is paid");
+    let job = finished(&house, &cancel(&house).await.job).await;
+    assert_eq!((job.state(), job.done, job.total), (JobState::Succeeded, 1, Some(1)), "{job:?}");
+}
+
+#[tokio::test]
 async fn everything_goes_back_and_nothing_is_sold_any_more() {
     let policy = v1::RefundPolicy { buyers_forbidden: true, ..Default::default() };
     let house = House::build(Plan { refund_policy: Some(policy), ..Plan::default() }).await;

@@ -175,10 +175,12 @@ impl JobKind for PerformanceCancellationJob {
         // 3. Refund the next orders, as many as may be begun in a second, and count the refunds that are not done.
         let created_at = from_store(job.job.created_at);
         let cursor = self.refund_next_orders(&shard, cursor, created_at, second).await?;
-        let (last, total) = (cursor.order, shard.read_state(State::last_order).0);
-        let progress = JobProgress { cursor: cursor.encode(), done: last, total: Some(total) };
+        let count_after = |state: &State, order: u64| state.count_orders_from(OrderId(order + 1)) as u64;
+        let (total, left) =
+            shard.read_state(|state| (count_after(state, 0), count_after(state, cursor.order)));
+        let progress = JobProgress { cursor: cursor.encode(), done: total - left, total: Some(total) };
         // 4. While there are more orders, go on with them when the second is over.
-        if last < total {
+        if left > 0 {
             tokio::time::sleep_until(second).await;
             return Ok(Step::More(progress));
         }
@@ -204,7 +206,7 @@ impl JobKind for PerformanceCancellationJob {
             }));
         }
         if paying > 0 || pending > 0 {
-            if job.progress.done < last {
+            if job.progress.done < progress.done {
                 // Store the progress first: a step that is to be retried stores none.
                 return Ok(Step::More(progress));
             }
@@ -218,7 +220,7 @@ impl JobKind for PerformanceCancellationJob {
         match cursor.describe_left_over() {
             None => Ok(Step::Done(progress)),
             // Store the progress first: a job that fails stores none.
-            Some(_) if job.progress.done < last => Ok(Step::More(progress)),
+            Some(_) if job.progress.done < progress.done => Ok(Step::More(progress)),
             Some(left) => Err(StepError::Fatal(left)),
         }
     }
