@@ -2,6 +2,7 @@
 
 import pickle
 import re
+import signal
 import socket
 import uuid
 
@@ -108,6 +109,29 @@ def test_calls_move_on_from_a_dead_endpoint(connect, dead_url, node, performance
     # This method has no request id, but the first attempt was never sent.
     connect(urls).admin.cancel_performance(name=performance, reason="storm")
     assert changes_of(connect(node.url), performance, "CANCELLED")
+
+
+def test_calls_move_on_from_a_frozen_node(connect, node, performance, tmp_path):
+    frozen = Node(tmp_path)
+    frozen.start()
+    try:
+        # With the pings of a single endpoint, the call would time out.
+        client = connect([frozen.url, node.url], timeout=9)
+        assert not client.catalog.list_venues().venues
+        frozen.process.send_signal(signal.SIGSTOP)
+        assert client.catalog.list_venues().venues
+    finally:
+        frozen.kill()
+
+
+def test_client_leaves_a_node_only_when_it_loses_the_owner_twice():
+    endpoints = Endpoints(["http://127.0.0.1:1", "http://127.0.0.1:2"], None, None)
+    retries = Retries(methods.SEATING_HOLD_SEATS, v1.HoldSeatsRequest(), 30, endpoints, token_refreshes=True)
+    first, error = endpoints.current, earlybird.EarlybirdError("", reason="OWNER_LOST")
+    retries.pause_after(error, first)
+    assert endpoints.current is first
+    retries.pause_after(error, first)
+    assert endpoints.current is not first
 
 
 def test_on_retry_gets_each_error_that_is_retried(connect, dead_url, node, performance):

@@ -10,7 +10,7 @@ import { checkFields } from "./fields.js";
 import { addToJson } from "./json.js";
 import type { Pauses } from "./pauses.js";
 import type { Resume } from "./resume.js";
-import { chooseDelayMs, classify, hasRequestId, isReadOnly, isRepeatable } from "./retries.js";
+import { blamesNode, chooseDelayMs, classify, hasRequestId, isReadOnly, isRepeatable } from "./retries.js";
 import { type TokenSource, Tokens, writeHeaders } from "./tokens.js";
 
 export interface ClientOptions extends ConnectionOptions {
@@ -177,8 +177,7 @@ export class Caller {
     } else {
       const outcome = classify(error);
       if (outcome === "final") throw error;
-      // These two reasons are about the performance or the provider, so another node would answer alike.
-      if (error.reason !== "OVERLOADED" && error.reason !== "PAYMENT_UNKNOWN") this.#endpoints.leave(endpoint);
+      if (blamesNode(error, retries.failures)) this.#endpoints.leave(endpoint);
       if (outcome === "unknown" && !retries.isIdempotent) throw error;
     }
     const delayMs = chooseDelayMs(error, ++retries.failures);

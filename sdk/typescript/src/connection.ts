@@ -13,15 +13,17 @@ export type TlsOptions = SecureContextOptions & { servername?: string };
 export interface ConnectionOptions {
   /** For `https://` endpoints. */
   tls?: TlsOptions;
-  /** The time for a node to accept a connection and answer on it. Then the call moves to the next endpoint. Default: 5,000. */
+  /** The time for a node to accept a connection and answer on it. Then the call moves to the next endpoint. Default: 2,000, or 5,000 with one endpoint. */
   connectTimeoutMs?: number;
-  /** After this long without a response, a ping checks that the node is not frozen or cut off. Default: 5,000. */
+  /** After this long without a response, a ping checks that the node is not frozen or cut off. Default: 500, or 5,000 with one endpoint. */
   pingIntervalMs?: number;
-  /** The time for a node to answer a ping. Then its calls move to the next endpoint. Default: 5,000. */
+  /** The time for a node to answer a ping. Then its calls move to the next endpoint. Default: 1,000, or 5,000 with one endpoint. */
   pingTimeoutMs?: number;
 }
 
 const DEFAULT_MS = 5_000;
+/** With another endpoint to go to, a client gives a silent node about as long as the cluster does. */
+const FAILOVER_DEFAULTS_MS = { connectTimeoutMs: 2_000, pingIntervalMs: 500, pingTimeoutMs: 1_000 };
 /** The longest delay of `setTimeout`. */
 export const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 const POLL_MS_MAX = 50;
@@ -69,8 +71,8 @@ function connectFailure(message: string): Error {
   return Object.assign(new Error(`cannot connect: ${message}`), { code: "ETIMEDOUT", syscall: "connect" });
 }
 
-function readSpanMs(options: ConnectionOptions, name: Exclude<keyof ConnectionOptions, "tls">): number {
-  const spanMs = options[name] ?? DEFAULT_MS;
+function readSpanMs(options: ConnectionOptions, name: Exclude<keyof ConnectionOptions, "tls">, isAlone: boolean): number {
+  const spanMs = options[name] ?? (isAlone ? DEFAULT_MS : FAILOVER_DEFAULTS_MS[name]);
   if (!(spanMs > 0)) throw new RangeError(`${name} must be a positive number, not ${spanMs}`);
   return Math.min(spanMs, TIMEOUT_MS_MAX);
 }
@@ -78,10 +80,10 @@ function readSpanMs(options: ConnectionOptions, name: Exclude<keyof ConnectionOp
 export class Connection extends Http2SessionManager {
   readonly #sockets: Sockets;
 
-  constructor(address: string, options: ConnectionOptions) {
+  constructor(address: string, options: ConnectionOptions, isAlone: boolean) {
     const sockets = new Sockets();
-    const timeoutMs = readSpanMs(options, "connectTimeoutMs");
-    const pings = { pingIntervalMs: readSpanMs(options, "pingIntervalMs"), pingTimeoutMs: readSpanMs(options, "pingTimeoutMs") };
+    const timeoutMs = readSpanMs(options, "connectTimeoutMs", isAlone);
+    const pings = { pingIntervalMs: readSpanMs(options, "pingIntervalMs", isAlone), pingTimeoutMs: readSpanMs(options, "pingTimeoutMs", isAlone) };
     super(address, pings, { createConnection: url => sockets.open(url, timeoutMs, options.tls) });
     this.#sockets = sockets;
   }

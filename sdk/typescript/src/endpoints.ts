@@ -22,7 +22,7 @@ export class Endpoints {
         throw new TypeError(`the endpoint "${address}" must be a URL such as http://127.0.0.1:50051`);
       }
       if (options.tls && !address.startsWith("https:")) throw new TypeError(`with the option tls, the endpoint "${address}" must start with https://`);
-      const connection = new Connection(address, options);
+      const connection = new Connection(address, options, addresses.length === 1);
       return { address, connection, transport: createGrpcTransport({ baseUrl: address, sessionManager: connection }) };
     });
   }

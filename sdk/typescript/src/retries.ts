@@ -42,6 +42,14 @@ export function classify(error: EarlybirdError): Outcome {
   return error.code === Code.Unavailable || error.code === Code.DeadlineExceeded ? "unknown" : "final";
 }
 
+/** Whether the next attempt should go to another node. `failures` counts the earlier attempts of the call. */
+export function blamesNode({ reason }: EarlybirdError, failures: number): boolean {
+  // These two are about the performance or the provider, so another node would answer alike.
+  if (reason === "OVERLOADED" || reason === "PAYMENT_UNKNOWN") return false;
+  // The next endpoint may be the very owner that has failed. Only a repeated loss suggests that this node is cut off.
+  return failures > 0 || (reason !== "OWNER_LOST" && reason !== "NOT_OWNER");
+}
+
 export const isReadOnly = (method: DescMethod): boolean => getOption(method, rules).readOnly;
 
 /** These have no request id, but a repetition changes nothing. */

@@ -5,6 +5,7 @@ import { execFile } from "node:child_process";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { Code, Earlybird, SalePhase_Kind } from "@earlybird/sdk";
+import { blamesNode } from "../dist/retries.js";
 import { openNode } from "./node.mjs";
 
 let node;
@@ -40,11 +41,16 @@ test("a silent first endpoint is left before anything is sent to it", async t =>
 
 test("a ping finds a node that freezes during a call", async t => {
   await node.sell("pinged");
-  // With the default pings, the call would time out.
-  const client = connect(t, [frozen.url, node.url], { pingIntervalMs: 500, pingTimeoutMs: 500, connectTimeoutMs: 1_000, timeoutMs: 9_000 });
+  // With the pings of a single endpoint, the call would time out.
+  const client = connect(t, [frozen.url, node.url], { timeoutMs: 9_000 });
   assert.deepEqual((await client.catalog.listVenues({})).venues, []);
   freeze(t);
   assert.equal((await client.catalog.listVenues({})).venues.length, 1);
+});
+
+test("a client leaves a node only when it loses the owner twice", () => {
+  const lost = { reason: "OWNER_LOST" };
+  assert.deepEqual([blamesNode(lost, 0), blamesNode(lost, 1), blamesNode({ reason: "DRAINING" }, 0)], [false, true, true]);
 });
 
 test("a time limit that is not positive is refused by name", () => {

@@ -8,6 +8,7 @@ import { Seating } from "../api/earlybird/v1/seating_pb";
 import { Waitlist } from "../api/earlybird/v1/waitlist_pb";
 import { ErrorInfoSchema, RetryInfoSchema } from "../api/google/rpc/error_details_pb";
 import { toMs } from "../time";
+import { type Failure, isOwnerChange } from "./failure";
 
 export interface Api {
   allotments: Client<typeof Allotments>;
@@ -64,19 +65,7 @@ async function* passOn<T>(messages: AsyncIterable<T>, fail: (error: unknown) => 
   }
 }
 
-/** Why a call failed. */
-export interface Failure {
-  /** The stable reason of the API, such as `SEAT_TAKEN`; empty when the node was not reached. */
-  reason: string;
-  metadata: Record<string, string>;
-  message: string;
-  /** When the node would take the same request, in milliseconds from then; 0 if it has not said so. */
-  retryMs: number;
-  /** Whether the same request may be sent again: it was not done, or nobody knows. */
-  isTransient: boolean;
-  /** The page has to give another token. Then the same request may be sent again, too. */
-  isTokenRefused: boolean;
-}
+export type { Failure };
 
 /** Errors that stay, also when a proxy or a plain web server tells them, which give no reason. */
 const FINAL = [Code.InvalidArgument, Code.NotFound, Code.PermissionDenied, Code.Unauthenticated, Code.Unimplemented];
@@ -112,7 +101,7 @@ export async function send<T>(call: (requestId: string) => Promise<T>): Promise<
     } catch (error) {
       const failure = explain(error);
       if (!failure.isTransient || attempt === ATTEMPTS_MAX) throw failure;
-      await sleep(BACKOFF_MS * 2 ** (attempt - 1) * (0.5 + Math.random()));
+      await sleep((isOwnerChange(failure) ? failure.retryMs : BACKOFF_MS * 2 ** (attempt - 1)) * (0.5 + Math.random()));
     }
   }
 }

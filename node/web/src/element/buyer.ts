@@ -49,7 +49,7 @@ export interface BuyerOptions {
   pickMax: number;
 }
 
-const OFFERS_RETRY_MS = 1_000;
+const OFFERS_RETRY_MS = { first: 200, next: 1_000 };
 /** After a deadline the node may take 200 ms to let a hold lapse. */
 const LAPSE_GRACE_MS = 300;
 /** The node is asked again so often. A payment may take days, if it is a bank transfer, and the map shows its end. */
@@ -176,6 +176,7 @@ export class Buyer {
   /** Hears of offers until `signal`. */
   async hearOffers(signal: AbortSignal) {
     while (!signal.aborted && !this.isPicking) {
+      const openedAt = performance.now();
       try {
         for await (const { news } of this.api.waitlist.watchOffers({ performance: this.performance, buyerId: this.id }, { signal, timeoutMs: 0 })) {
           if (news.case) await this.refresh();
@@ -183,7 +184,8 @@ export class Buyer {
       } catch (error) {
         if (!explain(error).isTransient) return;
       }
-      await sleep(OFFERS_RETRY_MS);
+      // A stream that has lasted ends when its node fails, and another node can take it at once.
+      await sleep(performance.now() - openedAt > OFFERS_RETRY_MS.next ? OFFERS_RETRY_MS.first : OFFERS_RETRY_MS.next);
     }
   }
 

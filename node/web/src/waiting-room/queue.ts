@@ -2,7 +2,7 @@
 //
 // One loop makes all requests, one after the other, so a late answer cannot replace a newer one.
 
-import type { Failure } from "../element/api";
+import { type Failure, isOwnerChange } from "../element/failure";
 import { callRoom, fetchJson } from "./api";
 import { computeNumber } from "./draw";
 import { findDate, parseDuration, readTickMs, type Entrant, type Status } from "./messages";
@@ -219,6 +219,10 @@ export class Queue {
       else this.entrant = null;
       this.wish = null;
       return this.tickMs;
+    }
+    if (isOwnerChange(failure) && this.isCalled) {
+      this.failuresInARow++;
+      return failure.retryMs * jitter;
     }
     if (failure.isTransient || failure.reason === "WAITING_ROOM_NOT_OPEN") {
       // A called buyer must be back in the ready line soon after a failover.

@@ -13,13 +13,7 @@ from earlybird._status import closed_error
 Channel = TypeVar("Channel")
 
 CHANNEL_OPTIONS = [
-    # Pings find a frozen node within 15 seconds, also on a quiet stream.
-    ("grpc.keepalive_time_ms", 10_000),
-    ("grpc.keepalive_timeout_ms", 5_000),
-    ("grpc.http2.ping_timeout_ms", 5_000),
     ("grpc.http2.max_pings_without_data", 0),
-    # Despite its name, this is the time limit for connecting.
-    ("grpc.min_reconnect_backoff_ms", 5_000),
     # By default, gRPC ignores a restarted node for up to two minutes.
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1_000),
@@ -33,11 +27,24 @@ CHANNEL_OPTIONS = [
 class Endpoint:
     address: str
     credentials: grpc.ChannelCredentials | None
+    is_alone: bool
     # False once the node has shown that it has no `BatchSession`.
     batches: bool = True
 
+    def channel_options(self) -> list[tuple[str, int]]:
+        """Pings find a frozen node, also on a quiet stream. Without another node to go to, there is no hurry."""
+        ping_every_ms, ping_ms, connect_ms = (10_000, 5_000, 5_000) if self.is_alone else (500, 1_000, 2_000)
+        return [
+            *CHANNEL_OPTIONS,
+            ("grpc.keepalive_time_ms", ping_every_ms),
+            ("grpc.keepalive_timeout_ms", ping_ms),
+            ("grpc.http2.ping_timeout_ms", ping_ms),
+            # Despite its name, this is the time limit for connecting.
+            ("grpc.min_reconnect_backoff_ms", connect_ms),
+        ]
 
-def parse_endpoint(url: str, tls: grpc.ChannelCredentials | None) -> Endpoint:
+
+def parse_endpoint(url: str, tls: grpc.ChannelCredentials | None, is_alone: bool) -> Endpoint:
     parts = urlsplit(url)
     extras = parts.path.strip("/") or parts.query or parts.username
     if parts.scheme not in ("http", "https") or not parts.hostname or extras:
@@ -46,7 +53,7 @@ def parse_endpoint(url: str, tls: grpc.ChannelCredentials | None) -> Endpoint:
     if tls and not secure:
         raise ValueError(f"with tls, an endpoint must begin with https://, unlike {url!r}")
     address = parts.netloc if parts.port else f"{parts.netloc}:{443 if secure else 80}"
-    return Endpoint(address, (tls or grpc.ssl_channel_credentials()) if secure else None)
+    return Endpoint(address, (tls or grpc.ssl_channel_credentials()) if secure else None, is_alone)
 
 
 class Endpoints(Generic[Channel]):
@@ -55,7 +62,8 @@ class Endpoints(Generic[Channel]):
     def __init__(
         self, urls: str | Sequence[str], tls: grpc.ChannelCredentials | None, connect: Callable[[Endpoint], Channel]
     ) -> None:
-        self._all = [parse_endpoint(url, tls) for url in ([urls] if isinstance(urls, str) else urls)]
+        addresses = [urls] if isinstance(urls, str) else list(urls)
+        self._all = [parse_endpoint(url, tls, len(addresses) == 1) for url in addresses]
         if not self._all:
             raise ValueError("a client needs at least one endpoint")
         self.current = self._all[0]

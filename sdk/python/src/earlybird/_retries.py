@@ -20,6 +20,8 @@ NOTHING_CHANGED = {"NOT_OWNER", "DRAINING", "DEADLINE_EXCEEDED", "OVERLOADED", "
 OUTCOME_UNKNOWN = {"OWNER_LOST", "OWNER_SILENT", "STORE_UNAVAILABLE", "SHARD_RESTARTED", "PAYMENT_UNKNOWN"}
 # Another node would give the same answer.
 SAME_ON_EVERY_NODE = {"OVERLOADED", "TOKEN_EXPIRED", "PAYMENT_UNKNOWN"}
+# The next endpoint may be the very owner that has failed. Only a repeated loss suggests that this node is cut off.
+OWNER_FAILED = {"OWNER_LOST", "NOT_OWNER"}
 # These refusals come before the node looks up the request id, so they say nothing about an earlier attempt.
 REFUSED_AT_ENTRY = {"", "UNAUTHENTICATED", "PERMISSION_DENIED", "PAYMENTS_OFF"}
 TEMPORARY_CODES = {StatusCode.UNAVAILABLE, StatusCode.DEADLINE_EXCEEDED}
@@ -110,7 +112,8 @@ class Retries:
 
     def pause_after(self, error: EarlybirdError, endpoint: Endpoint) -> float:
         """Returns the seconds to wait before the next attempt, or raises the error if there is none."""
-        if blames_node(error):
+        is_first_failure = self._backoff == PAUSE_SECONDS_MIN
+        if blames_node(error) and not (is_first_failure and error.reason in OWNER_FAILED):
             self._endpoints.leave(endpoint)
         self._outcome_unknown |= may_have_acted(error) and not self._method.read_only
 

@@ -7,7 +7,7 @@ from typing import Any, TypeVar
 
 import grpc
 
-from earlybird._endpoints import CHANNEL_OPTIONS, Endpoint, Endpoints
+from earlybird._endpoints import Endpoint, Endpoints
 from earlybird._error import EarlybirdError
 from earlybird._method import Method, Reply, Request
 from earlybird._resume import advance_page, advance_stream
@@ -20,8 +20,8 @@ Token = str | Callable[[], str | Awaitable[str]] | None
 
 def connect(endpoint: Endpoint) -> grpc.aio.Channel:
     if endpoint.credentials is None:
-        return grpc.aio.insecure_channel(endpoint.address, CHANNEL_OPTIONS)
-    return grpc.aio.secure_channel(endpoint.address, endpoint.credentials, CHANNEL_OPTIONS)
+        return grpc.aio.insecure_channel(endpoint.address, endpoint.channel_options())
+    return grpc.aio.secure_channel(endpoint.address, endpoint.credentials, endpoint.channel_options())
 
 
 class Transport:

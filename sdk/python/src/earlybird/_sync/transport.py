@@ -6,7 +6,7 @@ from typing import Any, TypeVar
 
 import grpc
 
-from earlybird._endpoints import CHANNEL_OPTIONS, Endpoint, Endpoints
+from earlybird._endpoints import Endpoint, Endpoints
 from earlybird._error import EarlybirdError
 from earlybird._method import Method, Reply, Request
 from earlybird._resume import advance_page, advance_stream
@@ -19,8 +19,8 @@ Token = str | Callable[[], str] | None
 
 def connect(endpoint: Endpoint) -> grpc.Channel:
     if endpoint.credentials is None:
-        return grpc.insecure_channel(endpoint.address, CHANNEL_OPTIONS)
-    return grpc.secure_channel(endpoint.address, endpoint.credentials, CHANNEL_OPTIONS)
+        return grpc.insecure_channel(endpoint.address, endpoint.channel_options())
+    return grpc.secure_channel(endpoint.address, endpoint.credentials, endpoint.channel_options())
 
 
 class Transport:
