@@ -53,6 +53,12 @@ pub(crate) struct NodeConditions {
     pub store_frozen: u32,
     /// The store loses some of the node's calls and answers.
     pub store_lossy: u32,
+    /// Grows whenever the node's connections to the store end, which frees its lock.
+    pub store_session: u32,
+    /// The store says that the node's lock is free.
+    pub lock_hidden: u32,
+    /// The node's machine refuses the dials of other nodes, although the node runs.
+    pub port_hidden: u32,
 }
 
 impl Conditions {

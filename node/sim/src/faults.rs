@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::conditions::{Conditions, NodeConditions, OUTSIDE};
 use crate::node::Surroundings;
-use crate::plan::{Fault, Round};
+use crate::plan::{Fault, Lie, Round};
 use crate::process::{Process, name_node};
 use crate::sale::Sale;
 use crate::situations::Situation;
@@ -110,6 +110,7 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
             Some(FaultKind::StoreOutage)
         }
         Fault::StoreDown { ref nodes } => {
+            around.conditions.lock().nodes[nodes.clone()].iter_mut().for_each(|node| node.store_session += 1);
             raise_on_nodes(around, length, nodes, |node| &mut node.store_down).await
         }
         Fault::StoreFrozen { ref nodes } => {
@@ -193,6 +194,20 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
             around.world.count(Situation::NodeLost);
             sleep(length).await;
             Some(FaultKind::Crash { node })
+        }
+        Fault::FalseWitness { node, lie } => {
+            around.conditions.lock().nodes[node].store_session += u32::from(!matches!(lie, Lie::Port));
+            raise(around, length, |all| {
+                let NodeConditions { lock_hidden, port_hidden, store_down, .. } = &mut all.nodes[node];
+                match lie {
+                    Lie::Lock => vec![lock_hidden],
+                    Lie::Port => vec![port_hidden],
+                    Lie::Both => vec![port_hidden, store_down],
+                }
+            })
+            .await;
+            // One false witness excuses nothing.
+            matches!(lie, Lie::Both).then_some(FaultKind::StoreOutage)
         }
         Fault::ReceiverDown => {
             raise(around, length, |all| vec![&mut all.receiver_down]).await;

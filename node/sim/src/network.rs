@@ -4,9 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use async_trait::async_trait;
 use bytes::Bytes;
 use earlybird_core::cluster::Peers;
 use earlybird_core::runtime::transport::{Transport, TransportError};
+use earlybird_persistence::MemoryDatabase;
 use http::{Request, Response};
 use http_body_util::{BodyExt as _, StreamBody};
 use hyper::body::Frame;
@@ -23,7 +25,8 @@ use tower::ServiceExt as _;
 use crate::conditions::{OUTSIDE, SharedConditions};
 use crate::host::fall_behind;
 use crate::process::{Process, name_node};
-use crate::world::{NODES_MAX, World};
+use crate::situations::Situation;
+use crate::world::{FaultKind, NODES_MAX, World};
 
 /// A real connection ends after so long without an answer to its keep-alive ping.
 const SILENCE_MAX: Duration = Duration::from_secs(2);
@@ -256,13 +259,43 @@ impl Wire {
 pub(crate) struct SimulatedPeers {
     pub network: Arc<Network>,
     pub process: Arc<Process>,
+    pub world: World,
+    pub database: MemoryDatabase,
 }
 
+#[async_trait]
 impl Peers for SimulatedPeers {
     fn connect(&self, address: &str) -> Result<Transport, TransportError> {
         let node = (0..NODES_MAX).find(|&node| address_of(node) == address);
         let node = node.ok_or_else(|| TransportError(format!("no node has the address {address}").into()))?;
         Ok(self.network.connect_node(Some(Arc::clone(&self.process)), node))
+    }
+
+    async fn is_refused(&self, address: &str) -> bool {
+        let Some(node) = (0..NODES_MAX).find(|&node| address_of(node) == address) else { return false };
+        self.network.travel().await;
+        let (is_silent, is_running, is_hidden) = {
+            let conditions = self.network.conditions.lock();
+            let (dialled, own) = (&conditions.nodes[node], self.process.node);
+            let is_silent = dialled.is_lost || conditions.cuts[own][node] + conditions.cuts[node][own] > 0;
+            (
+                is_silent,
+                dialled.process.as_ref().is_some_and(|process| !process.has_ended()),
+                dialled.port_hidden > 0,
+            )
+        };
+        if is_silent {
+            return std::future::pending().await;
+        }
+        if is_running && is_hidden {
+            let renewals = self.database.connect_directly().renewals().await;
+            if renewals.is_ok_and(|renewals| renewals.unlocked.contains(&name_node(node).into())) {
+                self.world.count(Situation::BothWitnessesLie);
+                self.world.record_fault(FaultKind::FalseCrash { node }, self.world.now());
+                self.world.record_fault(FaultKind::StoreOutage, self.world.now());
+            }
+        }
+        !is_running || is_hidden
     }
 
     fn retain(&self, _: &dyn Fn(&str) -> bool) {}

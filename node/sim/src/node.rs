@@ -29,7 +29,7 @@ use crate::receiver::Receiver;
 use crate::settings::draw_config;
 use crate::situations::Situation;
 use crate::store_link::FaultyLink;
-use crate::world::World;
+use crate::world::{FaultKind, World};
 
 /// The parts of a run that every node is started with.
 pub(crate) struct Surroundings {
@@ -59,12 +59,25 @@ pub(crate) async fn run_node(around: Arc<Surroundings>, process: Arc<Process>, r
         biased;
         () = run_ended.cancelled() => {
             around.world.count(Situation::RunEnded);
+            check_witnesses(&around, &node, process.node).await;
             process.end("exits, because its run is over");
         }
         () = process.terminate.cancelled() => match api.drain_and_stop(config.grpc.drain_timeout).await {
             Ok(()) => process.end_drained(),
             Err(error) => process.end(format_args!("exits: {error:#}")),
         },
+    }
+}
+
+/// A node that runs is declared crashed only if both witnesses were wrong.
+async fn check_witnesses(around: &Surroundings, node: &Node, number: usize) {
+    let Ok(view) = around.database.connect_directly().view().await else { return };
+    let has_crashed =
+        view.nodes.iter().any(|row| row.incarnation == node.cluster.incarnation() && row.has_crashed);
+    let is_excused =
+        around.world.faults().iter().any(|fault| fault.kind == FaultKind::FalseCrash { node: number });
+    if has_crashed && !is_excused {
+        around.world.report(format!("witnesses: {} runs, but was declared crashed", name_node(number)));
     }
 }
 
@@ -99,8 +112,12 @@ async fn start_node(
         around.outside.clone(),
         around.receiver.transport(),
     );
-    let peers =
-        Arc::new(SimulatedPeers { network: Arc::clone(&around.network), process: Arc::clone(process) });
+    let peers = Arc::new(SimulatedPeers {
+        network: Arc::clone(&around.network),
+        process: Arc::clone(process),
+        world: around.world.clone(),
+        database: around.database.clone(),
+    });
     let env = Env {
         store,
         machine: process.clone(),

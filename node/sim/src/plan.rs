@@ -27,7 +27,8 @@ const FAILPOINTS: [&str; 12] = [
     "shard-hand",
 ];
 /// The store's calls whose lost answer is rare by chance.
-const RARE_CALLS: [&str; 4] = ["append", "append_room_batch", "claim_free", "declare_dead"];
+const RARE_CALLS: [&str; 5] =
+    ["append", "append_room_batch", "claim_free", "declare_crashed", "declare_dead"];
 /// The share of runs that may have a failover of the store. It excuses lost changes, so most runs go without.
 const FAILOVER_SHARE: f64 = 0.15;
 /// Slow commits begin so long before the fault that they accompany.
@@ -95,6 +96,19 @@ pub(crate) enum Fault {
         node: usize,
     },
     ReceiverDown,
+    FalseWitness {
+        node: usize,
+        lie: Lie,
+    },
+}
+
+/// The evidence of a crash that a running node gives.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Lie {
+    Lock,
+    Port,
+    /// The node cannot reach the store either, so it does not learn that it was replaced.
+    Both,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -120,10 +134,11 @@ enum Kind {
     CrashAfterWrite,
     Loss,
     ReceiverDown,
+    FalseWitness,
 }
 
 /// A kind that is listed several times is drawn more often.
-const KINDS: [Kind; 23] = {
+const KINDS: [Kind; 25] = {
     use Kind::*;
     [
         Crash,
@@ -149,6 +164,8 @@ const KINDS: [Kind; 23] = {
         CrashAfterWrite,
         Loss,
         ReceiverDown,
+        FalseWitness,
+        FalseWitness,
     ]
 };
 
@@ -257,7 +274,16 @@ impl Kind {
         use Kind::*;
         matches!(
             self,
-            Crash | Freeze | Isolate | StoreDown | StoreFrozen | StoreFailover | Move | Drain | Loss
+            Crash
+                | Freeze
+                | Isolate
+                | StoreDown
+                | StoreFrozen
+                | StoreFailover
+                | Move
+                | Drain
+                | Loss
+                | FalseWitness
         )
     }
 }
@@ -313,6 +339,9 @@ impl PlannedFault {
             Kind::CrashAfterWrite => Fault::CrashAfterWrite,
             Kind::Loss => Fault::Loss { node },
             Kind::ReceiverDown => Fault::ReceiverDown,
+            Kind::FalseWitness => {
+                Fault::FalseWitness { node, lie: pick(rng, &[Lie::Lock, Lie::Port, Lie::Both, Lie::Both]) }
+            }
         }
     }
 }

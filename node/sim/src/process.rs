@@ -136,6 +136,10 @@ impl Machine for Process {
         }))))
     }
 
+    fn spawn_isolated(&self, _: &str, task: BoxFuture<'static, ()>) -> io::Result<TickerGuard> {
+        Ok(Box::new(AbortOnDropHandle::new(self.runtime.spawn(task))))
+    }
+
     fn spawn_low_priority(&self, _: &str, task: BoxFuture<'static, ()>) -> io::Result<()> {
         self.spawn_delayed(task, THREAD_DELAY_MS_MAX);
         Ok(())

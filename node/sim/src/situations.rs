@@ -29,6 +29,8 @@ situations! {
     RoomLogLostAnswer: "the answer to a waiting room's commit is lost",
     CrashAtFailpoint: "a node crashes between two steps of a commit or a payment",
     RunEnded: "a node learns that it was declared dead",
+    CrashDeclared: "two witnesses say that a node has crashed",
+    BothWitnessesLie: "both witnesses of a crash are wrong",
     NodeLost: "a node never returns",
 
     // The provider.

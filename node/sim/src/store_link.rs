@@ -128,6 +128,14 @@ impl FaultyLink {
 
 #[async_trait]
 impl StoreLink for FaultyLink {
+    /// The machine of a lost node has vanished, and closes no connection.
+    fn session(&self) -> Option<u64> {
+        let conditions = self.conditions.lock();
+        let node = &conditions.nodes[self.process.node];
+        let is_open = node.store_down + node.lock_hidden == 0 && (node.is_lost || !self.process.has_ended());
+        is_open.then_some(u64::from(conditions.store_generation + node.store_session))
+    }
+
     async fn send(&self, call: &StoreCall) -> Delivery {
         self.process.stop_if_ended().await;
         if call.name == "append" && self.conditions.lock().slow_commits > 0 {
@@ -158,6 +166,9 @@ impl StoreLink for FaultyLink {
             }
         } else if call.is_write && !matches!(call.name, "renew" | "lead") && !call.name.contains("_job") {
             self.note(call, "commits");
+        }
+        if call.name == "declare_crashed" {
+            self.world.count(Situation::CrashDeclared);
         }
         let is_rare_write = call.is_write && !is_refused && !ROUTINE_CALLS.contains(&call.name);
         if is_rare_write && std::mem::take(&mut self.conditions.lock().crashes_after_write) {

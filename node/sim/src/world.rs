@@ -40,6 +40,8 @@ pub(crate) enum FaultKind {
     /// The node stops running. If its clock stops too, as in a paused virtual machine, its reads and refusals may be stale for up to
     /// a lease afterwards.
     Freeze { node: usize, stops_clock: bool },
+    /// Both witnesses of a crash are wrong about the node. Its reads and refusals may be stale for up to a lease afterwards.
+    FalseCrash { node: usize },
     /// Messages between two nodes, or between a node and the buyers, are held up in one direction or both.
     Partition,
     /// The store is unreachable, frozen or lossy, for one node or all.

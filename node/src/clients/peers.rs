@@ -1,13 +1,17 @@
 //! Connections to other nodes, one for each: HTTP/2 carries all calls and streams between two nodes over it.
 
+use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
+use async_trait::async_trait;
 use earlybird_core::cluster::Peers;
 use earlybird_core::runtime::transport::{Transport, TransportError, into_transport};
 use hashbrown::HashMap;
 use parking_lot::Mutex;
+use tokio::net::{TcpStream, lookup_host};
 use tonic::transport::Endpoint;
+use url::Url;
 
 use crate::tls::{Material, Tls};
 
@@ -38,6 +42,7 @@ impl PeerConnections {
     }
 }
 
+#[async_trait]
 impl Peers for PeerConnections {
     /// When the certificates are replaced, new calls get a new connection, and those under way end on the old one.
     fn connect(&self, address: &str) -> Result<Transport, TransportError> {
@@ -54,6 +59,22 @@ impl Peers for PeerConnections {
         let channel = into_transport(endpoint.map_err(|error| TransportError(error.into()))?.connect_lazy());
         channels.by_address.insert(address.into(), channel.clone());
         Ok(channel)
+    }
+
+    /// A host name with several addresses counts only if all of them refuse.
+    async fn is_refused(&self, address: &str) -> bool {
+        let Ok(url) = Url::parse(address) else { return false };
+        let (Some(host), Some(port)) = (url.host_str(), url.port_or_known_default()) else { return false };
+        let Ok(sockets) = lookup_host(format!("{host}:{port}")).await else { return false };
+        let dials = futures::future::join_all(sockets.map(TcpStream::connect)).await;
+        let is_refused = |dial: &std::io::Result<TcpStream>| {
+            dial.as_ref().is_err_and(|error| error.kind() == ErrorKind::ConnectionRefused)
+        };
+        // A machine without IPv6 cannot even try such an address.
+        let is_untried = |dial: &std::io::Result<TcpStream>| {
+            dial.as_ref().is_err_and(|error| error.kind() == ErrorKind::AddrNotAvailable)
+        };
+        dials.iter().any(is_refused) && dials.iter().all(|dial| is_refused(dial) || is_untried(dial))
     }
 
     fn retain(&self, is_known: &dyn Fn(&str) -> bool) {
@@ -84,6 +105,22 @@ mod tests {
 
     use super::*;
     use earlybird_core::cluster::has_not_connected;
+
+    #[tokio::test]
+    async fn only_a_closed_port_counts_as_refused() {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+        let port = listener.local_addr().expect("an address").port();
+        let peers = PeerConnections::new(None);
+        let addresses = [format!("http://127.0.0.1:{port}"), format!("https://localhost:{port}")];
+        for address in &addresses {
+            assert!(!peers.is_refused(address).await, "a node that accepts nothing is busy or frozen");
+        }
+        drop(listener);
+        for address in &addresses {
+            assert!(peers.is_refused(address).await, "{address}");
+        }
+        assert!(!peers.is_refused("no address").await);
+    }
 
     #[tokio::test]
     async fn a_call_without_a_connection_was_not_sent() {

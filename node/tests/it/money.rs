@@ -34,6 +34,7 @@ mod deposits;
 mod full_disk;
 mod kills;
 mod outages;
+mod promoting;
 mod restoring;
 mod shop;
 mod webhooks;

@@ -4,7 +4,8 @@ SELECT version,
     (
         SELECT coalesce(json_agg(json_build_array(
             node_id, incarnation, address, weight,
-            CASE WHEN form_run = incarnation THEN form_max ELSE 2 END, state, lease_until_ms - now_ms) ORDER BY node_id), '[]')::text
+            CASE WHEN form_run = incarnation THEN form_max ELSE 2 END, state, lease_until_ms - now_ms,
+            (crashed_run = incarnation)::int) ORDER BY node_id), '[]')::text
         FROM node CROSS JOIN clock
     ),
     (

@@ -1,4 +1,5 @@
 -- Unless it has renewed in the meantime.
-UPDATE node SET state = 'DEAD'
-WHERE node_id = $1 AND incarnation = $2 AND renewals = $3 AND lease_until_ms = $4 AND state <> 'DEAD'
+UPDATE node SET state = 'DEAD', crashed_run = 0
+WHERE node_id = $1 AND incarnation = $2 AND renewals = $3 AND lease_until_ms = $4
+    AND (state <> 'DEAD' OR crashed_run = incarnation)
 RETURNING node_id

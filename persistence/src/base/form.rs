@@ -83,7 +83,9 @@ macro_rules! additions {
             "waiting_rooms",
             "folded_codes",
             "first_answers",
-            "code_reservations"
+            "code_reservations",
+            "crashes",
+            "promotions"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

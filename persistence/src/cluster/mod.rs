@@ -75,6 +75,8 @@ pub struct NodeRow {
     pub state: NodeState,
     /// How much of its lease is left, in milliseconds; negative when it is over for so long.
     pub lease_left_ms: i64,
+    /// The run is dead, but its lease may still be valid; see [`ClusterStore::declare_crashed`].
+    pub has_crashed: bool,
 }
 
 /// The last renewal of a live run's lease. When two of a node differ, it has renewed in between.
@@ -100,11 +102,13 @@ pub struct Leader {
     pub lease_until_ms: i64,
 }
 
-/// The last renewal of each live run, at one moment.
+/// The last renewal of each run that may have a lease, at one moment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Renewals {
     pub view_version: ViewVersion,
     pub last: Vec<Renewal>,
+    /// The live nodes that do not hold their lock; see [`ClusterStore::renew`]. Always empty on SQLite.
+    pub unlocked: Vec<NodeId>,
 }
 
 /// Who owns a bucket.
@@ -168,6 +172,8 @@ pub trait ClusterStore: Debug + Send + Sync {
 
     /// Renews the lease of a live run. Returns the version of the view; None when the run is over.
     ///
+    /// On PostgreSQL, renewals have a connection of their own. It takes the run's lock, and holds it for as long as it is open.
+    ///
     /// # Errors
     /// [`StoreError::Unavailable`]; it may be repeated. [`StoreError::Invalid`], [`StoreError::Corrupt`].
     async fn renew(
@@ -196,7 +202,14 @@ pub trait ClusterStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`]; it may be repeated.
     async fn begin_form(&self, form: Form) -> Result<(), StoreError>;
 
-    /// Declares a run dead that has not renewed its lease since this renewal. Returns false if it has, or is over already.
+    /// Declares a run dead before its lease has ended, unless it has renewed since this renewal or is over already. The run stays
+    /// among the [`renewals`](ClusterStore::renewals) until [`declare_dead`](ClusterStore::declare_dead) ends its lease too.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]; it may be repeated.
+    async fn declare_crashed(&self, last: &Renewal) -> Result<bool, StoreError>;
+
+    /// Declares a run dead that has not renewed its lease since this renewal. Returns false if it has, or has no lease any more.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]; it may be repeated.

@@ -65,7 +65,7 @@ macro_rules! cluster_queries {
             incarnation: Incarnation,
             lease: Duration,
         ) -> Result<Option<ViewVersion>, StoreError> {
-            let query = sqlx::query_scalar(include_str!("../../sql/shared/renew_node.sql"))
+            let query = sqlx::query_scalar(include_str!(concat!("../../sql/", $dialect, "/renew_node.sql")))
                 .bind(node.as_str())
                 .bind(saturating(incarnation.0))
                 .bind(rows::lease_ms(lease)?);
@@ -78,7 +78,7 @@ macro_rules! cluster_queries {
         }
 
         pub(crate) async fn renewals(connection: &mut $connection) -> Result<Renewals, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/renewals.sql"));
+            let query = sqlx::query_as(include_str!(concat!("../../sql/", $dialect, "/renewals.sql")));
             rows::renewals(query.fetch_all(connection).await.map_err(store_error)?)
         }
 
@@ -86,7 +86,22 @@ macro_rules! cluster_queries {
             connection: &mut $connection,
             last: &Renewal,
         ) -> Result<bool, StoreError> {
-            let query = sqlx::query_as($change!("shared/declare_dead.sql"))
+            end_run(connection, $change!("shared/declare_dead.sql"), last).await
+        }
+
+        pub(crate) async fn declare_crashed(
+            connection: &mut $connection,
+            last: &Renewal,
+        ) -> Result<bool, StoreError> {
+            end_run(connection, $change!("shared/declare_crashed.sql"), last).await
+        }
+
+        async fn end_run(
+            connection: &mut $connection,
+            statement: &str,
+            last: &Renewal,
+        ) -> Result<bool, StoreError> {
+            let query = sqlx::query_as(statement)
                 .bind(last.node.as_str())
                 .bind(saturating(last.incarnation.0))
                 .bind(saturating(last.count))

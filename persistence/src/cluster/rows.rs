@@ -16,10 +16,11 @@ use crate::cluster::{
 pub(crate) type ViewColumns = (i64, i64, String, String, String);
 /// The view's version, whether the node has joined, and a pin in the way: its performance and its node.
 pub(crate) type PinColumns = (i64, bool, Option<String>, Option<String>);
-/// The view's version, then a live run with its renewals and its lease, if there is one.
-pub(crate) type RenewalColumns = (i64, Option<String>, Option<i64>, Option<i64>, Option<i64>, Option<i64>);
+/// The view's version, then a run with its renewals and its lease, if there is one, and whether its lock is free.
+pub(crate) type RenewalColumns =
+    (i64, Option<String>, Option<i64>, Option<i64>, Option<i64>, Option<i64>, bool);
 
-type NodeColumns = (String, i64, String, i64, u8, String, i64);
+type NodeColumns = (String, i64, String, i64, u8, String, i64, u8);
 /// A run of a node, its buckets, and their epochs in the same order.
 type OwnerColumns = (String, i64, Vec<i32>, Vec<i64>);
 
@@ -44,12 +45,14 @@ pub(crate) fn view((version, schema, nodes, owners, pins): ViewColumns) -> Resul
 
 pub(crate) fn renewals(rows: Vec<RenewalColumns>) -> Result<Renewals, StoreError> {
     let version = rows.first().ok_or_else(|| corrupt("cluster_view", format_args!("has no row")))?.0;
+    let unlocked = rows.iter().filter(|(.., is_unlocked)| *is_unlocked);
+    let unlocked = unlocked.filter_map(|(_, node, ..)| node.as_deref().map(NodeId::from)).collect();
     let last = rows.into_iter().filter_map(renewal).collect::<Result<_, _>>()?;
-    Ok(Renewals { view_version: self::version(version)?, last })
+    Ok(Renewals { view_version: self::version(version)?, last, unlocked })
 }
 
 fn renewal(columns: RenewalColumns) -> Option<Result<Renewal, StoreError>> {
-    let (_, node, incarnation, count, lease_until_ms, lease_ms) = columns;
+    let (_, node, incarnation, count, lease_until_ms, lease_ms, _) = columns;
     let (node, incarnation, count, lease_until_ms, lease_ms) =
         (node?, incarnation?, count?, lease_until_ms?, lease_ms?);
     let read = || {
@@ -115,7 +118,7 @@ fn rows<Columns: DeserializeOwned, Row>(
 }
 
 fn node(columns: NodeColumns) -> Result<NodeRow, StoreError> {
-    let (id, incarnation, address, weight, form_max, state, lease_left_ms) = columns;
+    let (id, incarnation, address, weight, form_max, state, lease_left_ms, has_crashed) = columns;
     let weight = u32::try_from(weight).map_err(|_| corrupt(&id, format_args!("has the weight {weight}")))?;
     Ok(NodeRow {
         incarnation: Incarnation(unsigned(incarnation, &id)?),
@@ -124,6 +127,7 @@ fn node(columns: NodeColumns) -> Result<NodeRow, StoreError> {
         form_max: Form(form_max),
         state: self::state(&state, &id)?,
         lease_left_ms,
+        has_crashed: has_crashed != 0,
         id: id.into(),
     })
 }

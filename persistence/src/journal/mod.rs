@@ -55,6 +55,10 @@ pub trait JournalStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`]: nothing is known; ask again.
     async fn confirm_commits(&self) -> Result<(), StoreError>;
 
+    /// How many times a standby has been promoted, each of which may have lost commits. No call has read or written on a server
+    /// before this count includes that server's promotion.
+    fn promotions(&self) -> u64;
+
     /// The entries after the given place (exclusive), in order: less than `limit` only at the end of the journal, or before a gap that
     /// shows in their numbers. What was committed together is not parted, so they may be thousands more than `limit`.
     ///

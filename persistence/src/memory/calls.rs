@@ -117,7 +117,9 @@ impl MemoryStore {
         };
         let execute = |statement: S| {
             let now = (self.database.clock)();
-            statement(&mut self.database.tables.lock(), now)
+            let mut tables = self.database.tables.lock();
+            self.promotions.store(tables.promotions, Relaxed);
+            statement(&mut tables, now)
         };
         let Some(link) = &self.link else { return execute(statement) };
         let reset = || E::unanswered(broken_connection(io::ErrorKind::ConnectionReset));

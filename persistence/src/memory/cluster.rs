@@ -32,6 +32,7 @@ struct StoredNode {
     joined: NewNode,
     state: NodeState,
     renewal: Renewal,
+    has_crashed: bool,
 }
 
 impl Default for ClusterTables {
@@ -85,14 +86,16 @@ impl ClusterTables {
         let count = earlier.map_or(0, |earlier| earlier.count);
         let renewal =
             Renewal { node: node.id.clone(), incarnation, count, lease_until_ms, lease: Some(lease) };
-        self.nodes
-            .insert(node.id.clone(), StoredNode { joined: node.clone(), state: NodeState::Active, renewal });
+        self.nodes.insert(
+            node.id.clone(),
+            StoredNode { joined: node.clone(), state: NodeState::Active, renewal, has_crashed: false },
+        );
         self.note_change(true);
         Ok(incarnation)
     }
 
     fn view(&self, now: UnixMillis) -> ClusterView {
-        let row = |StoredNode { joined, state, renewal }: &StoredNode| NodeRow {
+        let row = |StoredNode { joined, state, renewal, has_crashed }: &StoredNode| NodeRow {
             id: joined.id.clone(),
             incarnation: renewal.incarnation,
             address: joined.address.clone(),
@@ -100,6 +103,7 @@ impl ClusterTables {
             form_max: joined.form_max,
             state: *state,
             lease_left_ms: renewal.lease_until_ms - saturating(now.0),
+            has_crashed: *has_crashed,
         };
         ClusterView {
             version: self.version,
@@ -131,6 +135,17 @@ impl ClusterTables {
         }
         self.note_change(!claims.is_empty());
         claims
+    }
+
+    fn end_run(&mut self, last: &Renewal, has_crashed: bool) -> bool {
+        let key = |renewal: &Renewal| (renewal.incarnation, renewal.count, renewal.lease_until_ms);
+        let Some(node) = self.nodes.get_mut(&last.node) else { return false };
+        let is_ended =
+            node.may_have_lease() && key(&node.renewal) == key(last) && !(has_crashed && node.has_crashed);
+        if is_ended {
+            (node.state, node.has_crashed) = (NodeState::Dead, has_crashed);
+        }
+        self.note_change(is_ended)
     }
 
     fn transfer(&mut self, bucket: Bucket, from: (Incarnation, Epoch), to: NodeId) -> Option<Epoch> {
@@ -175,6 +190,10 @@ impl ClusterTables {
 }
 
 impl StoredNode {
+    fn may_have_lease(&self) -> bool {
+        self.state != NodeState::Dead || self.has_crashed
+    }
+
     fn is_live_run(&self, incarnation: Incarnation) -> bool {
         self.renewal.incarnation == incarnation && self.state != NodeState::Dead
     }
@@ -201,6 +220,7 @@ impl ClusterStore for MemoryStore {
             let Some(StoredNode { renewal, .. }) = tables.cluster.live_run(node, incarnation) else {
                 return Ok(None);
             };
+            self.database.locks.take(incarnation, self);
             renewal.count += 1;
             (renewal.lease_until_ms, renewal.lease) = (lease_until_ms, Some(lease));
             Ok(Some(tables.cluster.version))
@@ -214,8 +234,12 @@ impl ClusterStore for MemoryStore {
 
     async fn renewals(&self) -> Result<Renewals, StoreError> {
         self.read("renewals", |tables, _| {
-            let last = tables.cluster.live_nodes().map(|node| node.renewal.clone()).collect();
-            Ok(Renewals { view_version: tables.cluster.version, last })
+            let leased = tables.cluster.nodes.values().filter(|node| node.may_have_lease());
+            let last = leased.map(|node| node.renewal.clone()).collect();
+            let is_unlocked = |node: &&StoredNode| !self.database.locks.is_held(node.renewal.incarnation);
+            let unlocked =
+                tables.cluster.live_nodes().filter(is_unlocked).map(|node| node.joined.id.clone()).collect();
+            Ok(Renewals { view_version: tables.cluster.version, last, unlocked })
         })
         .await
     }
@@ -232,16 +256,12 @@ impl ClusterStore for MemoryStore {
         .await
     }
 
+    async fn declare_crashed(&self, last: &Renewal) -> Result<bool, StoreError> {
+        self.write("declare_crashed", |tables, _| Ok(tables.cluster.end_run(last, true))).await
+    }
+
     async fn declare_dead(&self, last: &Renewal) -> Result<bool, StoreError> {
-        self.write("declare_dead", |tables, _| {
-            let silent = tables.cluster.live_run(&last.node, last.incarnation).filter(|node| {
-                (node.renewal.count, node.renewal.lease_until_ms) == (last.count, last.lease_until_ms)
-            });
-            let Some(node) = silent else { return Ok(false) };
-            node.state = NodeState::Dead;
-            Ok(tables.cluster.note_change(true))
-        })
-        .await
+        self.write("declare_dead", |tables, _| Ok(tables.cluster.end_run(last, false))).await
     }
 
     async fn claim_free(

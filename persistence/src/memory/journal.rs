@@ -1,5 +1,7 @@
 //! Appends to journals, with the rows that they write beside them, and reads of journals and snapshots.
 
+use std::sync::atomic::Ordering;
+
 use async_trait::async_trait;
 
 use crate::base::columns::PAGE_ROWS_MAX;
@@ -89,6 +91,10 @@ impl JournalStore for MemoryStore {
 
     async fn confirm_commits(&self) -> Result<(), StoreError> {
         self.write("confirm_commits", |_, _| Ok(())).await
+    }
+
+    fn promotions(&self) -> u64 {
+        self.promotions.load(Ordering::Relaxed)
     }
 
     async fn journal(

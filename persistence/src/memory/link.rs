@@ -35,4 +35,9 @@ pub trait StoreLink: Send + Sync {
 
     /// Carries the answer back. Returns false if it is lost. `is_refused`: the database said no, such as to a fenced append.
     async fn receive(&self, call: &StoreCall, is_refused: bool) -> bool;
+
+    /// Identifies the connection that holds the lock of the client's run, as the database sees it. None while there is none.
+    fn session(&self) -> Option<u64> {
+        Some(0)
+    }
 }

@@ -23,6 +23,7 @@ mod jobs;
 mod journal;
 mod journal_rows;
 mod link;
+mod locks;
 mod members;
 mod orders;
 mod outbox;
@@ -86,12 +87,14 @@ struct Tables {
     receivers: BTreeMap<ReceiverId, receivers::StoredReceiver>,
     seals: BTreeMap<u64, (Seal, Vec<JournalHead>)>,
     shows: shows::ShowTables,
+    promotions: u64,
 }
 
 /// A database in memory. Clones share the tables.
 #[derive(Clone)]
 pub struct MemoryDatabase {
     tables: Arc<Mutex<Tables>>,
+    locks: Arc<locks::RunLocks>,
     clock: Arc<dyn Fn() -> UnixMillis + Send + Sync>,
 }
 
@@ -104,7 +107,9 @@ struct MemoryStore {
     database: MemoryDatabase,
     link: Option<Arc<dyn StoreLink>>,
     options: StoreOptions,
-    is_closed: AtomicBool,
+    is_closed: Arc<AtomicBool>,
+    /// The count of promotions at this client's last call.
+    promotions: AtomicU64,
     /// How many late writes the link has taken from this client.
     late_writes: AtomicU64,
     /// Late writes up to this number no longer run.
@@ -115,7 +120,7 @@ impl MemoryDatabase {
     /// An empty database with the given clock.
     #[must_use]
     pub fn new(clock: Arc<dyn Fn() -> UnixMillis + Send + Sync>) -> Self {
-        Self { tables: Arc::default(), clock }
+        Self { tables: Arc::default(), locks: Arc::default(), clock }
     }
 
     /// A store whose calls pass through `link`.
@@ -138,7 +143,8 @@ impl MemoryDatabase {
 
     /// Replaces all tables with the copy, as a failover to a standby that missed the last commits does.
     pub fn fail_over(&self, copy: DatabaseCopy) {
-        *self.tables.lock() = copy.0;
+        let mut tables = self.tables.lock();
+        *tables = Tables { promotions: tables.promotions + 1, ..copy.0 };
     }
 
     /// The last entry of each snapshot that is kept of a performance, for tests. A store shows only the newest.
@@ -153,7 +159,8 @@ impl MemoryDatabase {
             database: self.clone(),
             link,
             options,
-            is_closed: AtomicBool::new(false),
+            is_closed: Arc::default(),
+            promotions: AtomicU64::new(0),
             late_writes: AtomicU64::new(0),
             late_writes_ended: Arc::default(),
         })

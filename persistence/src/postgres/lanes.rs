@@ -9,6 +9,8 @@
 //! server never gives, and it does not tell which server process an abandoned statement runs in.
 
 use std::mem;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -22,7 +24,7 @@ use crate::base::options::StoreOptions;
 use crate::base::wait::{answer_within, free_within};
 
 use super::errors::KeepsConnection;
-use super::session::{Backend, Role, end_backends, prepare};
+use super::session::{Backend, Role, count_promotions, end_backends, prepare};
 
 /// A connection that was idle for longer is asked for a sign of life before a write is trusted to it: a write lost on a
 /// dead connection has an unknown outcome, a ping has none.
@@ -45,6 +47,8 @@ pub(crate) struct Lanes {
     idle: Mutex<Vec<Session>>,
     /// Server processes that may still be at a statement whose answer nobody waits for.
     lost: Mutex<Vec<Backend>>,
+    /// Shared by all lanes of a store, and raised by each new connection.
+    promotions: Arc<AtomicU64>,
 }
 
 /// A connection in use. Dropped without [`Lane::settle`], it is closed.
@@ -55,9 +59,15 @@ pub(crate) struct Lane<'a> {
 }
 
 impl Lanes {
-    pub(super) fn new(address: PgConnectOptions, role: Role, count: usize, options: StoreOptions) -> Self {
+    pub(super) fn new(
+        address: PgConnectOptions,
+        role: Role,
+        count: usize,
+        options: StoreOptions,
+        promotions: Arc<AtomicU64>,
+    ) -> Self {
         let (idle, lost) = (Mutex::default(), Mutex::default());
-        Self { address, role, options, permits: Semaphore::new(count), idle, lost }
+        Self { address, role, options, permits: Semaphore::new(count), idle, lost, promotions }
     }
 
     pub(crate) async fn acquire(&self) -> Result<Lane<'_>, Cause> {
@@ -111,6 +121,7 @@ impl Lanes {
     async fn connect(&self) -> Result<Session, Cause> {
         let connect = async {
             let mut connection = self.address.connect().await?;
+            self.promotions.fetch_max(count_promotions(&mut connection).await?, Ordering::AcqRel);
             let backend = prepare(&mut connection, self.role, &self.options).await?;
             Ok::<_, sqlx::Error>(Session { connection, backend, idle_since: Instant::now() })
         };

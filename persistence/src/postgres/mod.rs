@@ -5,7 +5,8 @@
 //! changes of owner ────────────► transfers ─┤
 //! logs of waiting rooms ───────► rooms ─────┤
 //! members, coupons, jobs, pins ► workers ───┼─► PostgreSQL
-//! leases, the cluster's view ──► leases ────┤
+//! the cluster's view ──────────► leases ────┤
+//! this node's lease and lock ──► renewals ──┤
 //! everything else, all reading ► readers ───┘
 //! ```
 //!
@@ -25,6 +26,8 @@ mod session;
 mod snapshots;
 
 use std::fmt;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use async_trait::async_trait;
 
@@ -47,7 +50,7 @@ use crate::waiting_rooms::queries::{RoomAppend, postgres as rooms};
 use self::lanes::Lanes;
 use self::session::Role;
 
-/// Connections for leases and the view of the cluster. Their own, so that no renewal waits for an append or an import.
+/// Connections for the leases of other nodes and the view of the cluster. Their own, so that no failover waits for an append or an import.
 const LEASE_CONNECTIONS: usize = 2;
 
 /// Connections for changes of owner: while one is under way its performances answer nobody, so none waits for an append.
@@ -65,6 +68,10 @@ pub struct PostgresStore {
     pub(crate) readers: Lanes,
     pub(crate) workers: Lanes,
     pub(crate) leases: Lanes,
+    /// One connection, which holds the lock of this run.
+    pub(crate) renewals: Lanes,
+    /// The highest count that any connection has seen.
+    promotions: Arc<AtomicU64>,
     /// Changes only when an older release starts on a server with lower transaction ids, and then no node runs.
     commit_era: u64,
 }
@@ -108,13 +115,21 @@ impl PostgresStore {
         options.validate()?;
         let address = address::read_address(&options.url)?;
         let commit_era = open::migrate(&address, &options).await?;
-        let writers = Lanes::new(address.clone(), Role::Writer, options.lanes, options.clone());
-        let transfers = Lanes::new(address.clone(), Role::Writer, TRANSFER_CONNECTIONS, options.clone());
-        let rooms = Lanes::new(address.clone(), Role::Writer, ROOM_CONNECTIONS, options.clone());
-        let readers = Lanes::new(address.clone(), Role::Reader, options.readers, options.clone());
-        let workers = Lanes::new(address.clone(), Role::Worker, options.workers, options.clone());
-        let leases = Lanes::new(address, Role::Worker, LEASE_CONNECTIONS, options.clone());
-        Ok(Self { options, writers, transfers, rooms, readers, workers, leases, commit_era })
+        let promotions = Arc::new(AtomicU64::new(0));
+        let lanes =
+            |role, count| Lanes::new(address.clone(), role, count, options.clone(), Arc::clone(&promotions));
+        Ok(Self {
+            writers: lanes(Role::Writer, options.lanes),
+            transfers: lanes(Role::Writer, TRANSFER_CONNECTIONS),
+            rooms: lanes(Role::Writer, ROOM_CONNECTIONS),
+            readers: lanes(Role::Reader, options.readers),
+            workers: lanes(Role::Worker, options.workers),
+            leases: lanes(Role::Worker, LEASE_CONNECTIONS),
+            renewals: lanes(Role::Worker, 1),
+            options,
+            promotions,
+            commit_era,
+        })
     }
 
     pub(crate) async fn write_room_batch(
@@ -213,6 +228,10 @@ impl JournalStore for PostgresStore {
         })
     }
 
+    fn promotions(&self) -> u64 {
+        self.promotions.load(Ordering::Acquire)
+    }
+
     async fn journal(
         &self,
         performance: &PerformanceId,
@@ -258,6 +277,7 @@ impl Store for PostgresStore {
         self.rooms.close(ROOM_CONNECTIONS).await;
         self.workers.close(self.options.workers).await;
         self.leases.close(LEASE_CONNECTIONS).await;
+        self.renewals.close(1).await;
         self.readers.close(self.options.readers).await;
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use sqlx::{Executor as _, PgConnection};
+use sqlx::{Executor as _, PgConnection, Row as _};
 
 use crate::base::columns::{saturating, store_error};
 use crate::base::error::StoreError;
@@ -61,6 +61,13 @@ pub(super) async fn prepare(
         .await?;
     connection.execute(include_str!("../../sql/postgres/adopt_server.sql")).await?;
     Ok(Backend { pid, started_us, lock_key })
+}
+
+/// Records a promotion that has made this server the primary, and returns the count of all. Fails on a standby.
+pub(super) async fn count_promotions(connection: &mut PgConnection) -> Result<u64, sqlx::Error> {
+    connection.execute(include_str!("../../sql/postgres/count_promotions.sql")).await?;
+    let count: i64 = connection.fetch_one("SELECT count FROM promotion").await?.try_get(0)?;
+    Ok(count.max(0).cast_unsigned())
 }
 
 /// Ends server processes and waits for their end. Returns how many are left.

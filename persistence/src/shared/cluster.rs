@@ -24,7 +24,7 @@ for_both_stores!(
             incarnation: Incarnation,
             lease: Duration,
         ) -> Result<Option<ViewVersion>, StoreError> {
-            on!(self.leases, |connection| queries::renew(connection, node, incarnation, lease))
+            on!(self.renewals, |connection| queries::renew(connection, node, incarnation, lease))
         }
 
         async fn view(&self) -> Result<ClusterView, StoreError> {
@@ -37,6 +37,10 @@ for_both_stores!(
 
         async fn begin_form(&self, form: Form) -> Result<(), StoreError> {
             on!(self.workers, |connection| queries::begin_form(connection, form))
+        }
+
+        async fn declare_crashed(&self, last: &Renewal) -> Result<bool, StoreError> {
+            on!(self.leases, |connection| queries::declare_crashed(connection, last))
         }
 
         async fn declare_dead(&self, last: &Renewal) -> Result<bool, StoreError> {

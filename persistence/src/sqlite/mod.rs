@@ -141,6 +141,10 @@ impl JournalStore for SqliteStore {
         Ok(())
     }
 
+    fn promotions(&self) -> u64 {
+        0
+    }
+
     async fn journal(
         &self,
         performance: &PerformanceId,

@@ -40,7 +40,12 @@ impl Installation {
             ));
         };
         let user = if id(&["-u"]) == Some(0) { Some(unprivileged_user()?) } else { None };
-        Ok(Self { directory: directory.clone(), user })
+        // `PATH` may have links to only some of the programs.
+        let server = directory
+            .join("postgres")
+            .canonicalize()
+            .map_err(HarnessError::of("find the server's folder"))?;
+        Ok(Self { directory: server.parent().unwrap_or(directory).to_owned(), user })
     }
 
     /// Where its programs are.

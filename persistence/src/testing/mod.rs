@@ -5,8 +5,10 @@
 
 mod faulty_disk;
 mod install;
+mod pooler;
 mod process;
 mod server;
+mod standby;
 
 use std::env;
 use std::path::Path;
@@ -16,6 +18,7 @@ use sqlx::{ConnectOptions as _, Connection as _};
 
 pub use faulty_disk::{DiskFault, DiskSwitch, FaultyDisk};
 pub use install::Installation;
+pub use pooler::TempPgBouncer;
 pub use server::TempPostgres;
 
 /// Why a test server cannot be had.

@@ -28,7 +28,7 @@ const RELOAD_TIMEOUT: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub struct TempPostgres {
     installation: Installation,
-    port: u16,
+    pub(super) port: u16,
     running: Mutex<Option<Running>>,
     databases: AtomicU32,
     /// Variables of the server's processes, each as `NAME=value`.
@@ -43,7 +43,7 @@ impl TempPostgres {
     /// # Errors
     /// When PostgreSQL is not installed, or does not start.
     pub fn start_new() -> Result<Self, HarnessError> {
-        Self::create_and_start(None)
+        Self::create_and_start(None, initialize)
     }
 
     /// Makes a server whose data is on a faulty disk, and starts it.
@@ -51,15 +51,18 @@ impl TempPostgres {
     /// # Errors
     /// As [`TempPostgres::start_new`].
     pub fn start_on_disk(disk: &FaultyDisk) -> Result<Self, HarnessError> {
-        Self::create_and_start(Some(disk))
+        Self::create_and_start(Some(disk), initialize)
     }
 
-    fn create_and_start(disk: Option<&FaultyDisk>) -> Result<Self, HarnessError> {
+    pub(super) fn create_and_start(
+        disk: Option<&FaultyDisk>,
+        fill_directory: impl FnOnce(&Installation, &TempDir) -> Result<(), HarnessError>,
+    ) -> Result<Self, HarnessError> {
         let installation = Installation::find()?;
         let directory = tempfile::Builder::new().prefix("earlybird-postgres-").tempdir();
         let directory = directory.map_err(HarnessError::of("make a temporary directory"))?;
         give_to(installation.user(), directory.path())?;
-        initialize(&installation, &directory)?;
+        fill_directory(&installation, &directory)?;
         let environment = disk.into_iter().flat_map(|disk| disk.environment(&directory.path().join("data")));
         let mut server = Self {
             installation,

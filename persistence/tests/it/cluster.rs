@@ -7,7 +7,7 @@ use earlybird_persistence::{
     ViewVersion,
 };
 
-use crate::support::{Fixture, bucket};
+use crate::support::{Fixture, bucket, eventually};
 
 /// A lease that outlives every test.
 pub(crate) const LONG: Duration = Duration::from_secs(300);
@@ -99,6 +99,49 @@ pub(crate) async fn who_has_renewed_is_not_declared_dead(fixture: &Fixture) {
     fixture.join("a").await;
     assert!(!store.declare_dead(&seen).await.unwrap());
     assert!(store.declare_dead(&fixture.renewal("a").await).await.unwrap());
+}
+
+pub(crate) async fn crashed_run_is_over_but_keeps_its_lease(fixture: &Fixture) {
+    let store = &fixture.store;
+    let (a, first) = fixture.join("a").await;
+    let outdated = fixture.renewal("a").await;
+    store.renew(&a, first, LONG).await.unwrap();
+    assert!(!store.declare_crashed(&outdated).await.unwrap());
+    let last = fixture.renewal("a").await;
+    assert!(store.declare_crashed(&last).await.unwrap());
+    assert!(!store.declare_crashed(&last).await.unwrap());
+    assert_eq!(store.renew(&a, first, LONG).await.unwrap(), None);
+    let row = fixture.row("a").await;
+    assert_eq!(
+        (row.state, row.has_crashed, fixture.renewal("a").await),
+        (NodeState::Dead, true, last.clone())
+    );
+
+    let version = fixture.version().await;
+    assert!(store.declare_dead(&last).await.unwrap());
+    assert!(fixture.version().await > version && !fixture.row("a").await.has_crashed);
+    assert!(!store.declare_crashed(&last).await.unwrap() && store.renewals().await.unwrap().last.is_empty());
+
+    fixture.join("a").await;
+    assert!(store.declare_crashed(&fixture.renewal("a").await).await.unwrap());
+    fixture.join("a").await;
+    assert!(!fixture.row("a").await.has_crashed, "the next run ends the lease too");
+}
+
+pub(crate) async fn run_is_unlocked_once_its_store_is_closed(fixture: &Fixture) {
+    let unlocked = async || fixture.store.renewals().await.unwrap().unlocked;
+    let (a, first) = fixture.join("a").await;
+    let own = match &fixture.memory {
+        Some(database) => database.connect_directly(),
+        None if fixture.url.starts_with("sqlite") => return assert_eq!(unlocked().await, []),
+        None => earlybird_persistence::open(&fixture.url).await.unwrap(),
+    };
+    own.renew(&a, first, LONG).await.unwrap();
+    assert_eq!(unlocked().await, []);
+    own.close().await;
+    eventually(async || unlocked().await == [a.clone()]).await;
+    fixture.store.renew(&a, first, LONG).await.unwrap();
+    assert_eq!(unlocked().await, [], "a new connection takes the lock again");
 }
 
 pub(crate) async fn renewals_of_live_runs_are_told(fixture: &Fixture) {

@@ -27,6 +27,7 @@ mod postgres_faults;
 mod postgres_harness;
 mod postgres_locks;
 mod postgres_poolers;
+mod postgres_promotions;
 mod postgres_publications;
 mod postgres_tls;
 mod proxy;
@@ -120,6 +121,8 @@ conformance! {
             a_later_run_ends_the_earlier,
             a_run_that_was_declared_dead_is_over,
             who_has_renewed_is_not_declared_dead,
+            crashed_run_is_over_but_keeps_its_lease,
+            run_is_unlocked_once_its_store_is_closed,
             renewals_of_live_runs_are_told,
             a_node_drains_until_its_next_run,
             the_version_grows_with_each_change,

@@ -1,14 +1,9 @@
 //! The store behind a real PgBouncer.
 
-use std::net::{TcpListener, TcpStream};
-use std::process::{Child, Command, Stdio};
-use std::{env, fs};
-
-use earlybird_persistence::testing::{TempPostgres, skips_postgres};
+use earlybird_persistence::testing::{TempPgBouncer, TempPostgres, skips_postgres};
 use earlybird_persistence::{AppendError, OpenError, StoreOptions, open, open_with};
 use sqlx::postgres::PgConnectOptions;
 use sqlx::{ConnectOptions as _, Executor as _, PgConnection, Row as _};
-use tempfile::TempDir;
 use url::Url;
 
 use crate::proxy::Proxy;
@@ -16,9 +11,8 @@ use crate::support::{eventually, impatient, take_over};
 
 /// A pooler in front of an empty database. It ends with the value.
 struct PgBouncer {
-    process: Child,
+    _process: TempPgBouncer,
     url: Url,
-    _folder: TempDir,
 }
 
 impl PgBouncer {
@@ -27,52 +21,15 @@ impl PgBouncer {
         if skips_postgres().unwrap() {
             return None;
         }
-        let is_installed = |program: &&str| Command::new(program).arg("--version").output().is_ok();
-        let Some(program) = ["pgbouncer", "/usr/sbin/pgbouncer"].into_iter().find(is_installed) else {
-            assert_ne!(env::var("CI").as_deref(), Ok("true"), "PgBouncer is missing; run `make setup`");
-            eprintln!("SKIPPED: a test without PgBouncer; `make setup` installs it");
-            return None;
-        };
         let server = TempPostgres::shared().unwrap();
-        let mut url = Url::parse(&server.new_database().await.unwrap()).unwrap();
-        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
-        url.set_port(Some(port)).unwrap();
-
-        let folder = TempDir::new().unwrap();
-        let [users, config, log] = ["users", "pgbouncer.ini", "log"].map(|name| folder.path().join(name));
-        fs::write(&users, format!("\"{}\" \"{}\"\n", url.username(), url.password().unwrap())).unwrap();
-        let text = format!(
-            "[databases]\n* = host=127.0.0.1 port={}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n\
-             unix_socket_dir =\nauth_file = {}\n{settings}\n",
-            server.port(),
-            users.display(),
-        );
-        fs::write(&config, text).unwrap();
-        let mut command = Command::new(program);
-        // PgBouncer refuses to run as root.
-        if Command::new("id").arg("-u").output().unwrap().stdout == b"0\n" {
-            command.args(["--user", "nobody"]);
-        }
-        command.arg(config).stdin(Stdio::null()).stderr(fs::File::create(&log).unwrap());
-        let mut pooler = Self { process: command.spawn().unwrap(), url, _folder: folder };
-        eventually(async || {
-            assert!(pooler.process.try_wait().unwrap().is_none(), "{}", fs::read_to_string(&log).unwrap());
-            TcpStream::connect(("127.0.0.1", port)).is_ok()
-        })
-        .await;
-        Some(pooler)
+        let process = TempPgBouncer::start(server, settings).await.unwrap()?;
+        let url = process.detour(&server.new_database().await.unwrap()).unwrap();
+        Some(Self { _process: process, url })
     }
 
     /// The connection of another application.
     async fn connect(&self) -> PgConnection {
         PgConnectOptions::from_url(&self.url).unwrap().extra_float_digits(None).connect().await.unwrap()
-    }
-}
-
-impl Drop for PgBouncer {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
     }
 }
 

@@ -120,6 +120,9 @@ impl Cluster {
             return Ok(HandedOver { epoch, pause: Duration::ZERO });
         }
 
+        // The new owner would not know that it has to wait.
+        directory.wait_until_lease_of_crash_ends(bucket).await;
+
         // 1. Before the pause: the new owner reads the states of the performances, and this node warms up the transfer.
         let mut peer = match self.peer_client(to) {
             Err(HandoffError::NoSuchNode(_)) => {

@@ -1,5 +1,5 @@
-//! The tasks by which a node stays in its cluster: it renews its lease and reads the view when it changes. Every node
-//! also watches the leases of the others, and declares dead those that do not renew.
+//! The tasks by which a node follows its cluster: it reads the view when it changes, watches the leases of the others, and
+//! declares dead those that do not renew.
 //!
 //! The *view* says which nodes there are and which of them owns each bucket; the store has it, and each node a copy. A *run* is
 //! one process of a node: a restart begins the next run under the same name.
@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_persistence::{NodeId, Renewal, StoreError};
+use earlybird_persistence::{NodeId, Renewal};
 
 use super::Cluster;
 use crate::runtime::clock::{interval, millis};
@@ -19,55 +19,13 @@ const REFRESH_PAUSE: Duration = Duration::from_millis(20);
 const REFRESH_EVERY: Duration = Duration::from_secs(2);
 /// Pause before a view that could not be read, or buckets that could not be claimed, are tried again.
 const REFRESH_RETRY_PAUSE: Duration = Duration::from_millis(200);
-/// Renewals within the span of a lease. A renewal without an answer is given up, together with its connection, when the next is
-/// due: a dead connection must not cost the lease.
-const RENEWALS_PER_LEASE: u32 = 4;
-/// Longest pause after a failed renewal, so that the lease is renewed soon after the store comes back.
-const RENEWAL_RETRY_PAUSE_MAX: Duration = Duration::from_millis(100);
+/// A look at the renewals is abandoned after this part of a lease.
+const LOOK_TIMEOUTS_PER_LEASE: u32 = 4;
 /// How often the node looks who has renewed, and whether the view has changed; for a short lease so often within its span.
-const LOOK_EVERY: Duration = Duration::from_millis(150);
+const LOOK_EVERY: Duration = Duration::from_millis(50);
 const LOOKS_PER_LEASE: u32 = 8;
 
 impl Cluster {
-    /// Renews the lease until this run ends. This task does nothing else, so that no renewal is late.
-    pub(crate) async fn keep_lease(self: Arc<Self>) {
-        let every = self.config.lease / RENEWALS_PER_LEASE;
-        let mut renewals = interval(every);
-        while self.run_ended.run_until_cancelled(renewals.tick()).await.is_some() {
-            match tokio::time::timeout(every, self.renew_lease()).await {
-                Ok(Ok(())) => self.store_contact.record_contact(),
-                missed => {
-                    if let Ok(Err(StoreError::Unavailable { source })) = &missed
-                        && let Some(error) = source.disk_error()
-                    {
-                        self.store_contact.record_renewal_error(error);
-                    }
-                    metrics::counter!("earlybird_cluster_lease_failures_total").increment(1);
-                    tracing::debug!(error = ?missed.map(Result::err), "the store does not answer");
-                    renewals.reset_after(RENEWAL_RETRY_PAUSE_MAX.min(every));
-                }
-            }
-            metrics::gauge!("earlybird_store_silence_seconds")
-                .set(self.store_contact.silence().as_secs_f64());
-        }
-    }
-
-    async fn renew_lease(&self) -> Result<(), StoreError> {
-        let sent = self.clock.uptime();
-        match self.store.renew(&self.node, self.incarnation, self.config.lease).await? {
-            Some(version) => {
-                self.lease.record_renewal(sent, self.config.lease);
-                if version != self.view().version {
-                    self.request_refresh();
-                }
-            }
-            // The node has left by itself while this renewal was on its way.
-            None if self.run_ended.is_cancelled() => {}
-            None => self.end_run(),
-        }
-        Ok(())
-    }
-
     /// Reads the view whenever a refresh is requested, and now and then, until this run ends.
     pub(crate) async fn follow_view(self: Arc<Self>) {
         loop {
@@ -91,20 +49,6 @@ impl Cluster {
         }
     }
 
-    /// Ends this run: other nodes, or the next run of this one, may own its buckets.
-    fn end_run(&self) {
-        tracing::error!(
-            node = %self.node,
-            incarnation = %self.incarnation,
-            "this run of the node is over: it was declared dead, or another process runs under its name"
-        );
-        self.lease.expire_now();
-        if let Some(directory) = self.directory() {
-            directory.drop_buckets(&directory.owned_buckets());
-        }
-        self.run_ended.cancel();
-    }
-
     /// Looks who renews its lease, and declares dead who does not, so that others can claim its buckets.
     pub(crate) async fn watch_nodes(self: Arc<Self>) {
         if !self.has_peers() {
@@ -115,8 +59,14 @@ impl Cluster {
         while self.run_ended.run_until_cancelled(looks.tick()).await.is_some() {
             // 1. Ask the store for the last renewals of all nodes, and for the version of the view.
             let asked = self.clock.uptime();
-            let answer = tokio::time::timeout(self.config.lease / RENEWALS_PER_LEASE, self.store.renewals());
-            let Ok(Ok(renewals)) = answer.await else {
+            let answer =
+                tokio::time::timeout(self.config.lease / LOOK_TIMEOUTS_PER_LEASE, self.store.renewals())
+                    .await;
+            let Ok(Ok(renewals)) = answer else {
+                // A broken connection may be the only sign of a quick restart of the database.
+                if answer.is_ok() {
+                    self.record_broken_lock();
+                }
                 tracing::debug!("cannot see who renews");
                 continue;
             };
@@ -135,9 +85,12 @@ impl Cluster {
             last_look = self.clock.uptime();
 
             // 3. Declare dead the nodes that have not renewed for the span of their lease.
-            for silent in self.find_silent_nodes(renewals.last, asked) {
+            for silent in self.find_silent_nodes(renewals.last.clone(), asked) {
                 self.declare_dead(&silent).await;
             }
+
+            // 4. Do not wait that long for a node that has crashed.
+            self.declare_crashes(&renewals).await;
         }
     }
 
@@ -155,7 +108,9 @@ impl Cluster {
     }
 
     async fn declare_dead(&self, last: &Renewal) {
+        let has_crashed = self.view().nodes.iter().any(|node| node.id == last.node && node.has_crashed);
         match self.store.declare_dead(last).await {
+            Ok(true) if has_crashed => self.request_refresh(),
             Ok(true) => {
                 tracing::warn!(node = %last.node, "the node did not renew its lease; its buckets go to others");
                 metrics::counter!("earlybird_cluster_nodes_lost_total").increment(1);

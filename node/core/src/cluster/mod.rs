@@ -1,16 +1,17 @@
 //! This node in its cluster: its lease, its buckets, and the owners of the other buckets.
 //!
 //! ```text
-//!  join ──► renew the lease, four times in its span ──the view has changed──► refresh_view
+//!  join ──► renew the lease, six times in its span ───the view has changed──► refresh_view
 //!             │ another run of the node has begun,                              ├─ own buckets ─────────────────► serve them
 //!             │ or this one was declared dead                                   ├─ buckets of other nodes ──────► drop them
 //!             └──► the process ends                                             └─ free buckets, placed here ───► claim them
-//!  every 150 ms: see who has renewed its lease, and declare dead who has not for the span of one (`membership.rs`)
+//!  every 50 ms: declare dead the nodes that have not renewed for a lease (`membership.rs`) or have crashed (`crashes.rs`)
 //! ```
 //!
 //! The store decides who owns a bucket; the view here is a copy that may be late. A late copy does no harm, since every change of
 //! owner compares the epoch in the store, and so does every write (I9). A node without peers runs the same code.
 
+mod crashes;
 mod drain;
 pub(crate) mod entrants;
 mod handoff;
@@ -19,9 +20,12 @@ mod membership;
 pub mod peer_service;
 mod peers;
 mod rebalance;
+mod renewal;
 mod seen_calls;
 mod store_contact;
 
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -77,7 +81,13 @@ pub struct Cluster {
     form_waits_since: Mutex<Option<Duration>>,
     view: watch::Sender<Arc<View>>,
     peers: Arc<dyn Peers>,
+    /// The live runs of the last view, by address.
+    peer_runs: Mutex<BTreeMap<Arc<str>, peers::PeerRun>>,
     directory: OnceLock<Weak<Directory>>,
+    /// The machine's uptime when this node last had a reason to doubt that it holds its lock.
+    lock_broken_at: Mutex<Option<Duration>>,
+    /// The store's count of promotions when the performances were last loaded again.
+    followed_promotions: AtomicU64,
     /// The last renewals of all live nodes, by which this one measures their leases.
     renewals: Mutex<LastChanges<NodeId, Renewal>>,
     /// Held while a view is read and applied, so that views are applied in their order.
@@ -133,6 +143,7 @@ impl Cluster {
             incarnation,
             config,
             key,
+            followed_promotions: AtomicU64::new(store.promotions()),
             store,
             clock,
             lease,
@@ -140,7 +151,9 @@ impl Cluster {
             form_waits_since: Mutex::default(),
             view: watch::Sender::default(),
             peers,
+            peer_runs: Mutex::default(),
             directory: OnceLock::new(),
+            lock_broken_at: Mutex::default(),
             renewals: Mutex::default(),
             refresh_lock: tokio::sync::Mutex::default(),
             seal_permits: Semaphore::new(handoff::SEALED_MAX),
@@ -237,11 +250,19 @@ impl Cluster {
         let Some(directory) = self.directory() else { return Ok(true) };
         loop {
             let (read, before) = (directory.moment(), self.view());
+            let promotions = self.store.promotions();
             let view = Arc::new(self.read_view().await?);
             self.journal_form.record_begun_form(view.form);
+            if self.has_peers() {
+                directory.follow_crashes(&view);
+            }
             directory.apply_view(&view, &self.node, self.incarnation, read);
-            self.publish_view(Arc::clone(&view), &before);
+            if promotions != self.followed_promotions.load(Ordering::Acquire) {
+                directory.reload_after_promotion();
+                self.followed_promotions.store(promotions, Ordering::Release);
+            }
             self.adapt_peers_to(&view);
+            self.publish_view(Arc::clone(&view), &before);
             let orphans = self.claimable_buckets(&view);
             if orphans.is_empty() {
                 return Ok(true);
@@ -315,7 +336,7 @@ impl Cluster {
 
     /// Buckets without a living owner that placement gives to this node.
     fn claimable_buckets(&self, view: &View) -> Vec<Bucket> {
-        if Bucket::all().all(|bucket| view.owner(bucket).is_some_and(|owner| owner.node.is_some())) {
+        if view.unowned_buckets().next().is_none() {
             return Vec::new();
         }
         // Buckets of a draining node are planned to move, too, but they still have an owner.
@@ -372,6 +393,8 @@ pub(crate) fn placement_buckets(view: &View, load: impl Fn(Bucket) -> f64) -> Ve
     Bucket::all().map(state).collect()
 }
 
+#[cfg(test)]
+mod crash_tests;
 #[cfg(test)]
 mod failover_tests;
 #[cfg(test)]

@@ -4,7 +4,11 @@ use std::error::Error;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
+use async_trait::async_trait;
+use earlybird_persistence::{Incarnation, NodeState};
+use futures::future::BoxFuture;
 use http::{Request, Response};
+use tokio_util::sync::CancellationToken;
 use tonic::ConnectError;
 use tonic::body::Body;
 use tower::Service;
@@ -14,6 +18,7 @@ use crate::runtime::transport::{Transport, TransportError};
 use crate::sale::ownership::View;
 
 /// The network between the nodes of a cluster.
+#[async_trait]
 pub trait Peers: Send + Sync {
     /// The way to the node at `address`. Its first call opens the connection, and so does the next call after it breaks.
     ///
@@ -21,8 +26,20 @@ pub trait Peers: Send + Sync {
     /// The address is invalid.
     fn connect(&self, address: &str) -> Result<Transport, TransportError>;
 
+    /// Opens a new connection to `address`, and returns whether the machine there refuses it. Any other outcome is false. The
+    /// caller sets the time limit.
+    async fn is_refused(&self, address: &str) -> bool;
+
     /// Drops the connections to all other addresses.
     fn retain(&self, is_known: &dyn Fn(&str) -> bool);
+}
+
+/// A live run of a node.
+pub(super) struct PeerRun {
+    incarnation: Incarnation,
+    is_draining: bool,
+    /// Cancelled when the run is declared dead. A frozen node would keep its callers waiting until their keepalive fails.
+    lost: CancellationToken,
 }
 
 impl Cluster {
@@ -35,15 +52,37 @@ impl Cluster {
             address: address.into(),
             channel: self.peers.connect(address)?,
             key: self.key.clone(),
+            lost: self.peer_runs.lock().get(address).map(|run| run.lost.child_token()).unwrap_or_default(),
         })
     }
 
-    /// Drops connections to nodes that are not in the view, and proves the key as those in it expect.
+    /// Ends the calls and drops the connections to runs that are over, and proves the key as the nodes of the view expect.
     pub(super) fn adapt_peers_to(&self, view: &View) {
         if let Some(key) = &self.key {
             key.follow_form(view.form);
         }
-        self.peers.retain(&|address| view.nodes.iter().any(|node| &*node.address == address));
+        let live = || view.nodes.iter().filter(|node| node.state != NodeState::Dead);
+        let mut runs = self.peer_runs.lock();
+        runs.retain(|address, run| {
+            let is_live =
+                live().any(|node| (&*node.address, node.incarnation) == (&**address, run.incarnation));
+            // A node that leaves after its drain still sends its last replies.
+            if !is_live && !run.is_draining {
+                run.lost.cancel();
+            }
+            is_live
+        });
+        // This comes before the new runs are added: one that took over an address must not get the connection to the old run.
+        self.peers.retain(&|address| runs.contains_key(address));
+        for node in live() {
+            let new = || PeerRun {
+                incarnation: node.incarnation,
+                is_draining: false,
+                lost: CancellationToken::new(),
+            };
+            runs.entry(node.address.as_str().into()).or_insert_with(new).is_draining =
+                node.state == NodeState::Draining;
+        }
     }
 }
 
@@ -53,12 +92,21 @@ pub struct PeerChannel {
     address: Arc<str>,
     channel: Transport,
     key: Option<ClusterKey>,
+    lost: CancellationToken,
+}
+
+impl PeerChannel {
+    /// Cancelled when the node is declared dead. Calls without a response then fail; the reader of a stream has to stop by itself.
+    #[must_use]
+    pub fn lost(&self) -> CancellationToken {
+        self.lost.clone()
+    }
 }
 
 impl Service<Request<Body>> for PeerChannel {
     type Response = Response<Body>;
     type Error = TransportError;
-    type Future = <Transport as Service<Request<Body>>>::Future;
+    type Future = BoxFuture<'static, Result<Self::Response, Self::Error>>;
 
     fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), Self::Error>> {
         self.channel.poll_ready(context)
@@ -68,7 +116,10 @@ impl Service<Request<Body>> for PeerChannel {
         if let Some(key) = &self.key {
             key.sign_request(&mut request, &self.address);
         }
-        self.channel.call(request)
+        let call = self.lost().run_until_cancelled_owned(self.channel.call(request));
+        Box::pin(async {
+            call.await.unwrap_or_else(|| Err(TransportError("the node was declared dead".into())))
+        })
     }
 }
 

@@ -58,6 +58,11 @@ impl Machine for InlineMachine {
         }))))
     }
 
+    fn spawn_isolated(&self, name: &str, task: BoxFuture<'static, ()>) -> io::Result<TickerGuard> {
+        self.record(name);
+        Ok(Box::new(AbortOnDropHandle::new(tokio::spawn(task))))
+    }
+
     fn spawn_low_priority(&self, name: &str, task: BoxFuture<'static, ()>) -> io::Result<()> {
         self.record(name);
         tokio::spawn(task);

@@ -81,6 +81,7 @@ pub struct Node {
     pub ack_timeout: Duration,
     // These end when the node is dropped.
     _ticker: TickerGuard,
+    _renewals: TickerGuard,
     _tasks: VitalTasks,
 }
 
@@ -104,6 +105,8 @@ impl Node {
 
         // 1. Join the cluster. From here on the lease must be renewed in time.
         let cluster = Cluster::join(config, peers, store.clone(), Arc::clone(&clock)).await?;
+        let renewals = machine.spawn_isolated("earlybird-lease", Box::pin(Arc::clone(&cluster).keep_lease()));
+        let renewals = renewals.context("cannot start the thread that renews the lease")?;
 
         // 2. Create the parts that sell, each with those that it calls.
         let coupons = Coupons::new(store.clone(), Arc::clone(&clock), &config.coupons);
@@ -142,7 +145,6 @@ impl Node {
         let mut tasks = VitalTasks { machine: Arc::clone(&machine), running: JoinSet::new() };
         spawn_committers(&mut tasks, config, &store, cluster.incarnation(), &lanes, hooks);
         spawn_tasks(&mut tasks, &store, &clock, &directory, &payments, &lanes, cluster.store_contact());
-        tasks.spawn(Arc::clone(&cluster).keep_lease());
         tasks.spawn(Arc::clone(&cluster).follow_view());
         tasks.spawn(Arc::clone(&cluster).watch_nodes());
         tasks.spawn(Arc::clone(&cluster).balance_buckets());
@@ -205,6 +207,7 @@ impl Node {
             jobs,
             ack_timeout: config.lane.ack_timeout,
             _ticker: ticker,
+            _renewals: renewals,
             _tasks: tasks,
         }))
     }

@@ -13,11 +13,17 @@ use crate::runtime::transport::{Transport, TransportError, into_transport};
 
 pub(crate) struct PlainNetwork;
 
+#[async_trait]
 impl Peers for PlainNetwork {
     fn connect(&self, address: &str) -> Result<Transport, TransportError> {
         let endpoint =
             Endpoint::from_shared(address.to_owned()).map_err(|error| TransportError(error.into()))?;
         Ok(into_transport(endpoint.connect_lazy()))
+    }
+
+    /// The nodes of these tests listen nowhere. A name says whether the node's machine is to refuse connections.
+    async fn is_refused(&self, address: &str) -> bool {
+        address.contains("refusing")
     }
 
     fn retain(&self, _: &dyn Fn(&str) -> bool) {}

@@ -60,6 +60,17 @@ async fn numbers_of_holds_that_may_be_lost_are_not_given_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn holds_from_memory_are_numbered_above_the_first_number() {
+    let mut house = House::new();
+    house.hold_ack_memory = true;
+    let shard = ShardConfig { first_number: 1_000_000_000, ..ShardConfig::default() };
+    let (node, shard) = house.start(&Config { shard, ..Config::default() }).await;
+    let HoldId(number) = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    assert!(number > 1_000_001_000, "{number}");
+    node.drain().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_restarted_node_goes_on_although_nobody_asks() {
     let mut house = House::new();
     house.limits.hold_ttl_ms = Millis(500);

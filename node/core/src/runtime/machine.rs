@@ -33,6 +33,13 @@ pub trait Machine: Debug + Send + Sync {
     /// When the operating system cannot start a thread.
     fn start_ticker(&self, period: Duration, tick: Box<dyn FnMut() + Send>) -> io::Result<TickerGuard>;
 
+    /// Runs `task` on a thread and a runtime of its own, so that a busy node delays neither its timers nor its connections. The
+    /// task ends when the guard is dropped, and its panic ends the node.
+    ///
+    /// # Errors
+    /// When the operating system cannot start a thread.
+    fn spawn_isolated(&self, name: &str, task: BoxFuture<'static, ()>) -> io::Result<TickerGuard>;
+
     /// Starts a long computation that must not delay the sale.
     ///
     /// # Errors

@@ -13,8 +13,9 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use futures::future::BoxFuture;
 use rand::distr::{Distribution, StandardUniform};
 use rustix::time::{ClockId, clock_gettime};
-use tokio::runtime::{Handle, RuntimeFlavor};
+use tokio::runtime::{Builder, Handle, RuntimeFlavor};
 use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
 
 use super::machine::{Machine, TickerGuard};
 
@@ -72,6 +73,21 @@ impl Machine for RealMachine {
             }
         })?;
         Ok(Box::new(guard))
+    }
+
+    fn spawn_isolated(&self, name: &str, task: BoxFuture<'static, ()>) -> io::Result<TickerGuard> {
+        let dropped = CancellationToken::new();
+        let task = dropped.clone().run_until_cancelled_owned(task);
+        thread::Builder::new().name(name.into()).spawn(move || {
+            // A runtime must not be dropped inside another one, as it would be if the thread could not start.
+            let run =
+                || Builder::new_current_thread().enable_all().build().map(|runtime| runtime.block_on(task));
+            if !matches!(catch_unwind(AssertUnwindSafe(run)), Ok(Ok(_))) {
+                tracing::error!("a task that the node cannot do without has failed; ending the process");
+                Self.abort();
+            }
+        })?;
+        Ok(Box::new(dropped.drop_guard()))
     }
 
     /// The caller's runtime does the task's input and output.

@@ -58,3 +58,19 @@ async fn other_tasks_go_on() {
     });
     assert_eq!(long.await.expect("it does not panic"), Ok(()));
 }
+
+#[tokio::test]
+async fn isolated_task_runs_while_the_runtime_is_blocked_and_ends_with_its_guard() {
+    let (sender, ticks) = channel();
+    let task = async move {
+        loop {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+            sender.send(()).expect("the test listens");
+        }
+    };
+    let guard = RealMachine.spawn_isolated("isolated", Box::pin(task)).expect("a thread");
+    // This blocks the only thread of the test's runtime.
+    ticks.recv().expect("the task runs");
+    drop(guard);
+    ticks.iter().for_each(drop);
+}

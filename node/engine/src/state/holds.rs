@@ -61,7 +61,7 @@ impl Holds {
 
     /// Skips so many numbers.
     pub(crate) fn burn(&mut self, numbers: u64) {
-        self.burnt = self.accepted + numbers;
+        self.burnt = self.accepted.max(self.burnt) + numbers;
     }
 
     /// Skips all numbers before this one.

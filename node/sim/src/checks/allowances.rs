@@ -53,27 +53,26 @@ impl Allowances {
         })
     }
 
-    /// Whether a former owner may have answered, because its clock told it that its lease was still valid.
+    /// Whether a former owner may have answered.
     pub(super) fn may_be_stale(&self, attempt: &Attempt) -> bool {
+        let is_replaced_early = |fault: &FaultSpan| {
+            matches!(fault.kind, FaultKind::FalseCrash { .. })
+                && fault.from.ms <= attempt.ended.ms
+                && attempt.sent.ms <= fault.until.ms + LEASE_MS
+        };
+        self.may_outlive_lease(attempt) || self.faults.iter().any(is_replaced_early)
+    }
+
+    /// Whether a former owner may have answered, because its clock told it that its lease was still valid.
+    pub(super) fn may_outlive_lease(&self, attempt: &Attempt) -> bool {
         self.faults.iter().any(|fault| {
             let began = match fault.kind {
-                // The next renewal ends the lease after a quarter of a period, but only if the store answers it.
+                // The next renewal ends the lease after a sixth of a period, but only if the store answers it.
                 FaultKind::Freeze { stops_clock: true, .. } => fault.until,
                 FaultKind::ClockDrift { .. } => fault.from,
                 _ => return false,
             };
             began.ms <= attempt.ended.ms && attempt.sent.ms <= fault.until.ms + LEASE_MS
-        })
-    }
-
-    /// Whether a fault other than a failover, with the outage that is part of it, began before `ms` and can move a bucket.
-    pub(super) fn may_change_owner_before(&self, ms: u64) -> bool {
-        self.faults.iter().filter(|fault| fault.from.ms <= ms).any(|fault| match fault.kind {
-            FaultKind::StoreOutage => !self.failovers().any(|failover| failover.until.ms == fault.from.ms),
-            FaultKind::Crash { .. } | FaultKind::Freeze { .. } | FaultKind::Partition | FaultKind::Move => {
-                true
-            }
-            _ => false,
         })
     }
 

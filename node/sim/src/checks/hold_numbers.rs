@@ -7,7 +7,6 @@ use super::evidence::Evidence;
 use crate::describe::describe_attempt;
 use crate::methods::Request;
 use crate::model::parse_number;
-use crate::told::Attempt;
 
 pub(super) fn check_hold_numbers(evidence: &Evidence<'_>) -> Vec<String> {
     let mut given = Vec::new();
@@ -26,9 +25,10 @@ pub(super) fn check_hold_numbers(evidence: &Evidence<'_>) -> Vec<String> {
             let is_newer = call.request.is_new_hold() && earlier.ended < call.first_sent;
             let is_reused = number == *earlier_number && (is_newer || buyer != earlier_buyer);
             // A paused former owner may load the new owner's entries, and then skip numbers beyond them.
-            let may_be_stale = [attempt, earlier].iter().any(|told| evidence.allowances.may_be_stale(told));
+            let may_be_stale =
+                [attempt, earlier].iter().any(|told| evidence.allowances.may_outlive_lease(told));
             let is_lower = number < *earlier_number && is_newer && !may_be_stale;
-            (is_reused || is_lower) && !may_forget_numbers(evidence, earlier, attempt)
+            is_reused || is_lower
         });
         if let Some((earlier_call, earlier, ..)) = clash {
             violations.push(format!(
@@ -40,14 +40,4 @@ pub(super) fn check_hold_numbers(evidence: &Evidence<'_>) -> Vec<String> {
         }
     }
     violations
-}
-
-/// After a failover, only the node that gave the lost numbers remembers them.
-fn may_forget_numbers(evidence: &Evidence<'_>, earlier: &Attempt, later: &Attempt) -> bool {
-    let Evidence { journal, allowances, .. } = evidence;
-    // A hold from memory may be committed long after its reply.
-    let is_lost = evidence.may_see_lost_history(earlier)
-        || evidence.may_see_lost_history(later)
-        || journal.acks_from_memory && allowances.failovers().any(|fault| fault.from < later.ended);
-    is_lost && (journal.has_changed_owner() || allowances.may_change_owner_before(later.ended.ms))
 }

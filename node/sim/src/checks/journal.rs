@@ -110,10 +110,6 @@ impl SaleJournal {
         self.epochs[sequence - 1]
     }
 
-    pub(super) fn has_changed_owner(&self) -> bool {
-        self.epochs.iter().any(|epoch| *epoch != self.epochs[0])
-    }
-
     /// The index of the call that has caused an entry.
     pub(super) fn cause(&self, sequence: usize) -> Option<usize> {
         self.causes[sequence - 1]

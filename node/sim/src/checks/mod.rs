@@ -22,6 +22,7 @@ mod journal;
 mod lists;
 mod money;
 mod offers;
+mod order_numbers;
 mod reads;
 mod records;
 mod recovery;
@@ -86,12 +87,13 @@ async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<Strin
         violations.extend(entries::check_entries(evidence, |situation| world.count(situation)));
         violations.extend(effects::check_effects(evidence, |situation| world.count(situation)));
         violations.extend(hold_numbers::check_hold_numbers(evidence));
+        violations.extend(order_numbers::check_order_numbers(evidence));
         violations.extend(refusals::check_refusals(evidence));
         violations.extend(reads::check_reads(evidence));
         violations.extend(lists::check_lists(evidence));
         violations.extend(watches::check_offer_watches(evidence));
     }
-    violations.extend(retries::check_retries(&records));
+    violations.extend(retries::check_retries(&records, &allowances));
     violations.extend(availability::check_availability(&records, &allowances));
     violations.extend(room::check_numbers(&records, &allowances));
     violations.extend(turns::check_turns(&evidences));

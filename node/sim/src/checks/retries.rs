@@ -2,13 +2,14 @@
 
 use earlybird_proto::{Reason, v1};
 
+use super::allowances::Allowances;
 use super::evidence::{names_buyer, read_order};
 use super::records::Records;
 use crate::describe::describe_attempt;
 use crate::methods::Request;
 use crate::told::{Attempt, Call};
 
-pub(super) fn check_retries(records: &Records<'_>) -> Vec<String> {
+pub(super) fn check_retries(records: &Records<'_>, allowances: &Allowances) -> Vec<String> {
     let mut violations = Vec::new();
     if records.sale().may_lose_commits || !records.sale().has_newest_format() {
         return violations;
@@ -32,7 +33,10 @@ pub(super) fn check_retries(records: &Records<'_>) -> Vec<String> {
                         | (Request::CancelDeposit(_), Reason::OrderState)
                         | (_, Reason::RefundFailed | Reason::PaymentDeclined)
                 );
-                retry.sent > first.ended && !failure.is_temporary() && !is_documented
+                retry.sent > first.ended
+                    && !failure.is_temporary()
+                    && !is_documented
+                    && !allowances.may_be_stale(retry)
             }
             None => retry.is_replied() && !is_same_answer(records, call, first, retry),
         };

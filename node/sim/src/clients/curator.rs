@@ -148,6 +148,10 @@ impl Client {
         })
         .await?;
         self.insist(v1::DeleteWaitingRoomRequest { name: name.clone() }).await?.ok();
+        // An attempt to create the room can be held up until after its deletion.
+        if self.sale.profile.has_faults {
+            return Ok(());
+        }
         self.require_refusal(v1::GetWaitingRoomRequest { name }, Reason::WaitingRoomNotFound).await
     }
 

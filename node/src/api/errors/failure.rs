@@ -8,10 +8,12 @@ use earlybird_persistence::StoreError;
 
 use super::{Problem, Reason};
 
-/// The retry delay while the store does not answer: it has to restart or fail over.
-const STORE_RETRY_DELAY: Duration = Duration::from_millis(500);
-/// The retry delay while a performance has no owner. It gets one within this time, unless its node has died.
-const OWNER_RETRY_DELAY: Duration = Duration::from_millis(500);
+/// The retry delay while the store does not answer. If only this node is cut off, another is about to take over.
+const STORE_RETRY_DELAY: Duration = Duration::from_millis(200);
+/// The retry delay while the store is too slow.
+const OUTBOX_RETRY_DELAY: Duration = Duration::from_millis(500);
+/// The retry delay while a performance has no owner. It is short, because the node lets the retry wait for the next owner.
+const OWNER_RETRY_DELAY: Duration = Duration::from_millis(25);
 /// The retry delay while a performance is loaded again.
 const SHARD_RETRY_DELAY: Duration = Duration::from_millis(100);
 
@@ -106,7 +108,7 @@ impl From<Unavailable> for Problem {
                 .retry_after(STORE_RETRY_DELAY),
             Unavailable::OutboxFull => {
                 Self::new(Reason::StoreUnavailable, "the store has too many pending commits; retry later")
-                    .retry_after(STORE_RETRY_DELAY)
+                    .retry_after(OUTBOX_RETRY_DELAY)
             }
             Unavailable::ShardRestarted => Self::new(Reason::ShardRestarted, "the performance was restarted")
                 .retry_after(SHARD_RETRY_DELAY),
@@ -157,11 +159,11 @@ mod tests {
         let retry_after = Duration::from_micros(1_500);
         check(failed(Failure::Overloaded { retry_after }), Reason::Overloaded, Code::ResourceExhausted, 2);
         check(failed(Failure::DeadlineExceeded), Reason::DeadlineExceeded, Code::DeadlineExceeded, 0);
-        check(Problem::between_owners(), Reason::NotOwner, Code::Unavailable, 500);
-        check(Problem::owner_lost(), Reason::OwnerLost, Code::Unavailable, 500);
+        check(Problem::between_owners(), Reason::NotOwner, Code::Unavailable, 25);
+        check(Problem::owner_lost(), Reason::OwnerLost, Code::Unavailable, 25);
         check(Problem::owner_silent(), Reason::OwnerSilent, Code::DeadlineExceeded, 0);
         for (unavailable, reason, delay_ms) in [
-            (Unavailable::Store, Reason::StoreUnavailable, 500),
+            (Unavailable::Store, Reason::StoreUnavailable, 200),
             (Unavailable::OutboxFull, Reason::StoreUnavailable, 500),
             (Unavailable::ShardRestarted, Reason::ShardRestarted, 100),
             (Unavailable::Draining, Reason::Draining, 0),

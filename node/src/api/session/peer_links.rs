@@ -6,7 +6,7 @@
 //!  the peer refuses the command with NOT_OWNER ─────────┐
 //!  the peer shuts down before it has read the command ──┼─► nothing was done: find the owner again
 //!  the peer never accepts the link ─────────────────────┘
-//!  the link breaks ───────────────────────────────────────► the outcome is unknown: the client gets OWNER_LOST
+//!  the link breaks, or the peer is declared dead ─────────► the outcome is unknown: the client gets OWNER_LOST
 //! ```
 
 use std::collections::VecDeque;
@@ -96,12 +96,14 @@ impl PeerLinks {
         *request.metadata_mut() = metadata;
         let vacant = self.links.iter().position(|link| link.sender.is_none());
         let (link, events) = (vacant.unwrap_or(self.links.len()), Arc::clone(&self.events));
+        let lost = channel.lost();
         let task = tokio::spawn(traces::follow(async move {
             let is_drained = match open_session(channel, request).await {
                 Ok(replies) => {
                     // It fails only when the request has ended already.
                     let _ = taken.send(());
-                    queue_replies(replies, &events).await.is_err_and(|status| {
+                    let end = lost.run_until_cancelled(queue_replies(replies, &events)).await;
+                    end.and_then(Result::err).is_some_and(|status| {
                         tracing::debug!(%status, "a link to another node has ended");
                         reason_of(&status).is_some_and(|reason| is_owner_change(&reason))
                     })

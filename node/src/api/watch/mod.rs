@@ -180,7 +180,9 @@ impl<W: Watch> Watcher<W> {
         self.source = Source::Closed;
         let give_up_at = Instant::now() + patience;
         let mut backoff = Backoff::new(OWNER_LOOK_EVERY, PAUSE_MAX);
+        let mut views = self.api.node.cluster.subscribe_views();
         loop {
+            views.mark_unchanged();
             // 1. Open the watch at the owner in the current view.
             let refusal = match self.open_source().await {
                 Ok(source) => {
@@ -204,6 +206,7 @@ impl<W: Watch> Watcher<W> {
             tokio::select! {
                 problem = &mut self.end => return Err(problem.into()),
                 () = tokio::time::sleep(pause) => {}
+                Ok(()) = views.changed() => backoff = Backoff::new(OWNER_LOOK_EVERY, PAUSE_MAX),
             }
         }
     }

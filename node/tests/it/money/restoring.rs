@@ -52,6 +52,18 @@ async fn what_a_restored_backup_has_forgotten_is_named(mut shop: MoneyShop) {
     assert_eq!(eve.refund(&order, &[]).await.expect("it is paid").refunds[0].number, FIRST_NUMBER);
     eve.until(&order, State::Refunded).await;
 
+    let named = reconcile(&shop).await;
+    let reference = |hold| order_reference(&"carmen".into(), HoldId(hold));
+    let without_order = |(hold, _)| ["CAPTURED_WITHOUT_ORDER".to_owned(), String::new(), reference(hold)];
+    let refund = ["REFUND_UNKNOWN_TO_US".to_owned(), known.name, reference(number(&known.hold))];
+    assert_eq!(named, [without_order(lost[0]), without_order(lost[1]), refund]);
+
+    stop(server).await;
+    house::audit(shop.site.store()).await;
+}
+
+/// The kind, the order and the provider's id of each difference.
+pub(super) async fn reconcile(shop: &MoneyShop) -> Vec<[String; 3]> {
     let time = |time| humantime::format_rfc3339_seconds(time).to_string();
     let (from, to) =
         (SystemTime::now() - Duration::from_secs(3_600), SystemTime::now() + Duration::from_secs(60));
@@ -66,21 +78,15 @@ async fn what_a_restored_backup_has_forgotten_is_named(mut shop: MoneyShop) {
     };
     let mut named: Vec<_> = report["differences"].as_array().expect("a list").iter().map(fields).collect();
     named.sort_unstable();
-    let reference = |hold| order_reference(&"carmen".into(), HoldId(hold));
-    let without_order = |(hold, _)| ["CAPTURED_WITHOUT_ORDER".to_owned(), String::new(), reference(hold)];
-    let refund = ["REFUND_UNKNOWN_TO_US".to_owned(), known.name, reference(number(&known.hold))];
-    assert_eq!(named, [without_order(lost[0]), without_order(lost[1]), refund]);
-
-    stop(server).await;
-    house::audit(shop.site.store()).await;
+    named
 }
 
-fn buyer(shop: &MoneyShop, name: &str) -> Buyer {
+pub(super) fn buyer(shop: &MoneyShop, name: &str) -> Buyer {
     Buyer::new(&shop.site.endpoint(), "carmen", name)
 }
 
 /// Buys a seat. Returns the numbers of the hold and of the order.
-async fn buy(shop: &MoneyShop, name: &str, seat: u32) -> (u64, u64) {
+pub(super) async fn buy(shop: &MoneyShop, name: &str, seat: u32) -> (u64, u64) {
     let buyer = buyer(shop, name);
     let hold = buyer.hold(&[seat]).await;
     let order = buyer.pay(&hold, name).await.expect("it is captured");
@@ -101,7 +107,7 @@ async fn read_ids(shop: &MoneyShop, types: &[Type]) -> BTreeSet<String> {
     ids
 }
 
-async fn stop(server: ChaosServer) {
+pub(super) async fn stop(server: ChaosServer) {
     let (status, _) = server.terminate().await;
     assert!(status.success(), "{status}");
 }

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use earlybird_engine::{BuyerId, HoldId, HoldView, Millis, OrderId, RefundId, Sequence, State, Timestamp};
+use earlybird_engine::{BuyerId, HoldView, Millis, Sequence, State, Timestamp};
 use earlybird_persistence::{Bucket, Epoch, PerformanceId, StoreError};
 use ractor::{Actor, ActorId, ActorRef};
 use tokio::sync::{OwnedSemaphorePermit, watch};
@@ -191,7 +191,8 @@ impl Directory {
     }
 
     async fn run_activation(&self, id: PerformanceId, sender: watch::Sender<Option<Activation>>) {
-        let mut activation = self.load_shard(&id).await;
+        let promotions = self.parts.store.promotions();
+        let mut activation = self.load_shard(&id, promotions).await;
 
         // The drain has closed the shards that it found, and this one was not among them.
         if let (Ok(shard), true) = (&activation, self.is_draining()) {
@@ -202,6 +203,11 @@ impl Directory {
         let is_owned = |bucket| self.epoch(bucket).is_some();
         self.unreadable.record_activation(&id, &activation, is_owned, Instant::now());
         let mut slots = self.slots.write();
+        // The state may be from before a promotion, and `reload_after_promotion` may have missed it.
+        if let (Ok(shard), true) = (&activation, promotions != self.parts.store.promotions()) {
+            shard.close_shard(Unavailable::ShardRestarted);
+            activation = Err(ActivateError::Unavailable(Unavailable::ShardRestarted));
+        }
         match &activation {
             Ok(shard) => {
                 self.end_rest(&id, shard);
@@ -231,7 +237,7 @@ impl Directory {
     }
 
     /// Rebuilds the state of a performance from the store, and starts its actor.
-    async fn load_shard(&self, id: &PerformanceId) -> Activation {
+    async fn load_shard(&self, id: &PerformanceId, promotions: u64) -> Activation {
         let started = Instant::now();
 
         // 1. Find the performance, and the epoch under which this node may write its journal.
@@ -243,6 +249,9 @@ impl Directory {
         let Some(epoch) = self.wait_for_epoch(info.bucket).await else {
             return Err(ActivateError::Unavailable(Unavailable::NotOwner));
         };
+        if info.hold_ack_memory && self.is_leased_by_crash(info.bucket) {
+            return Err(ActivateError::Unavailable(Unavailable::NotOwner));
+        }
 
         // 2. Wait until the entries of the previous activation are written, then read the whole journal. An entry that is
         //    written after the journal was read would be missing in the state.
@@ -254,16 +263,9 @@ impl Directory {
 
         // 3. Holds that are acknowledged from memory may have been lost in a crash. Skip as many numbers as each previous owner
         //    can have lost, so that a buyer's lost hold never has the number of somebody else's.
-        //    They count from the first number, which would otherwise swallow them.
-        state.number_holds_from(HoldId(self.parts.config.first_number));
         let hold_ack_memory = info.hold_ack_memory;
-        if hold_ack_memory {
-            let lost_max = (lane.config.outbox_entries_max + BATCH_COMMANDS_MAX) as u64;
-            state.skip_hold_numbers(lost_max.saturating_mul(epoch.0));
-        }
-        state.number_orders_from(OrderId(self.parts.config.first_number));
-        state.number_refunds_from(RefundId(self.parts.config.first_number));
-        self.skip_lost_holds(id, &mut state);
+        let lost_max = if hold_ack_memory { lane.config.outbox_entries_max + BATCH_COMMANDS_MAX } else { 0 };
+        self.skip_used_numbers(id, &mut state, promotions, (lost_max as u64).saturating_mul(epoch.0));
 
         // 4. New entries must not be older than the last one, even if the clock of the store was set back; nor may a deadline
         //    that another owner has called passed be to come.
@@ -308,23 +310,6 @@ impl Directory {
         metrics::histogram!("earlybird_activation_seconds").record(started.elapsed());
         tracing::info!(performance = %id, %entries, took_ms = started.elapsed().as_millis(), "performance active");
         Ok(shard)
-    }
-
-    /// Keeps the number of the next hold of a shard that may have acknowledged some which a failover of the database has lost.
-    pub(super) fn remember_next_hold(&self, shard: &Shard) {
-        self.next_holds.lock().insert(shard.performance().id.clone(), shard.read_state(State::next_hold));
-    }
-
-    /// A failover of the database may have lost holds that this node has acknowledged. The payment provider knows them by their numbers,
-    /// and takes none of them twice.
-    fn skip_lost_holds(&self, id: &PerformanceId, state: &mut State) {
-        let mut next_holds = self.next_holds.lock();
-        let Some(next) = next_holds.get(id).copied() else { return };
-        if state.next_hold() < next {
-            state.number_holds_from(next);
-        } else {
-            next_holds.remove(id);
-        }
     }
 
     /// Completes the state that was read ahead of a handoff, or else rebuilds it from the newest snapshot.

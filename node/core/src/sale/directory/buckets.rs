@@ -95,18 +95,23 @@ impl Directory {
     /// begun. A performance that somebody asks for does not wait for the others. Returns at once; a bucket counts as unread until
     /// all are loaded.
     pub(super) fn load_buckets(&self, buckets: BTreeSet<Bucket>) {
-        self.unread.lock().extend(buckets.iter().copied());
+        for bucket in &buckets {
+            *self.unread.lock().entry(*bucket).or_default() += 1;
+        }
         let Some(directory) = self.itself.upgrade() else { return };
         tokio::spawn(async move {
             directory.activate_awake_performances(&buckets).await;
-            directory.unread.lock().retain(|bucket| !buckets.contains(bucket));
+            directory.unread.lock().retain(|bucket, loads| {
+                *loads -= usize::from(buckets.contains(bucket));
+                *loads > 0
+            });
         });
     }
 
     /// Whether a performance of the bucket may have deadlines or payments without being active: because the bucket has just
     /// arrived, or because the performance failed. The next owner must then load all of them.
     pub(crate) fn is_unread(&self, bucket: Bucket) -> bool {
-        self.unread.lock().contains(&bucket) || self.failed.lock().contains(&bucket)
+        self.unread.lock().contains_key(&bucket) || self.failed.lock().contains(&bucket)
     }
 
     /// Drops buckets that another node owns now, each under this epoch or a higher one.

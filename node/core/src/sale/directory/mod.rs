@@ -11,6 +11,8 @@
 mod activation;
 mod bucket_move;
 mod buckets;
+mod crashed_leases;
+mod numbers;
 mod read_ahead;
 pub(crate) mod recovery;
 mod room_calls;
@@ -20,13 +22,14 @@ mod suspension;
 mod unreadable;
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use earlybird_engine::{Form, HoldId, State, Timestamp};
 use earlybird_persistence::{Bucket, PerformanceId, SaleStore};
-use hashbrown::{HashMap, HashSet};
+use hashbrown::HashMap;
 use parking_lot::{Mutex, RwLock};
 use ractor::ActorRef;
 use tokio::sync::{Notify, Semaphore, mpsc, watch};
@@ -104,8 +107,11 @@ pub struct Directory {
     supervisors: Mutex<HashMap<Bucket, ActorRef<SupervisorMessage>>>,
     /// Epochs of the buckets that this node owns.
     epochs: RwLock<Epochs>,
-    /// Buckets that arrived, until each of their performances that may have something due was activated once.
-    unread: Mutex<HashSet<Bucket>>,
+    /// Buckets that arrived, until each of their performances that may have something due was activated once. Loads of one bucket
+    /// can overlap, so each is counted.
+    unread: Mutex<HashMap<Bucket, usize>>,
+    /// Buckets whose last owner was declared crashed, until its lease has ended.
+    leased_by_crash: watch::Sender<BTreeSet<Bucket>>,
     /// The bucket of each performance that failed and is not active again yet.
     failed: Mutex<Vec<Bucket>>,
     /// The next number of a hold, of performances whose last entries may be lost.
@@ -137,6 +143,7 @@ impl Directory {
             supervisors: Mutex::default(),
             epochs: RwLock::default(),
             unread: Mutex::default(),
+            leased_by_crash: watch::Sender::default(),
             failed: Mutex::default(),
             next_holds: Mutex::default(),
             moving: RwLock::default(),

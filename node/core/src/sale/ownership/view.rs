@@ -49,7 +49,7 @@ impl View {
     /// Whether nothing has changed from one view to the other. The version alone does not tell: a failover of the database may have
     /// lost changes, after which others get their versions.
     pub(crate) fn says_same_as(&self, other: &Self) -> bool {
-        let run = |node: &Arc<NodeRow>| (node.id.clone(), node.incarnation, node.state);
+        let run = |node: &Arc<NodeRow>| (node.id.clone(), node.incarnation, node.state, node.has_crashed);
         let owner = |owner: &Option<BucketOwner>| {
             owner.as_ref().map(|owner| (owner.epoch, owner.node.as_ref().map(|node| node.incarnation)))
         };
@@ -107,6 +107,16 @@ impl View {
         self.nodes.iter().find(|node| node.id.as_str() == id && is_alive(node))
     }
 
+    /// Whether a run was declared dead before the end of its lease, which may still be valid.
+    pub(crate) fn has_crashed_run(&self) -> bool {
+        self.nodes.iter().any(|node| node.has_crashed)
+    }
+
+    /// The buckets without a live owner.
+    pub(crate) fn unowned_buckets(&self) -> impl Iterator<Item = Bucket> {
+        Bucket::all().filter(|bucket| self.owner(*bucket).is_none_or(|owner| owner.node.is_none()))
+    }
+
     /// Nodes that may be given buckets: the active ones, or the draining ones if there are no others.
     pub fn candidates(&self) -> impl Iterator<Item = &Arc<NodeRow>> {
         let has_active = self.nodes.iter().any(|node| node.state == NodeState::Active);
@@ -148,6 +158,7 @@ mod tests {
             form_max: Form(*form),
             state: *state,
             lease_left_ms: 1_000,
+            has_crashed: false,
         };
         let nodes = nodes.iter().enumerate().map(row).collect();
         let (version, form, owners, pins) = (ViewVersion(1), Form(2), Vec::new(), Vec::new());

@@ -53,7 +53,7 @@ impl Api {
             address: node.address.clone(),
             state: state.into(),
             lease_remaining: Some(duration(cluster.lease_left_ms(&node.id).unwrap_or(node.lease_left_ms))),
-            suspected: cluster.is_suspected(&node.id),
+            suspected: !node.has_crashed && cluster.is_suspected(&node.id),
             weight: node.weight,
             buckets: u32::try_from(own.len()).unwrap_or_default(),
             performances_active: u32::try_from(performances.len()).unwrap_or(u32::MAX),

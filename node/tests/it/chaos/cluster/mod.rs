@@ -32,6 +32,7 @@ mod strangers;
 mod upgrades;
 mod waiting_room;
 mod watches;
+mod witnesses;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};

@@ -1,0 +1,2 @@
+-- The run that was declared dead before its lease had ended. It is reset once the lease has ended too.
+ALTER TABLE node ADD COLUMN crashed_run bigint NOT NULL DEFAULT 0;

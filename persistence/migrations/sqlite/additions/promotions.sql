@@ -1,0 +1,2 @@
+-- Nothing: SQLite has no standby.
+SELECT 1;
