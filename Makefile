@@ -77,9 +77,10 @@ clean-demo: ## Remove what the demo left
 bench: ## Measure earlybird beside PostgreSQL and Valkey or Redis (installed if missing); OLD=557500f adds that release, RECORD=1 updates the page
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target --bin earlybird)
-	redis=$$(scripts/ensure-redis.sh) && postgres=$$(scripts/ensure-postgres.sh) && \
-	PATH="$$PATH:$$redis:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side \
-	-- $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
+	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd sdk/typescript && npm ci --silent && npm run --silent build
+	redis=$$(scripts/ensure-redis.sh) && postgres=$$(scripts/ensure-postgres.sh) && node=$$(scripts/ensure-node.sh) && \
+	PATH="$$node:$$PATH:$$redis:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side \
+	-- $(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
 
 .PHONY: bench-instructions
 bench-instructions: ## Count the instructions of a rejected hold, and of a hold and its release; they repeat, unlike times
@@ -192,6 +193,12 @@ soak: setup programs ## Each chaos test alone and with its promised times, then 
 		EARLYBIRD_CHAOS_SEED=$$seed EARLYBIRD_CHAOS_ROUNDS=$(SOAK_ROUNDS) \
 		$(CARGO_TEST) --tests chaos::cluster::chance -- --nocapture; \
 	done
+
+.PHONY: soak-failover
+soak-failover: setup programs ## Count false failovers for 30 minutes with all cores and the disk saturated, and restarts of PostgreSQL and PgBouncer
+	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
+	PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
+	$(CARGO_TEST) --tests witnesses::saturated -- --ignored --nocapture
 
 .PHONY: soak-disk
 soak-disk: setup programs ## Run 200 seeded sales on each store while its disk fills up or fails at random moments

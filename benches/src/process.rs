@@ -92,6 +92,20 @@ impl Process {
         self.child.id()
     }
 
+    /// Stops the process without ending it.
+    ///
+    /// # Errors
+    /// When it has ended.
+    pub fn freeze(&self) -> anyhow::Result<()> {
+        let id =
+            i32::try_from(self.id()).ok().and_then(Pid::from_raw).context("a process without a number")?;
+        kill_process(id, Signal::STOP).with_context(|| format!("cannot freeze {}", self.name))
+    }
+
+    pub fn close_input(&mut self) {
+        self.child.stdin = None;
+    }
+
     fn read_log(&self) -> String {
         std::fs::read_to_string(&self.log).unwrap_or_default()
     }

@@ -1,6 +1,6 @@
 //! What all benchmarks of a run share: a folder, a PostgreSQL, the programs.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -137,8 +137,21 @@ impl World {
     /// # Errors
     /// When one does not start.
     pub async fn cluster(&self, count: usize, settings: &[(&str, &str)]) -> anyhow::Result<Cluster> {
+        self.cluster_of(&self.program().await?, count, settings).await
+    }
+
+    /// The same with another program.
+    ///
+    /// # Errors
+    /// When a node does not start.
+    pub async fn cluster_of(
+        &self,
+        program: &Path,
+        count: usize,
+        settings: &[(&str, &str)],
+    ) -> anyhow::Result<Cluster> {
         let folders = (0..count).map(|_| self.make_folder()).collect::<anyhow::Result<Vec<_>>>()?;
-        Cluster::start(&self.program().await?, folders, &self.make_database().await?, settings).await
+        Cluster::start(program, folders, &self.make_database().await?, settings).await
     }
 
     /// An echo that replies so.

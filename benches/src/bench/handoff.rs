@@ -1,9 +1,11 @@
 //! A performance that changes its owner in the middle of its on-sale, to and fro.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use tokio::time::{Instant, MissedTickBehavior};
+use earlybird_cluster::bucket_of;
+use tokio::time::Instant;
 
 use super::quantile_ms;
 use crate::house;
@@ -19,37 +21,35 @@ const SEATS_TAKEN: u32 = 9_000;
 const SESSIONS: u32 = 4;
 const PER_SECOND: f64 = 5_000.0;
 const PAUSE_MS_MAX: f64 = 50.0;
-/// From the beginning of one move to that of the next.
-const MOVE_EVERY: Duration = Duration::from_millis(400);
+const MOVES: usize = 500;
+/// Request ids make a state grow with every command. A new performance after so many moves keeps it the same throughout the run.
+const MOVES_PER_PERFORMANCE: u32 = 10;
+/// The time that the load allows for one move and its control window.
+const MOVE_EVERY: Duration = Duration::from_millis(350);
+const WARM_UP: Duration = Duration::from_millis(500);
 /// A move may keep commands waiting that were to be sent so long before it began, or after it was reported done.
 const BEFORE: Duration = Duration::from_millis(20);
 const AFTER: Duration = Duration::from_millis(100);
+/// Each move follows a window of this length in which nothing moves. It shows how long the machine alone makes commands wait.
+const CONTROL: Duration = Duration::from_millis(130);
 /// Only the benchmark moves anything.
 const BY_HAND: [(&str, &str); 1] = [("EARLYBIRD_CLUSTER__REBALANCE", "manual")];
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
-    let hold_ttl = Duration::from_secs(3_600);
-    let stage = async || -> anyhow::Result<(Cluster, String)> {
-        let cluster = world.cluster(2, &BY_HAND).await?;
-        let dialer = &cluster.node(0).dialer;
-        let venue = house::import(dialer, "hall", SEATS).await?;
-        let performance = house::perform(dialer, &venue, "gala", hold_ttl).await?;
-        Ok((cluster, performance))
+    let churn = async |_: &Cluster, performance: &str| {
+        let share = SEATS / SESSIONS;
+        Ok((0..SESSIONS)
+            .map(|session| Churn::new(performance, session * share..(session + 1) * share))
+            .collect())
     };
-    let (cluster, performance) = stage().await?;
-    let share = SEATS / SESSIONS;
-    let churn = |session| Churn::new(&performance, session * share..(session + 1) * share);
-    let scripts = (0..SESSIONS).map(churn).collect();
-    let mut rows = measure_moves(world, &cluster, &performance, "hold and release", scripts).await?;
-    drop(cluster);
-
-    let (cluster, performance) = stage().await?;
-    house::fill(&cluster.node(0).dialer, &performance, 0..SEATS_TAKEN).await?;
-    let share = (SEATS - SEATS_TAKEN) / SESSIONS;
-    let free = |session| SEATS_TAKEN + session * share..SEATS_TAKEN + (session + 1) * share;
-    let mix = |session| Mix::new(&performance, 0..SEATS_TAKEN, free(session));
-    let scripts = (0..SESSIONS).map(mix).collect();
-    rows.extend(measure_moves(world, &cluster, &performance, "99.5% rejected", scripts).await?);
+    let mix = async |cluster: &Cluster, performance: &str| {
+        house::fill(&cluster.node(0).dialer, performance, 0..SEATS_TAKEN).await?;
+        let share = (SEATS - SEATS_TAKEN) / SESSIONS;
+        let free = |session| SEATS_TAKEN + session * share..SEATS_TAKEN + (session + 1) * share;
+        Ok((0..SESSIONS).map(|session| Mix::new(performance, 0..SEATS_TAKEN, free(session))).collect())
+    };
+    let mut rows = measure_moves(world, "hold and release", churn).await?;
+    rows.extend(measure_moves(world, "99.5% rejected", mix).await?);
     Ok(rows)
 }
 
@@ -61,37 +61,41 @@ struct Move {
 
 async fn measure_moves<S: Script>(
     world: &World,
-    cluster: &Cluster,
-    performance: &str,
     commands: &str,
-    scripts: Vec<S>,
+    prepare: impl AsyncFn(&Cluster, &str) -> anyhow::Result<Vec<S>>,
 ) -> anyhow::Result<Vec<Row>> {
-    let count_max: u32 = if world.quick { 20 } else { 100 };
-    let warm_up = world.span().warm_up;
-    let timing = Timing { per_second: PER_SECOND, warm_up, measured: MOVE_EVERY * (count_max + 2) };
-    let scripts = scripts.into_iter().map(Logged::new).collect();
+    let cluster = world.cluster(2, &BY_HAND).await?;
     let dialer = cluster.dialer(&[0, 1])?;
-    let ((_, tally, scripts), moves) = tokio::try_join!(
-        open(&dialer, scripts, timing),
-        to_and_fro(cluster, performance, count_max, warm_up)
-    )?;
-    let count = moves.len() as u64;
-    scripts.iter().for_each(Logged::tell_failures);
-    let log: Vec<Line> = scripts.into_iter().flat_map(|script| script.log).collect();
-    let (mut around, mut between) = (latencies()?, latencies()?);
-    for (number, of) in moves.iter().enumerate() {
-        let longest =
-            longest(&log, of.began - BEFORE, of.ended + AFTER).context("no command around a move")?;
-        around.saturating_record(longest.as_micros() as u64);
-        // As long a time in which nothing moves: what the machine alone makes commands wait.
-        let next = moves.get(number + 1).map_or(of.began + MOVE_EVERY, |next| next.began) - BEFORE;
-        let quiet = next - (of.ended + AFTER).duration_since(of.began - BEFORE);
-        if quiet > of.ended + AFTER {
-            between
-                .saturating_record(self::longest(&log, quiet, next).unwrap_or_default().as_micros() as u64);
+    let venue = house::import(&dialer, "hall", SEATS).await?;
+    let wanted = if world.quick { 20 } else { MOVES };
+    let timing =
+        Timing { per_second: PER_SECOND, warm_up: WARM_UP, measured: MOVE_EVERY * MOVES_PER_PERFORMANCE };
+    let (mut around, mut between, mut failed) = (latencies()?, latencies()?, 0);
+    // An earlier performance in the same bucket would move along.
+    let mut buckets = BTreeSet::new();
+    for id in (0..).map(|number| format!("gala-{number}")).filter(|id| buckets.insert(bucket_of(id))) {
+        let count_max = (wanted - around.len() as usize).min(MOVES_PER_PERFORMANCE as usize);
+        if count_max == 0 {
+            break;
+        }
+        let performance = house::perform(&dialer, &venue, &id, Duration::from_secs(3_600)).await?;
+        let scripts = prepare(&cluster, &performance).await?.into_iter().map(Logged::new).collect();
+        let ((_, tally, scripts), moves) =
+            tokio::try_join!(open(&dialer, scripts, timing), to_and_fro(&cluster, &performance, count_max))?;
+        failed += tally.failed;
+        scripts.iter().for_each(Logged::tell_failures);
+        let log: Vec<Line> = scripts.into_iter().flat_map(|script| script.log).collect();
+        for of in moves {
+            let began = of.began - BEFORE;
+            let longest_us = |from, to| {
+                longest(&log, from, to).map(|wait| wait.as_micros() as u64).context("no command was sent")
+            };
+            around.saturating_record(longest_us(began, of.ended + AFTER)?);
+            between.saturating_record(longest_us(began - CONTROL, began)?);
         }
     }
-    let own_ms = own_pauses_ms(cluster, count).await?;
+    let count = around.len();
+    let own_ms = own_pauses_ms(&cluster, count).await?;
     let what = format!("{SEATS} seats moved {count} times at {PER_SECOND:.0} commands/s, {commands}");
     let row = |share: f64, name: &str, goal| {
         Row::new(
@@ -109,27 +113,20 @@ async fn measure_moves<S: Script>(
             Figure::milliseconds(own_ms),
             Goal::AtMost(PAUSE_MS_MAX),
         ),
-        Row::new(format!("{what}: failed calls"), Figure::count(tally.failed as f64), Goal::AtMost(0.0)),
+        Row::new(format!("{what}: failed calls"), Figure::count(failed as f64), Goal::AtMost(0.0)),
     ])
 }
 
 /// Moves the performance so many times, beginning a while after the load has; less often if moves take so long that the load would end first.
-async fn to_and_fro(
-    cluster: &Cluster,
-    performance: &str,
-    count_max: u32,
-    warm_up: Duration,
-) -> anyhow::Result<Vec<Move>> {
-    let mut ticks = tokio::time::interval_at(Instant::now() + warm_up + MOVE_EVERY, MOVE_EVERY);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+async fn to_and_fro(cluster: &Cluster, performance: &str, count_max: usize) -> anyhow::Result<Vec<Move>> {
+    let last_at = Instant::now() + WARM_UP + MOVE_EVERY * MOVES_PER_PERFORMANCE - AFTER;
     let mut owner = cluster.find_owner(0, performance).await?;
     let (mut moves, mut epoch) = (Vec::new(), 0);
-    let last_at = Instant::now() + warm_up + MOVE_EVERY * count_max;
+    tokio::time::sleep(WARM_UP).await;
     loop {
-        // A tick that comes late tells when it was due.
-        ticks.tick().await;
+        tokio::time::sleep(AFTER + CONTROL + BEFORE).await;
         let began = Instant::now();
-        if began > last_at {
+        if began > last_at || moves.len() == count_max {
             return Ok(moves);
         }
         owner = 1 - owner;

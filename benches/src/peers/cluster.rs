@@ -13,8 +13,10 @@ use earlybird_proto::v1::cluster_node::State;
 use earlybird_proto::v1::{
     ClusterView, GetClusterRequest, GetRoutingRequest, MovePerformanceRequest, Routing,
 };
+use reqwest::Url;
 use rush::connect::{Dialer, Wire};
 
+use super::cable::Cable;
 use super::earlybird::Earlybird;
 
 /// Below the ports that the system gives to outgoing connections: who dials a node that is just away could otherwise be
@@ -97,6 +99,30 @@ impl Cluster {
         let member = &mut self.members[number];
         member.node = start_node(&self.program, &member.folder, &self.store_url, &member.settings).await?;
         Ok(())
+    }
+
+    /// Starts a node again, behind cables: one from clients and other nodes to it, and one from it to the database.
+    ///
+    /// # Errors
+    /// When it does not start.
+    pub async fn restart_behind_cables(&mut self, number: usize) -> anyhow::Result<[Cable; 2]> {
+        let member = &mut self.members[number];
+        let (mut store, address) = (Url::parse(&self.store_url)?, Url::parse(&member.address)?);
+        let inward = Cable::to(address.port().context("a node without a port")?).await?;
+        let outward = Cable::to(store.port().context("a database without a port")?).await?;
+        ensure!(store.set_port(Some(outward.address.port())).is_ok(), "a database without a host");
+        member.address = format!("http://{}", inward.address);
+        member.settings.push(("EARLYBIRD_CLUSTER__ADDRESS".to_owned(), member.address.clone()));
+        member.settings.push(("EARLYBIRD_STORE__URL".to_owned(), store.into()));
+        member.node.kill();
+        self.restart(number).await?;
+        Ok([inward, outward])
+    }
+
+    /// The address at which clients reach a node.
+    #[must_use]
+    pub fn address(&self, number: usize) -> &str {
+        &self.members[number].address
     }
 
     /// Connects to these nodes in turn.

@@ -74,6 +74,14 @@ impl Earlybird {
         self.process.kill();
     }
 
+    /// SIGSTOP.
+    ///
+    /// # Errors
+    /// When it has ended.
+    pub fn freeze(&self) -> anyhow::Result<()> {
+        self.process.freeze()
+    }
+
     /// Lets it drain, and returns how long it took to end.
     ///
     /// # Errors
