@@ -261,10 +261,10 @@ impl Payments {
             (orders, refunds)
         });
         for order in orders {
-            self.start_task(Task::Payment(id.clone(), order), true);
+            self.resume_task(Task::Payment(id.clone(), order));
         }
         for refund in refunds {
-            self.start_task(Task::Refund(id.clone(), refund), true);
+            self.resume_task(Task::Refund(id.clone(), refund));
         }
     }
 

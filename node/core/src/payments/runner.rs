@@ -45,6 +45,20 @@ impl Payments {
         stage
     }
 
+    /// Starts the task of an order or refund that a newly loaded state has as open. A task that is under way may have written its
+    /// outcome already, to a database that has since lost it. It therefore runs once more, which does nothing if all is settled.
+    pub(super) fn resume_task(self: &Arc<Self>, task: Task) {
+        let runs_again = self.tasks.mark_to_run_again(&task);
+        let mut stage = self.start_task(task.clone(), true);
+        if runs_again {
+            let payments = Arc::clone(self);
+            tokio::spawn(async move {
+                while stage.changed().await.is_ok() {}
+                payments.start_task(task, true);
+            });
+        }
+    }
+
     async fn run_task(self: &Arc<Self>, asks_first: bool, guard: TaskGuard) {
         match guard.task() {
             Task::Payment(performance, order) => {

@@ -79,6 +79,8 @@ struct RunningTask {
     /// See [`Task::find_start`]. None until the task has read its order or refund.
     began_at: Option<Timestamp>,
     lost: CancellationToken,
+    /// Whether the task is to run once more after its end.
+    runs_again: bool,
 }
 
 pub(super) struct RunningTasks {
@@ -130,6 +132,7 @@ impl RunningTasks {
             counted,
             began_at: None,
             lost: lost.clone(),
+            runs_again: false,
         };
         running.insert(task.clone(), entered);
         let tasks = Arc::clone(self);
@@ -151,6 +154,14 @@ impl RunningTasks {
             }
             !is_lost
         });
+    }
+
+    /// Returns true if the task is under way, and was not marked to run again before.
+    pub(super) fn mark_to_run_again(&self, task: &Task) -> bool {
+        self.running
+            .lock()
+            .get_mut(task)
+            .is_some_and(|running| !std::mem::replace(&mut running.runs_again, true))
     }
 
     /// Ends the pause of a task, so that it calls the provider now. Returns whether the task is under way.
