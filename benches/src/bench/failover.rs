@@ -54,7 +54,7 @@ struct OnSale {
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let (mut rows, mut acknowledged) = (Vec::new(), 0);
     for (fault, what, settings, times_old) in [
-        (Fault::Kill, "killed", &[][..], 1.0 / 6.0),
+        (Fault::Kill, "killed", &[][..], 0.166),
         (Fault::Freeze, "frozen, lease of 1.2 s", &SHORT_LEASE, 0.55),
         (Fault::Partition, "cut off, lease of 1.2 s", &SHORT_LEASE, 0.55),
     ] {

@@ -9,6 +9,7 @@ use super::caller::{Client, Gone, Step};
 use super::{Crowd, Readers};
 use crate::methods::{Request, Rpc, message};
 use crate::sale::CODE_SET;
+use crate::told::Call;
 
 const PAGES_MAX: usize = 500;
 
@@ -208,7 +209,11 @@ impl Client {
         let told = self.told.lock();
         for response in told.calls[index].attempts[0].replies::<v1::ReconcileResponse>() {
             let Some(Event::Difference(found)) = response.event else { continue };
+            // The provider may still pay a refund that an operator has ended.
+            let ends_refund =
+                |call: &Call| matches!(&*call.request, Request::EndRefund(sent) if sent.name == found.order);
             let is_expected = told.refunded_by_hand.contains(&found.payment_key)
+                || told.calls.iter().any(ends_refund)
                 || matches!(found.kind(), Kind::RefundRefused | Kind::BankRefundFailed | Kind::NotCompared);
             let is_deposit = found.payment_key.contains("virtual-account");
             self.expect(is_expected || is_deposit, || {

@@ -30,6 +30,11 @@ impl Client {
             discount,
             currency_code: "KRW".into(),
             valid_days: 90,
+            // The clock of the job's node may be behind that of this call's.
+            open_time: Some(prost_types::Timestamp {
+                seconds: self.world().unix_ms() / 1_000 - 60,
+                nanos: 0
+            }),
             birthday
         }));
         self.demand(message!(CreateCampaignRequest {
