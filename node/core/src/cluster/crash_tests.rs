@@ -3,15 +3,18 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_persistence::{Bucket, Form, LEASE_MAX, NewNode, NodeId, Renewal, Store};
+use earlybird_persistence::{Bucket, Form, Incarnation, LEASE_MAX, NewNode, NodeId, Renewal, Store};
 use http::Request;
 use tonic::body::Body;
 use tower::ServiceExt as _;
 
-use super::has_not_connected;
 use super::tests::Database;
+use super::{Cluster, has_not_connected};
+use crate::config::Config;
 use crate::node::Node;
+use crate::node::network_for_tests::PlainNetwork;
 use crate::node::node_tests::{House, until};
+use crate::runtime::clock::Clock;
 use crate::sale::directory::ActivateError;
 use crate::sale::reply::Unavailable;
 
@@ -83,6 +86,22 @@ async fn node_without_its_own_lock_trusts_no_other_lock() {
     after_restart.unlocked = vec!["a".into(), "b".into()];
     node.cluster.declare_crashes(&after_restart).await;
     assert!(survives(&node, "b").await);
+}
+
+#[tokio::test]
+async fn short_lease_is_prolonged_after_a_broken_connection() {
+    let (house, clock) = (House::new(), Arc::new(Clock::unsynchronised()));
+    let cluster =
+        Cluster::join(&Config::default(), Arc::new(PlainNetwork), house.open().await, Arc::clone(&clock))
+            .await;
+    let cluster = cluster.expect("it joins");
+    let lease = Some(Duration::from_millis(1_200));
+    let last = Renewal { node: "b".into(), incarnation: Incarnation(1), count: 1, lease_until_ms: 0, lease };
+    let count_silent =
+        || cluster.find_silent_nodes(vec![last.clone()], clock.uptime() + Duration::from_millis(1_300)).len();
+    assert_eq!(count_silent(), 1);
+    cluster.record_broken_lock();
+    assert_eq!(count_silent(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

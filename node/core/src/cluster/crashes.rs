@@ -23,6 +23,10 @@ impl Cluster {
         *self.lock_broken_at.lock() = Some(self.clock.uptime());
     }
 
+    pub(super) fn has_lock_broken_within(&self, span: Duration) -> bool {
+        self.lock_broken_at.lock().is_some_and(|at| self.clock.uptime().saturating_sub(at) < span)
+    }
+
     pub(super) async fn declare_crashes(&self, renewals: &Renewals) {
         if renewals.unlocked.contains(&self.node) {
             self.record_broken_lock();
@@ -35,8 +39,7 @@ impl Cluster {
     }
 
     fn trusts_locks(&self) -> bool {
-        let is_recent = |at: Duration| self.clock.uptime().saturating_sub(at) < self.config.lease;
-        self.view().form >= FORM_WITH_LOCKS && !self.lock_broken_at.lock().is_some_and(is_recent)
+        self.view().form >= FORM_WITH_LOCKS && !self.has_lock_broken_within(self.config.lease)
     }
 
     async fn declare_crash_if_refused(&self, last: &Renewal) {

@@ -24,6 +24,8 @@ const LOOK_TIMEOUTS_PER_LEASE: u32 = 4;
 /// How often the node looks who has renewed, and whether the view has changed; for a short lease so often within its span.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 const LOOKS_PER_LEASE: u32 = 8;
+/// After a restart of the database, all connections of all nodes compete, and one node can take more than a short lease longer than another.
+const RECONNECT_GRACE: Duration = Duration::from_secs(3);
 
 impl Cluster {
     /// Reads the view whenever a refresh is requested, and now and then, until this run ends.
@@ -96,11 +98,14 @@ impl Cluster {
 
     /// Records the last renewals of all live nodes, which the store was asked for at this uptime of the machine. Returns those of
     /// other nodes that are older than the node's lease.
-    fn find_silent_nodes(&self, last: Vec<Renewal>, asked: Duration) -> Vec<Renewal> {
+    pub(super) fn find_silent_nodes(&self, last: Vec<Renewal>, asked: Duration) -> Vec<Renewal> {
         let mut seen = self.renewals.lock();
         seen.record(last.into_iter().map(|renewal| (renewal.node.clone(), renewal)), self.clock.uptime());
-        let is_silent =
-            |renewal: &Renewal, silence| renewal.node != self.node && silence >= self.lease_of(renewal);
+        let grace =
+            if self.has_lock_broken_within(RECONNECT_GRACE) { RECONNECT_GRACE } else { Duration::ZERO };
+        let is_silent = |renewal: &Renewal, silence| {
+            renewal.node != self.node && silence >= self.lease_of(renewal).max(grace)
+        };
         seen.all(asked)
             .filter(|(renewal, silence)| is_silent(renewal, *silence))
             .map(|(last, _)| last.clone())
