@@ -142,5 +142,5 @@ async fn saturated_machine_causes_no_failover() {
         }
         round += 1;
     }
-    assert_eq!(failovers[0], 0, "with the default lease");
+    assert_eq!(failovers, [0, 0]);
 }
