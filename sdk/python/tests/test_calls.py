@@ -1,5 +1,6 @@
 """Retries, errors and endpoints of unary calls."""
 
+import os
 import pickle
 import re
 import signal
@@ -119,6 +120,7 @@ def test_calls_move_on_from_a_frozen_node(connect, node, performance, tmp_path):
         client = connect([frozen.url, node.url], timeout=9)
         assert not client.catalog.list_venues().venues
         frozen.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, frozen.process.pid, os.WSTOPPED)
         assert client.catalog.list_venues().venues
     finally:
         frozen.kill()

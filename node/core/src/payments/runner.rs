@@ -222,3 +222,28 @@ impl Payments {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use earlybird_engine::OrderStateName;
+
+    use super::*;
+    use crate::node::node_tests::{House, held, hold, pay, provider, until};
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn task_that_ends_after_a_reload_runs_again() {
+        let (_simulator, config) = provider().await;
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+        // Stands for a task whose outcome a failover has lost.
+        let (_, ending) =
+            node.payments.tasks.join_or_begin(Task::Payment(shard.performance().id.clone(), OrderId(1)));
+        shard.submit_and_wait(pay(2, "ann", id, "key"), None).await.expect("the payment begins");
+        node.payments.resume_tasks(&shard);
+        drop(ending);
+        let state = || shard.read_state(|state| state.order(OrderId(1)).map(|order| order.state));
+        until("the order is paid", || state() == Some(OrderStateName::Paid)).await;
+        node.drain().await;
+    }
+}

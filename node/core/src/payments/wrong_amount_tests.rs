@@ -5,8 +5,10 @@ use std::time::Duration;
 use earlybird_engine::{Action, BuyerId, OrderId, OrderStateName};
 
 use crate::config::{Config, PaymentsConfig};
-use crate::node::node_tests::{House, command, held, hold, provider, until};
-use crate::payments::{Charge, PaymentName, order_reference};
+use crate::node::node_tests::{House, command, held, hold, pay, provider, until};
+use crate::payments::bill::read_bill;
+use crate::payments::tasks::Task;
+use crate::payments::{Charge, PaymentName, PaymentOutcome, order_reference};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_wrong_amount_that_was_refused_for_a_day_goes_back_later() {
@@ -51,5 +53,22 @@ async fn a_wrong_amount_that_was_refused_for_a_day_goes_back_later() {
     let refunded = || simulator.provider().read(toss_sim::ledger::Ledger::totals).refunded_amount;
     until("the money went back", || refunded() == 500).await;
     assert_eq!(calls("replay"), 0, "the provider repeats its refusals to the old keys");
+    node.drain().await;
+}
+
+/// A former owner still has the order as being paid, and takes a partly refunded payment for a wrong amount.
+#[tokio::test(flavor = "multi_thread")]
+async fn payment_of_a_paid_order_does_not_go_back() {
+    let (simulator, config) = provider().await;
+    let house = House::new();
+    let (node, shard) = house.start(&config).await;
+    let (id, performance) =
+        (held(shard.submit_and_wait(hold(1, "ann", 1), None).await), &shard.performance().id);
+    shard.submit_and_wait(pay(2, "ann", id, "key"), None).await.expect("the payment begins");
+    assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
+    let bill = shard.read_state(|state| read_bill(performance, state, OrderId(1), OrderStateName::Paid));
+    let (_, guard) = node.payments.tasks.join_or_begin(Task::WrongAmount(performance.clone(), OrderId(1)));
+    node.payments.return_money(&bill.expect("it is paid"), |_| true, &guard.expect("no task runs")).await;
+    assert_eq!(simulator.provider().read(toss_sim::ledger::Ledger::totals).refunded_amount, 0);
     node.drain().await;
 }
