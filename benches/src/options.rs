@@ -34,7 +34,11 @@ pub struct Options {
 #[derive(Clone, Debug, Subcommand)]
 pub enum Role {
     /// Counts instructions with callgrind, instead of measuring time.
-    Instructions,
+    Instructions {
+        /// Keeps callgrind's profiles of the node in this folder, for `callgrind_annotate`.
+        #[arg(long, value_name = "FOLDER")]
+        profiles: Option<PathBuf>,
+    },
     /// Runs a fixed amount of the engine's work, for callgrind to count.
     #[command(hide = true)]
     EngineWork {

@@ -19,8 +19,6 @@ const SEATS: u32 = 10_000;
 const IN_FLIGHT: usize = 1_024;
 /// The target beside an older release. There are no absolute targets: they would measure the disk.
 const TIMES_OLD: f64 = 1.25;
-/// Latency is measured at this rate, and at half of the highest rate.
-const MODERATE_PER_SECOND: f64 = 15_000.0;
 const WITHOUT_NODE: &str = "PostgreSQL alone";
 /// From one snapshot of a performance to the next, once it remembers its million requests.
 const ENTRIES_BETWEEN_SNAPSHOTS: f64 = 2_000_000.0;
@@ -60,31 +58,23 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         rows.push(row(Goal::TimesPeer(TIMES_OLD)).against("the older release", old));
     }
     make_log_files(world, &database).await?;
-    let mut paced = Vec::new();
-    for per_second in [MODERATE_PER_SECOND, most / 2.0] {
-        let span = world.span();
-        let timing = Timing { per_second, warm_up: span.warm_up, measured: span.measured * 2 };
-        let (latency, tally, same) = open(&node.dialer, scripts, timing).await?;
-        scripts = same;
-        ensure!(tally.failed == 0, "commands failed at {per_second:.0}/s: {tally:?}");
-        paced.push((timing, latency));
-    }
+    let (span, per_second) = (world.span(), most / 2.0);
+    let timing = Timing { per_second, warm_up: span.warm_up, measured: span.measured * 2 };
+    let (latency, tally, scripts) = open(&node.dialer, scripts, timing).await?;
+    ensure!(tally.failed == 0, "commands failed at {per_second:.0}/s: {tally:?}");
     // After the short runs, which it would disturb: it needs both cores.
     let mut writer = PlainWriter::open(&database, &world.make_database().await?, &performances).await?;
     let alone = writer.measure_rate(entries).await?;
     let peer = format!("{WITHOUT_NODE}, {entries} a commit");
     rows.insert(0, row(Goal::None).against(peer, Figure::per_second(alone)));
-    for (timing, latency) in paced {
-        let alone = writer.measure_latency(timing, entries).await?;
-        for (name, share) in [("p50", 0.5), ("p99", 0.99)] {
-            let [ours, alone] = [&latency, &alone].map(|each| Figure::milliseconds(quantile_ms(each, share)));
-            let what = format!("churn at {:.0}/s, latency: {name}", timing.per_second);
-            rows.push(Row::new(what, ours, Goal::None).against(WITHOUT_NODE, alone));
-        }
+    let alone = writer.measure_latency(timing, entries).await?;
+    for (name, share) in [("p50", 0.5), ("p99", 0.99)] {
+        let [ours, alone] = [&latency, &alone].map(|each| Figure::milliseconds(quantile_ms(each, share)));
+        let what = format!("churn at {:.0}/s, latency: {name}", timing.per_second);
+        rows.push(Row::new(what, ours, Goal::None).against(WITHOUT_NODE, alone));
     }
     if !world.quick {
         world.postgres()?.execute(&database, "CHECKPOINT").await?;
-        let per_second = most / 2.0;
         let seconds = ENTRIES_BETWEEN_SNAPSHOTS * f64::from(PERFORMANCES) / per_second;
         let timing =
             Timing { per_second, warm_up: world.span().warm_up, measured: Duration::from_secs_f64(seconds) };
@@ -139,7 +129,7 @@ fn read_metric(metrics: &str, name: &str) -> Option<f64> {
 }
 
 /// Performances by their whole names, and who buys.
-async fn put_on_sale(node: &Earlybird) -> anyhow::Result<(Vec<String>, Vec<Churn>)> {
+pub(super) async fn put_on_sale(node: &Earlybird) -> anyhow::Result<(Vec<String>, Vec<Churn>)> {
     let venue = house::import(&node.dialer, "hall", SEATS).await?;
     let mut performances = Vec::new();
     for number in 0..PERFORMANCES {

@@ -9,7 +9,9 @@ mod expiry;
 mod failover;
 mod forward;
 mod handoff;
+mod light_load;
 mod memory;
+mod overload;
 mod passive;
 mod payments;
 mod readers;
@@ -41,11 +43,13 @@ const TURN: Span = Span { warm_up: Duration::from_millis(150), measured: Duratio
 type Run = for<'w> fn(&'w World) -> LocalBoxFuture<'w, anyhow::Result<Vec<Row>>>;
 
 /// All benchmarks by name.
-const ALL: [(&str, Run); 23] = [
+const ALL: [(&str, Run); 26] = [
     ("engine", |world| Box::pin(engine::run(world))),
     ("memory", |world| Box::pin(memory::run(world))),
     ("session", |world| Box::pin(session::run(world))),
     ("unary", |world| Box::pin(unary::run(world))),
+    ("json", |world| Box::pin(unary::run_json(world))),
+    ("light-load", |world| Box::pin(light_load::run(world))),
     ("churn", |world| Box::pin(churn::run(world))),
     ("expiry", |world| Box::pin(expiry::run(world))),
     ("seat-map", |world| Box::pin(seat_map::run(world))),
@@ -56,6 +60,7 @@ const ALL: [(&str, Run); 23] = [
     ("readers", |world| Box::pin(readers::run(world))),
     ("recovery", |world| Box::pin(recovery::run(world))),
     ("payments", |world| Box::pin(payments::run(world))),
+    ("overload", |world| Box::pin(overload::run(world))),
     ("birthday", |world| Box::pin(birthday::run(world))),
     ("claims", |world| Box::pin(claims::run(world))),
     ("crowd", |world| Box::pin(waiting_room::run_crowd(world))),

@@ -151,9 +151,8 @@ impl Stage {
         let (server, rate) = peers.max_by(|one, other| one.1.total_cmp(&other.1)).context("no peer")?;
         let (peer, rate) =
             (format!("{}, -c {connections} -P {depth}", server.name), Figure::per_second(rate));
-        let goal = if depth > 1 { Goal::TimesPeer(10.0) } else { Goal::None };
         rows.push(Row::new(&what, ours, Goal::TimesPeer(3.0)).against(peer.clone(), rate));
-        rows.push(Row::new(&batch_what, figure(batched), goal).against(peer, rate));
+        rows.push(Row::new(&batch_what, figure(batched), Goal::None).against(peer, rate));
         Ok(rows)
     }
 

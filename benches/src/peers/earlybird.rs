@@ -16,6 +16,8 @@ pub struct Earlybird {
     process: Process,
     /// Where it serves gRPC.
     pub dialer: Dialer,
+    /// The same as a URL, for calls with JSON.
+    pub url: String,
     /// Where it serves HTTP: address and port.
     http: String,
 }
@@ -65,8 +67,9 @@ impl Earlybird {
             .envs(settings.iter().copied());
         let mut process = Process::start("earlybird", &mut command, directory.join("earlybird.log"))?;
         let Addresses { grpc, http } = process.wait_until(|| ready_file(&ready)).await?;
-        let dialer = Dialer::new(&[format!("http://{}", grpc.trim_start_matches("http://"))], None)?;
-        Ok(Self { process, dialer, http })
+        let url = format!("http://{}", grpc.trim_start_matches("http://"));
+        let dialer = Dialer::new(std::slice::from_ref(&url), None)?;
+        Ok(Self { process, dialer, url, http })
     }
 
     /// Ends it without warning.

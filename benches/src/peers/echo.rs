@@ -16,6 +16,8 @@ pub struct Echo {
     _process: Process,
     /// Where it serves gRPC.
     pub dialer: Dialer,
+    /// Where it answers HTTP/1.1 with an empty body.
+    pub http_url: String,
 }
 
 impl Echo {
@@ -31,7 +33,8 @@ impl Echo {
         let mut command = Command::new(std::env::current_exe().context("cannot find this program")?);
         command.arg("echo").arg("--ready-file").arg(&ready).arg("--reply").arg(&reply_file);
         let mut process = Process::start("the echo", &mut command, directory.join("echo.log"))?;
-        let address: String = process.wait_until(|| ready_file(&ready)).await?;
-        Ok(Self { _process: process, dialer: Dialer::new(&[format!("http://{address}")], None)? })
+        let [grpc, http]: [String; 2] = process.wait_until(|| ready_file(&ready)).await?;
+        let dialer = Dialer::new(&[format!("http://{grpc}")], None)?;
+        Ok(Self { _process: process, dialer, http_url: format!("http://{http}") })
     }
 }

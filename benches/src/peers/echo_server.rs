@@ -28,8 +28,9 @@ pub async fn serve(ready_file: &Path, reply: &Path) -> anyhow::Result<()> {
     let reply = std::fs::read(reply).context("cannot read the reply")?;
     let reply = SessionResponse::decode(reply.as_slice()).context("the reply is not a SessionResponse")?;
     let incoming = TcpIncoming::bind(([127, 0, 0, 1], 0).into())?.with_nodelay(Some(true));
-    let address = incoming.local_addr()?.to_string();
-    std::fs::write(ready_file, serde_json::to_vec(&address)?)?;
+    let http = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
+    std::fs::write(ready_file, serde_json::to_vec(&[incoming.local_addr()?, http.local_addr()?])?)?;
+    tokio::spawn(super::empty_http::serve(http));
     Server::builder()
         .initial_stream_window_size(1 << 20)
         .initial_connection_window_size(8 << 20)

@@ -1,5 +1,7 @@
 //! Counts instructions with callgrind. Unlike times, the counts do not depend on what else the machine is doing.
 
+mod clients;
+
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
@@ -7,27 +9,27 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use comfy_table::Table;
 use comfy_table::presets::ASCII_MARKDOWN;
-use rush::session::SessionClient;
 
+use self::clients::{BURST, Client, Protocol};
 use crate::bench::engine::{BATCH, Length, measure_pairs, measure_rejections};
 use crate::house;
-use crate::load::{Answered, Churn, Holds, Method, Script};
+use crate::load::{Answered, Churn, Holds, Method};
 use crate::peers::earlybird::Earlybird;
 use crate::process::run_program;
 use crate::world::World;
 
-/// Commands that are sent together. The next burst waits for all their replies, so every run has the same batches.
-const BURST: u32 = 256;
 const WARM_UP_BURSTS: u32 = 20;
 /// Enough work that the node's timers, which go by the clock, are a small part of it.
 const REJECTED_BURSTS: u32 = 800;
 const CHURN_BURSTS: u32 = 160;
+/// A call costs many times as much as a command in a session, so a fraction of the bursts is enough.
+const CALLS_DIVISOR: u32 = 8;
 
 /// Prints the instructions of a rejected hold and of an accepted hold with its release, in the engine and in a whole node.
 ///
 /// # Errors
 /// When valgrind is missing, or a command gets another reply than expected.
-pub async fn print_counts(world: &World) -> anyhow::Result<()> {
+pub async fn print_counts(world: &World, profiles: Option<&Path>) -> anyhow::Result<()> {
     run_program("valgrind", ["--version"]).context("`make bench-instructions` installs valgrind")?;
     let mut table = Table::new();
     table.load_preset(ASCII_MARKDOWN).set_header([
@@ -40,10 +42,24 @@ pub async fn print_counts(world: &World) -> anyhow::Result<()> {
     };
     add_row("engine", [count_in_engine(world, false)?, count_in_engine(world, true)?]);
     let program = world.program().await?;
-    add_row("node, Session", count_in_node(world, &program, Method::Session).await?);
-    add_row("node, BatchSession", count_in_node(world, &program, Method::BatchSession).await?);
-    if let Some(old) = &world.old {
-        add_row("older release, Session", count_in_node(world, old, Method::Session).await?);
+    let ways = [
+        ("Session", Protocol::Stream(Method::Session)),
+        ("BatchSession", Protocol::Stream(Method::BatchSession)),
+        ("unary", Protocol::Unary),
+        ("JSON", Protocol::Json),
+    ];
+    for (release, program) in [("node", Some(&program)), ("older release", world.old.as_ref())] {
+        let Some(program) = program else { continue };
+        for (name, protocol) in ways {
+            let folder = world.make_folder()?;
+            add_row(&format!("{release}, {name}"), count_in_node(world, program, protocol, &folder).await?);
+            for (dump, load) in [("counts.1", "rejected"), ("counts.2", "accepted")] {
+                if let Some(profiles) = profiles {
+                    std::fs::create_dir_all(profiles)?;
+                    std::fs::copy(folder.join(dump), profiles.join(format!("{release}-{name}-{load}")))?;
+                }
+            }
+        }
     }
     println!("{table}");
     Ok(())
@@ -72,56 +88,46 @@ fn count_in_engine(world: &World, pairs: bool) -> anyhow::Result<f64> {
 }
 
 /// Counts all threads of a node on PostgreSQL, from the socket to the commit. The kernel and the database are not counted.
-async fn count_in_node(world: &World, program: &Path, method: Method) -> anyhow::Result<[f64; 2]> {
-    let folder = world.make_folder()?;
+async fn count_in_node(
+    world: &World,
+    program: &Path,
+    protocol: Protocol,
+    folder: &Path,
+) -> anyhow::Result<[f64; 2]> {
+    let divisor = if matches!(protocol, Protocol::Stream(_)) { 1 } else { CALLS_DIVISOR };
+    let [warm_up, rejected, churned] =
+        [WARM_UP_BURSTS, REJECTED_BURSTS, CHURN_BURSTS].map(|bursts| bursts / divisor);
     let command = under_callgrind(program, &folder.join("counts"));
-    let node = Earlybird::start_command(command, &folder, &world.make_database().await?, &[]).await?;
+    let node = Earlybird::start_command(command, folder, &world.make_database().await?, &[]).await?;
     let venue = house::import(&node.dialer, "hall", 2 * BURST).await?;
     let performance = house::perform(&node.dialer, &venue, "gala", Duration::from_secs(3_600)).await?;
     house::fill(&node.dialer, &performance, 0..BURST).await?;
-    let mut session = method.open(&node.dialer.channel(0)).await?;
+    let mut client = Client::open(protocol, &node).await?;
     let control = |flag: &str| run_program("callgrind_control", [flag, &node.id().to_string()]);
 
-    let reject = async |session: &mut SessionClient, bursts: u32| {
+    let reject = async |client: &mut Client, bursts: u32| {
         for _ in 0..bursts {
-            send_burst(session, &mut Holds::new(&performance, 0..BURST), Answered::Rejected).await?;
+            client.send_burst(&mut Holds::new(&performance, 0..BURST), Answered::Rejected).await?;
         }
         anyhow::Ok(())
     };
-    reject(&mut session, WARM_UP_BURSTS).await?;
+    reject(&mut client, warm_up).await?;
     control("--zero")?;
-    reject(&mut session, REJECTED_BURSTS).await?;
+    reject(&mut client, rejected).await?;
     control("--dump")?;
 
     let mut churn = Churn::new(&performance, BURST..2 * BURST);
-    for burst in 0..WARM_UP_BURSTS + CHURN_BURSTS {
-        if burst == WARM_UP_BURSTS {
+    for burst in 0..warm_up + churned {
+        if burst == warm_up {
             control("--zero")?;
         }
-        send_burst(&mut session, &mut churn, Answered::Accepted).await?;
+        client.send_burst(&mut churn, Answered::Accepted).await?;
     }
     control("--dump")?;
     Ok([
-        read_total(&folder.join("counts.1"))? / f64::from(REJECTED_BURSTS * BURST),
-        read_total(&folder.join("counts.2"))? / f64::from(CHURN_BURSTS * BURST / 2),
+        read_total(&folder.join("counts.1"))? / f64::from(rejected * BURST),
+        read_total(&folder.join("counts.2"))? / f64::from(churned * BURST / 2),
     ])
-}
-
-async fn send_burst(
-    session: &mut SessionClient,
-    script: &mut impl Script,
-    expected: Answered,
-) -> anyhow::Result<()> {
-    for _ in 0..BURST {
-        session.push(script.next().context("the script has too few commands")?);
-    }
-    session.flush();
-    let mut answers = Vec::new();
-    while answers.len() < BURST as usize {
-        session.receive(BURST as usize, |reply| answers.push(script.take_answer(reply))).await?;
-    }
-    ensure!(answers.iter().all(|answer| *answer == expected), "not every command was {expected:?}");
-    Ok(())
 }
 
 fn under_callgrind(program: &Path, file: &Path) -> Command {

@@ -1,0 +1,142 @@
+//! An on-sale whose opening burst saturates the machine, and what that does to the buyers who pay.
+
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context as _, ensure};
+use earlybird_proto::time::unix_ms;
+use earlybird_proto::v1::ListOrdersRequest;
+use hdrhistogram::Histogram;
+use rush::connect::orders;
+use rush::onsale::{self, House, OnsaleOptions};
+use rush::progress::Quiet;
+use toss_sim::SECRET_KEY;
+
+use super::quantile_ms;
+use crate::house;
+use crate::load::latencies;
+use crate::peers::earlybird::Earlybird;
+use crate::row::{Figure, Goal, Row};
+use crate::world::World;
+
+const BUYERS_PER_SEAT: u32 = 10;
+/// The provider answers nearly at once, so that the time of a payment is spent in the node.
+const PROVIDER_MEDIAN: Duration = Duration::from_millis(1);
+/// The target beside an older release.
+const TIMES_OLD: f64 = 0.1;
+
+struct Outcome {
+    /// From the decision that begins a payment to the decision that confirms it. The commit and the provider lie between.
+    payment_p99_ms: f64,
+    store_unavailable: f64,
+}
+
+pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
+    let seats = if world.quick { 10_000 } else { 100_000 };
+    let mut rows = Vec::new();
+    for store in ["PostgreSQL", "SQLite"] {
+        let ours = sell(world, &world.program().await?, store, seats).await?;
+        let what = format!("overload, {} buyers, {store}", seats * BUYERS_PER_SEAT);
+        let payment = |goal| {
+            let what = format!("{what}: a payment from its decision to its confirmation, p99");
+            Row::new(what, Figure::milliseconds(ours.payment_p99_ms), goal)
+        };
+        let refusals = Figure::count(ours.store_unavailable);
+        let refusals = Row::new(format!("{what}: STORE_UNAVAILABLE"), refusals, Goal::AtMost(0.0));
+        let Some(old) = &world.old else {
+            rows.extend([payment(Goal::None), refusals]);
+            continue;
+        };
+        let old = sell(world, old, store, seats).await.context("the older release")?;
+        rows.extend([
+            payment(Goal::AtMostTimesPeer(TIMES_OLD))
+                .against("the older release", Figure::milliseconds(old.payment_p99_ms)),
+            refusals.against("the older release", Figure::count(old.store_unavailable)),
+        ]);
+    }
+    Ok(rows)
+}
+
+async fn sell(world: &World, program: &Path, store: &str, seats: u32) -> anyhow::Result<Outcome> {
+    let (folder, provider) = (world.make_folder()?, world.payment_provider(PROVIDER_MEDIAN).await?);
+    let store_url = match store {
+        "SQLite" => format!("sqlite://{}", folder.join("sale.db").display()),
+        _ => world.make_database().await?,
+    };
+    let settings = [
+        ("EARLYBIRD_PAYMENTS__GATEWAY", "toss"),
+        ("EARLYBIRD_PAYMENTS__TOSS__BASE_URL", &provider.url),
+        ("EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY", SECRET_KEY),
+    ];
+    let node = Earlybird::start(program, &folder, &store_url, &settings).await?;
+    let venue = house::import(&node.dialer, "hall", seats).await?;
+    // The burst of `rush onsale --compress 1.5`, four tries for each buyer, with a shorter tail at the same rate.
+    let options = OnsaleOptions {
+        buyers: Some(seats * BUYERS_PER_SEAT),
+        tries: 5.0,
+        burst_share: 0.8,
+        duration: Duration::from_secs(28),
+        compress: 1.5,
+        hold_ttl: Duration::from_secs(60),
+        settle: false,
+        check: false,
+        ..OnsaleOptions::new(&node.url, House::Venue(venue))
+    };
+    let report = onsale::run(options, &Quiet).await?.report;
+    ensure!(!report.gave_up, "the node stopped answering");
+    let payments = measure_payments(&node, &report.performance).await?;
+    ensure!(!payments.is_empty(), "no order was paid");
+    let metrics = node.read_metrics().await?;
+    let outcome = Outcome {
+        payment_p99_ms: quantile_ms(&payments, 0.99),
+        store_unavailable: count_outcome(&metrics, "STORE_UNAVAILABLE"),
+    };
+    eprintln!(
+        "  {store}: {} requests in {:.0} s, {} OVERLOADED, {} payments, p50 {:.0} ms, p99 {:.0} ms",
+        report.requests.sent,
+        report.duration_s,
+        count_outcome(&metrics, "OVERLOADED"),
+        payments.len(),
+        quantile_ms(&payments, 0.5),
+        outcome.payment_p99_ms,
+    );
+    Ok(outcome)
+}
+
+/// The microseconds from `create_time` to `pay_time` of each paid order.
+async fn measure_payments(node: &Earlybird, performance: &str) -> anyhow::Result<Histogram<u64>> {
+    let (mut client, mut times) = (orders(&node.dialer.channel(0)), latencies()?);
+    let mut request =
+        ListOrdersRequest { parent: performance.into(), page_size: 1_000, ..Default::default() };
+    loop {
+        let page = client.list_orders(request.clone()).await?.into_inner();
+        for (begun, paid) in page.orders.iter().filter_map(|order| order.create_time.zip(order.pay_time)) {
+            times.saturating_record(unix_ms(&paid).saturating_sub(unix_ms(&begun)) * 1_000);
+        }
+        if page.next_page_token.is_empty() {
+            return Ok(times);
+        }
+        request.page_token = page.next_page_token;
+    }
+}
+
+/// The commands of all kinds that ended with this reason.
+fn count_outcome(metrics: &str, reason: &str) -> f64 {
+    let label = format!("outcome=\"{reason}\"");
+    let lines =
+        metrics.lines().filter(|line| line.starts_with("earlybird_commands_total") && line.contains(&label));
+    lines.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).fold(0.0, |sum, count| sum + count)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn outcomes_are_summed_over_commands() {
+        let metrics = "earlybird_commands_total{command=\"hold_seats\",outcome=\"OVERLOADED\"} 3\n\
+            earlybird_commands_total{command=\"hold_seats\",outcome=\"OK\"} 50\n\
+            earlybird_commands_total{command=\"pay_hold\",outcome=\"OVERLOADED\"} 4\n";
+        assert_eq!((count_outcome(metrics, "OVERLOADED"), count_outcome(metrics, "DRAINING")), (7.0, 0.0));
+    }
+}
