@@ -229,7 +229,7 @@ TARGETS ?=
 MINUTES ?= 10
 
 .PHONY: fuzz
-fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): six targets, ten minutes each
+fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): seven targets, ten minutes each
 	scripts/fuzz.sh "$(MINUTES)" $(TARGETS)
 
 # OLD is the commit of an older release. It is built in a worktree of its own, which stays for the next time.

@@ -1,4 +1,4 @@
-//! How servers read and write messages: as prost does, with buffers that fit.
+//! How servers read and write the messages of streams: as prost does, with buffers that fit.
 
 use std::marker::PhantomData;
 

@@ -4,30 +4,30 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
-use earlybird_proto::time::unix_ms;
-use earlybird_proto::v1::ListOrdersRequest;
-use hdrhistogram::Histogram;
-use rush::connect::orders;
+use rush::command::Kind;
 use rush::onsale::{self, House, OnsaleOptions};
 use rush::progress::Quiet;
 use toss_sim::SECRET_KEY;
 
 use super::quantile_ms;
 use crate::house;
-use crate::load::latencies;
+use crate::load::PaymentProbe;
 use crate::peers::earlybird::Earlybird;
 use crate::row::{Figure, Goal, Row};
 use crate::world::World;
 
 const BUYERS_PER_SEAT: u32 = 10;
-/// The provider answers nearly at once, so that the time of a payment is spent in the node.
-const PROVIDER_MEDIAN: Duration = Duration::from_millis(1);
+const PROVIDER_MEDIAN: Duration = Duration::from_millis(50);
+/// The probe pays for seats of another performance, which shares the commit queue. They last 100 seconds.
+const PROBED_SEATS: u32 = 2_000;
 /// The target beside an older release.
 const TIMES_OLD: f64 = 0.1;
 
 struct Outcome {
-    /// From the decision that begins a payment to the decision that confirms it. The commit and the provider lie between.
+    /// From the decision of a payment to its commit.
     payment_p99_ms: f64,
+    /// As the buyer sees it, with retries.
+    pay_hold_p50_ms: f64,
     store_unavailable: f64,
 }
 
@@ -38,19 +38,22 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         let ours = sell(world, &world.program().await?, store, seats).await?;
         let what = format!("overload, {} buyers, {store}", seats * BUYERS_PER_SEAT);
         let payment = |goal| {
-            let what = format!("{what}: a payment from its decision to its confirmation, p99");
+            let what = format!("{what}: a payment from its decision to its commit, p99");
             Row::new(what, Figure::milliseconds(ours.payment_p99_ms), goal)
         };
         let refusals = Figure::count(ours.store_unavailable);
         let refusals = Row::new(format!("{what}: STORE_UNAVAILABLE"), refusals, Goal::AtMost(0.0));
+        let reply =
+            Row::new(format!("{what}: PayHold, p50"), Figure::milliseconds(ours.pay_hold_p50_ms), Goal::None);
         let Some(old) = &world.old else {
-            rows.extend([payment(Goal::None), refusals]);
+            rows.extend([payment(Goal::None), reply, refusals]);
             continue;
         };
         let old = sell(world, old, store, seats).await.context("the older release")?;
         rows.extend([
             payment(Goal::AtMostTimesPeer(TIMES_OLD))
                 .against("the older release", Figure::milliseconds(old.payment_p99_ms)),
+            reply.against("the older release", Figure::milliseconds(old.pay_hold_p50_ms)),
             refusals.against("the older release", Figure::count(old.store_unavailable)),
         ]);
     }
@@ -82,17 +85,21 @@ async fn sell(world: &World, program: &Path, store: &str, seats: u32) -> anyhow:
         check: false,
         ..OnsaleOptions::new(&node.url, House::Venue(venue))
     };
+    let quiet = house::import(&node.dialer, "studio", PROBED_SEATS).await?;
+    let quiet = house::perform(&node.dialer, &quiet, "quiet", Duration::from_secs(3_600)).await?;
+    let probe = PaymentProbe::start(&node.url, &quiet, PROBED_SEATS).await?;
     let report = onsale::run(options, &Quiet).await?.report;
     ensure!(!report.gave_up, "the node stopped answering");
-    let payments = measure_payments(&node, &report.performance).await?;
-    ensure!(!payments.is_empty(), "no order was paid");
+    let payments = probe.finish().await?;
     let metrics = node.read_metrics().await?;
+    let pay_hold = report.kinds.iter().find(|kind| kind.kind == Kind::Pay.label());
     let outcome = Outcome {
         payment_p99_ms: quantile_ms(&payments, 0.99),
+        pay_hold_p50_ms: pay_hold.context("rush reports no payments")?.latency.p50_ms,
         store_unavailable: count_outcome(&metrics, "STORE_UNAVAILABLE"),
     };
     eprintln!(
-        "  {store}: {} requests in {:.0} s, {} OVERLOADED, {} payments, p50 {:.0} ms, p99 {:.0} ms",
+        "  {store}: {} requests in {:.0} s, {} OVERLOADED, {} probes, p50 {:.0} ms, p99 {:.0} ms",
         report.requests.sent,
         report.duration_s,
         count_outcome(&metrics, "OVERLOADED"),
@@ -101,23 +108,6 @@ async fn sell(world: &World, program: &Path, store: &str, seats: u32) -> anyhow:
         outcome.payment_p99_ms,
     );
     Ok(outcome)
-}
-
-/// The microseconds from `create_time` to `pay_time` of each paid order.
-async fn measure_payments(node: &Earlybird, performance: &str) -> anyhow::Result<Histogram<u64>> {
-    let (mut client, mut times) = (orders(&node.dialer.channel(0)), latencies()?);
-    let mut request =
-        ListOrdersRequest { parent: performance.into(), page_size: 1_000, ..Default::default() };
-    loop {
-        let page = client.list_orders(request.clone()).await?.into_inner();
-        for (begun, paid) in page.orders.iter().filter_map(|order| order.create_time.zip(order.pay_time)) {
-            times.saturating_record(unix_ms(&paid).saturating_sub(unix_ms(&begun)) * 1_000);
-        }
-        if page.next_page_token.is_empty() {
-            return Ok(times);
-        }
-        request.page_token = page.next_page_token;
-    }
 }
 
 /// The commands of all kinds that ended with this reason.

@@ -88,6 +88,12 @@ impl Api {
         expires_at: Instant,
     ) -> Result<Arc<Shard>, Problem> {
         self.check_payments_on(checked)?;
+        // Most requests wait for nothing here, and need no timer.
+        if let Some(shard) = self.node.directory.active_shard(checked.performance())
+            && let GradeLookup::NotNeeded = self.fill_grade(checked, &shard)
+        {
+            return Ok(shard);
+        }
         let prepared = async {
             let shard = self.find_shard_of_any(checked.performance()).await?;
             if let GradeLookup::Needed = self.fill_grade(checked, &shard)
@@ -97,7 +103,7 @@ impl Api {
             }
             Ok(shard)
         };
-        tokio::time::timeout_at(expires_at, prepared)
+        Box::pin(tokio::time::timeout_at(expires_at, prepared))
             .await
             .unwrap_or_else(|_| Err(Problem::deadline_exceeded()))
     }

@@ -10,6 +10,7 @@ use earlybird_core::runtime::transport::{Transport, TransportError, into_transpo
 use hashbrown::HashMap;
 use parking_lot::Mutex;
 use tokio::net::{TcpStream, lookup_host};
+use tokio::runtime::Handle;
 use tonic::transport::Endpoint;
 use url::Url;
 
@@ -26,6 +27,7 @@ const CONNECTION_WINDOW_BYTES: u32 = 8 * 1024 * 1024;
 pub(crate) struct PeerConnections {
     tls: Option<Arc<Tls>>,
     channels: Mutex<Channels>,
+    runtime: Handle,
 }
 
 #[derive(Default)]
@@ -36,9 +38,10 @@ struct Channels {
 }
 
 impl PeerConnections {
-    /// `tls` is used for nodes whose address begins with `https://`.
-    pub(crate) fn new(tls: Option<Arc<Tls>>) -> Self {
-        Self { tls, channels: Mutex::default() }
+    /// `tls` is used for nodes whose address begins with `https://`. The connections run on `runtime`: most of their
+    /// traffic is forwarded calls, which must not delay commits.
+    pub(crate) fn new(tls: Option<Arc<Tls>>, runtime: Handle) -> Self {
+        Self { tls, channels: Mutex::default(), runtime }
     }
 }
 
@@ -56,6 +59,7 @@ impl Peers for PeerConnections {
             return Ok(channel.clone());
         }
         let endpoint = build_endpoint(address, channels.made_with.as_deref());
+        let _runtime = self.runtime.enter();
         let channel = into_transport(endpoint.map_err(|error| TransportError(error.into()))?.connect_lazy());
         channels.by_address.insert(address.into(), channel.clone());
         Ok(channel)
@@ -110,7 +114,7 @@ mod tests {
     async fn only_a_closed_port_counts_as_refused() {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
         let port = listener.local_addr().expect("an address").port();
-        let peers = PeerConnections::new(None);
+        let peers = PeerConnections::new(None, Handle::current());
         let addresses = [format!("http://127.0.0.1:{port}"), format!("https://localhost:{port}")];
         for address in &addresses {
             assert!(!peers.is_refused(address).await, "a node that accepts nothing is busy or frozen");
@@ -126,7 +130,7 @@ mod tests {
     async fn a_call_without_a_connection_was_not_sent() {
         let nobody = std::net::TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
         let nobody = format!("http://{}", nobody.expect("an address that was free a moment ago"));
-        let channel = PeerConnections::new(None).connect(&nobody).expect("an address");
+        let channel = PeerConnections::new(None, Handle::current()).connect(&nobody).expect("an address");
         let error = channel.oneshot(Request::new(Body::empty())).await.expect_err("nobody listens");
         assert!(has_not_connected(&error), "{error:?}");
         assert!(has_not_connected(&Status::from_error(Box::new(error))), "nor does it get lost in a status");

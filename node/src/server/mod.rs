@@ -8,6 +8,7 @@
 //! Ports are bound first: a second process that is started by mistake fails there, before it takes the buckets of the
 //! first.
 
+mod api_runtime;
 pub mod cli;
 mod http;
 pub mod logs;
@@ -40,6 +41,7 @@ use crate::api::running::RunningApi;
 use crate::api::web::{BrowserServer, ConsoleServer};
 use crate::clients::{PeerConnections, ReceiverConnections, connect_beacon, connect_provider};
 use crate::tls::Tls;
+use api_runtime::ApiRuntime;
 use provider_webhooks::Endpoint;
 use readiness::Readiness;
 use signals::Signals;
@@ -78,6 +80,7 @@ struct RunningServer {
     over: CancellationToken,
     /// Aborted when the server is dropped.
     _tasks: Tasks,
+    _api_runtime: ApiRuntime,
 }
 
 async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow::Result<RunningServer> {
@@ -119,7 +122,9 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
         .await
         .with_context(|| format!("store.url {}", config.masked_store_url()))?;
     let gateway = open_gateway(&config.payments, connect_provider, store.clone()).await?;
-    let (peers, receivers) = (Arc::new(PeerConnections::new(tls.clone())), Arc::new(ReceiverConnections));
+    let api_runtime = ApiRuntime::start().context("cannot start the threads of the API")?;
+    let peers = Arc::new(PeerConnections::new(tls.clone(), api_runtime.handle.clone()));
+    let receivers = Arc::new(ReceiverConnections);
     let beacon = connect_beacon(&config.waiting_rooms)?;
     let env = Env { store, machine: RealMachine::shared(), peers, gateway, receivers, beacon };
     let node = Node::start(&config, env).await?;
@@ -135,7 +140,8 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
             tasks.spawn(Arc::clone(verifier).watch_issuer(issuer));
         }
     }
-    let api = start_api(&config, &node, verifier, tls, ports.api, recorder, &mut tasks).await;
+    let (api, serving) = start_api(&config, &node, verifier, tls, ports.api, recorder).await;
+    tasks.0.push(AbortOnDropHandle::new(api_runtime.handle.spawn(serving)));
     readiness.set_serving(node.cluster.store_contact());
 
     // 5. The process that started this one reads the addresses in the ready file.
@@ -152,10 +158,10 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
         "serving"
     );
     let over = node.cluster.run_ended();
-    Ok(RunningServer { node, readiness, api, over, _tasks: tasks })
+    Ok(RunningServer { node, readiness, api, over, _tasks: tasks, _api_runtime: api_runtime })
 }
 
-/// Serves gRPC on all of its ports.
+/// Also returns the task that serves gRPC on all of its ports.
 async fn start_api(
     config: &Config,
     node: &Arc<Node>,
@@ -163,8 +169,7 @@ async fn start_api(
     tls: Option<Arc<Tls>>,
     ports: ApiPorts,
     recorder: PrometheusHandle,
-    tasks: &mut Tasks,
-) -> RunningApi {
+) -> (RunningApi, impl Future<Output = ()> + Send + use<>) {
     let sessions = Arc::new(BrowserSessions::new(node.cluster.key(), Arc::clone(&node.clock)));
     let (api, server) = RunningApi::new(config, node, verifier, &sessions);
     let (server, stop) = (server.with_reflection(), &api.stop);
@@ -185,14 +190,11 @@ async fn start_api(
     if let Some(export) = trace_export::start_export(config, stop.clone()).await {
         running.push(tokio::spawn(export).map(drop).boxed());
     }
-    tasks.spawn({
-        let ended = api.ended.clone();
-        async move {
-            let _ended = ended.drop_guard();
-            futures::future::join_all(running).await;
-        }
-    });
-    api
+    let ended = api.ended.clone();
+    (api, async move {
+        let _ended = ended.drop_guard();
+        futures::future::join_all(running).await;
+    })
 }
 
 /// Tasks that are aborted when this is dropped.

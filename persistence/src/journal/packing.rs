@@ -9,7 +9,8 @@
 //! What is committed together has the same time, and numbers that follow each other, so little more than its request is left of an entry.
 //! Compression libraries look for runs of four equal bytes and more, and pay three for each: the runs here are shorter.
 
-use std::hint::select_unpredictable;
+/// All but the highest bit of each byte.
+const LOW_BITS: u64 = 0x7f7f_7f7f_7f7f_7f7f;
 
 /// Adds an entry to a body.
 pub(crate) fn pack_entry(body: &mut Vec<u8>, before: &[u8], entry: &[u8]) {
@@ -28,20 +29,23 @@ pub(crate) fn pack_entry(body: &mut Vec<u8>, before: &[u8], entry: &[u8]) {
 
 #[inline(always)]
 fn pack_word(body: &mut Vec<u8>, word: [u8; 8], before: [u8; 8]) {
-    let (mut places, mut packed, mut bytes) = (0, 0_u64, 0);
-    if word != before {
-        for place in (0..8).rev() {
-            // Without a branch, because the CPU cannot predict which bytes differ.
-            let differs = word[place] != before[place];
-            places = places << 1 | u8::from(differs);
-            packed = select_unpredictable(differs, packed << 8 | u64::from(word[place]), packed);
-            bytes += usize::from(differs);
-        }
+    let difference = u64::from_le_bytes(word) ^ u64::from_le_bytes(before);
+    if difference == 0 {
+        return body.push(0);
     }
-    body.push(places);
+    // The lowest bit of each byte that differs. The multiplication gathers these eight bits in the highest byte.
+    let marks = ((((difference & LOW_BITS) + LOW_BITS) | difference) & !LOW_BITS) >> 7;
+    let mut packed = [0; 16];
+    packed[0] = (marks.wrapping_mul(0x0102_0408_1020_4080) >> 56) as u8;
+    let mut length = 1;
+    // Without a branch, because the CPU cannot predict which bytes differ. A byte that does not is overwritten by the next.
+    for (byte, mark) in word.into_iter().zip(marks.to_le_bytes()) {
+        packed[length] = byte;
+        length += usize::from(mark & 1);
+    }
     // A copy of constant length needs no call.
-    let end = body.len() + bytes;
-    body.extend_from_slice(&packed.to_le_bytes());
+    let end = body.len() + length;
+    body.extend_from_slice(&packed);
     body.truncate(end);
 }
 

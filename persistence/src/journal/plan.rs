@@ -12,7 +12,7 @@
 //! ```
 
 use std::collections::BTreeMap;
-use std::collections::hash_map::{Entry, HashMap};
+use std::collections::HashMap;
 
 use crate::base::error::{AppendError, invalid};
 use crate::base::ids::{Bucket, Epoch, Form, Incarnation, OrderId, PerformanceId, Sequence};
@@ -74,6 +74,7 @@ impl<'a> Plan<'a> {
         let mut runs: Vec<Run<'a>> = Vec::new();
         let mut rows = Vec::new();
         let mut index_of: HashMap<&'a PerformanceId, usize> = HashMap::new();
+        let mut run = 0;
         for entry in &batch.entries {
             check_entry(entry)?;
             // Neighbours mostly share a claim, so this keeps the list short before it is sorted.
@@ -81,16 +82,14 @@ impl<'a> Plan<'a> {
             if claims.last() != Some(&claim) {
                 claims.push(claim);
             }
-            let run = match index_of.entry(&entry.performance) {
-                Entry::Vacant(vacant) => {
-                    runs.push(Run::new(entry));
-                    *vacant.insert(runs.len() - 1)
-                }
-                Entry::Occupied(occupied) => {
-                    extend(&mut runs[*occupied.get()], entry)?;
-                    *occupied.get()
-                }
-            };
+            // They mostly share a performance too, which spares the lookup.
+            if runs.get(run).is_none_or(|run| *run.performance != entry.performance) {
+                run = *index_of.entry(&entry.performance).or_insert(runs.len());
+            }
+            match runs.get_mut(run) {
+                Some(run) => extend(run, entry)?,
+                None => runs.push(Run::new(entry)),
+            }
             add_entry(&mut rows, &mut runs[run].shared_row, entry)?;
         }
         for row in runs.iter().filter_map(|run| run.shared_row) {

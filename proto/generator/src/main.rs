@@ -93,7 +93,34 @@ fn compile_servers(out: &Path, mut descriptors: FileDescriptorSet) -> Result<(),
         .extern_path(".earlybird.v1", "crate::v1")
         .out_dir(out)
         .compile_fds(descriptors)?;
-    unbox_methods(&out.join("earlybird.v1.rs"))
+    unbox_methods(&out.join("earlybird.v1.rs"))?;
+    shorten_unary_calls(&out.join("earlybird.v1.rs"))
+}
+
+/// Replaces the body of each unary method with a call of `src/unary.rs`.
+fn shorten_unary_calls(file: &Path) -> Result<(), Box<dyn Error>> {
+    const START: &str = "                    #[allow(non_camel_case_types)]\n";
+    const END: &str = "\n                }\n";
+    let code = std::fs::read_to_string(file)?;
+    let code = code.replace("B: Body + ", "B: Body<Data = Bytes> + ");
+    let mut parts = code.split(START);
+    let mut shortened = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (arm, rest) = part.split_once(END).ok_or("a method has no end")?;
+        if !arm.contains("grpc.unary(") {
+            shortened += &format!("{START}{part}");
+            continue;
+        }
+        let method = arm.split_once("<T as ").and_then(|(_, call)| call.split_once('('));
+        let (method, _) = method.ok_or("a method calls no service")?;
+        shortened += &format!(
+            "                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {{
+                        <T as {method}(&inner, request).await
+                    }}){END}{rest}"
+        );
+    }
+    Ok(std::fs::write(file, shortened)?)
 }
 
 /// Rewrites the traits of servers so that a plain `async fn` implements each method. With `async_trait` a call allocates once more, and the

@@ -82,6 +82,7 @@ pub struct Node {
     // These end when the node is dropped.
     _ticker: TickerGuard,
     _renewals: TickerGuard,
+    _committers: Vec<TickerGuard>,
     _tasks: VitalTasks,
 }
 
@@ -143,7 +144,7 @@ impl Node {
         let hooks =
             NodeHooks { directory: Arc::downgrade(&directory), payments: Arc::clone(&payments), snapshots };
         let mut tasks = VitalTasks { machine: Arc::clone(&machine), running: JoinSet::new() };
-        spawn_committers(&mut tasks, config, &store, cluster.incarnation(), &lanes, hooks);
+        let committers = spawn_committers(&machine, config, &store, cluster.incarnation(), &lanes, hooks)?;
         spawn_tasks(&mut tasks, &store, &clock, &directory, &payments, &lanes, cluster.store_contact());
         tasks.spawn(Arc::clone(&cluster).follow_view());
         tasks.spawn(Arc::clone(&cluster).watch_nodes());
@@ -208,6 +209,7 @@ impl Node {
             ack_timeout: config.lane.ack_timeout,
             _ticker: ticker,
             _renewals: renewals,
+            _committers: committers,
             _tasks: tasks,
         }))
     }
@@ -277,27 +279,29 @@ fn job_kinds(
     vec![Arc::new(ReconciliationJob::new(reconciliation.clone())), Arc::new(cancellation), Arc::new(erasure)]
 }
 
-/// Starts the tasks that write to the store what the lanes collect.
+/// Starts the tasks that write to the store what the lanes collect. Each has a thread of its own, because a commit has many steps, and
+/// each step would wait behind the tasks of thousands of payments.
 fn spawn_committers(
-    tasks: &mut VitalTasks,
+    machine: &Arc<dyn Machine>,
     config: &Config,
     store: &Arc<dyn Store>,
     writer: Incarnation,
     lanes: &[Arc<Lane>],
     hooks: NodeHooks,
-) {
+) -> anyhow::Result<Vec<TickerGuard>> {
     let hooks: Arc<dyn CommitterHooks> = Arc::new(hooks);
-    for lane in lanes {
+    let spawn = |lane| {
         let committer = Committer {
-            machine: Arc::clone(&tasks.machine),
+            machine: Arc::clone(machine),
             lane: Arc::clone(lane),
             store: store.clone(),
             writer,
             hooks: Arc::clone(&hooks),
             snapshot_every_entries: config.shard.snapshot_every_entries,
         };
-        tasks.spawn(committer.commit_until_dropped());
-    }
+        machine.spawn_isolated("earlybird-commit", Box::pin(committer.commit_until_dropped()))
+    };
+    lanes.iter().map(spawn).collect::<Result<_, _>>().context("cannot start the thread for commits")
 }
 
 fn spawn_tasks(
@@ -321,6 +325,7 @@ fn spawn_tasks(
         let (directory, lanes, payments) = (Arc::clone(directory), lanes.to_vec(), Arc::clone(payments));
         move || {
             set_gauges(&directory, &lanes, &payments);
+            log_overloads(&directory);
             store_contact.set_journal_error(lanes.iter().find_map(|lane| lane.disk_error()));
         }
     };
@@ -338,8 +343,8 @@ struct VitalTasks {
 }
 
 impl VitalTasks {
-    /// Starts a task, and ends the process if it panics. Without its committer, for example, a node would look alive and answer
-    /// nobody. After a restart it continues from the store.
+    /// Starts a task, and ends the process if it panics. Without the task that follows the cluster, for example, a node would look alive and
+    /// take over nothing. After a restart it continues from the store.
     fn spawn(&mut self, task: impl Future<Output = ()> + Send + 'static) {
         let machine = Arc::clone(&self.machine);
         self.running.spawn(async move {
@@ -366,6 +371,21 @@ async fn resynchronise_clock(clock: Arc<Clock>, store: Arc<dyn ClockStore>) {
             Ok(offset_ms) => metrics::gauge!("earlybird_clock_offset_seconds").set(offset_ms as f64 / 1e3),
             Err(error) => tracing::debug!(%error, "cannot read the store's clock"),
         }
+    }
+}
+
+/// Writes one line for all commands that were refused with `OVERLOADED` since the last call.
+fn log_overloads(directory: &Directory) {
+    let shards = directory.active_shards();
+    let counts = shards.iter().map(|shard| (shard.figures().take_new_overloads(), &shard.performance().id));
+    let counts: Vec<_> = counts.filter(|(count, _)| *count > 0).collect();
+    if let Some((_, performance)) = counts.iter().max() {
+        tracing::warn!(
+            refused = counts.iter().map(|(count, _)| count).sum::<u64>(),
+            %performance,
+            waiting = shards.iter().map(|shard| shard.count_undecided()).sum::<usize>(),
+            "the node is overloaded and refuses commands with OVERLOADED"
+        );
     }
 }
 

@@ -137,6 +137,8 @@ pub struct Payments {
     clock: Arc<Clock>,
     coupons: Arc<Coupons>,
     tasks: Arc<RunningTasks>,
+    /// The runtime that started the node. Tasks run there, also if a call of the API starts them.
+    runtime: tokio::runtime::Handle,
     /// Orders whose refunds wait for somebody to name a bank account.
     awaiting_accounts: Mutex<HashSet<(PerformanceId, OrderId)>>,
     health: ProviderHealth,
@@ -160,6 +162,7 @@ impl Payments {
             permits: Semaphore::new(config.concurrency_max.max(1)),
             organiser_permits: PerOrganiser::default(),
             tasks: Arc::new(RunningTasks::new(DueBacklog::new(config.concurrency_max))),
+            runtime: tokio::runtime::Handle::current(),
             config,
             store,
             clock,

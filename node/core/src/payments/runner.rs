@@ -33,7 +33,7 @@ impl Payments {
         let (stage, guard) = self.tasks.join_or_begin(task);
         if let Some(guard) = guard {
             let payments = Arc::clone(self);
-            tokio::spawn(traces::follow(async move {
+            self.runtime.spawn(traces::follow(async move {
                 let lost = guard.lost.clone();
                 tokio::select! {
                     biased;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Action, Answer, Rejection};
+use earlybird_engine::{Answer, Rejection};
 use tokio::sync::oneshot;
 
 /// The engine's answer to a command, or the reason why there is none.
@@ -60,8 +60,6 @@ pub trait ReplyPort: Send + Sync + 'static {
 #[derive(Debug)]
 pub struct SessionReply {
     pub tag: u64,
-    /// The action of the command, from which the session builds its message.
-    pub action: Action,
     pub reply: Reply,
 }
 
@@ -94,17 +92,13 @@ impl Drop for ReplyTicket {
 }
 
 impl ReplyTo {
-    pub fn send_reply(self, action: Action, reply: Reply) {
+    pub fn send_reply(self, reply: Reply) {
         match self {
             // The send fails only if the caller has disconnected.
             Self::Unary(sender) => drop(sender.send(reply)),
             Self::Port(mut ticket) => {
                 if let Some(port) = ticket.port.take() {
-                    port.deliver_replies(&mut std::iter::once(SessionReply {
-                        tag: ticket.tag,
-                        action,
-                        reply,
-                    }));
+                    port.deliver_replies(&mut std::iter::once(SessionReply { tag: ticket.tag, reply }));
                 }
             }
         }
@@ -112,20 +106,20 @@ impl ReplyTo {
 
     /// Sends many replies, and leaves the vector empty. Replies to the same session that follow each other are delivered
     /// together.
-    pub fn send_all(replies: &mut Vec<(Self, Action, Reply)>) {
+    pub fn send_all(replies: &mut Vec<(Self, Reply)>) {
         let mut replies = replies.drain(..).peekable();
-        while let Some((to, action, reply)) = replies.next() {
+        while let Some((to, reply)) = replies.next() {
             match to {
                 Self::Port(ReplyTicket { port: Some(ref port), .. }) => {
                     let port = Arc::clone(port);
-                    let first = to.into_session_reply(action, reply);
+                    let first = to.into_session_reply(reply);
                     let rest = std::iter::from_fn(|| {
-                        let (to, action, reply) = replies.next_if(|(to, ..)| to.goes_to(&port))?;
-                        to.into_session_reply(action, reply)
+                        let (to, reply) = replies.next_if(|(to, ..)| to.goes_to(&port))?;
+                        to.into_session_reply(reply)
                     });
                     port.deliver_replies(&mut first.into_iter().chain(rest));
                 }
-                other => other.send_reply(action, reply),
+                other => other.send_reply(reply),
             }
         }
     }
@@ -135,10 +129,10 @@ impl ReplyTo {
     }
 
     /// The reply for a session; its ticket is used up. None for other receivers.
-    fn into_session_reply(self, action: Action, reply: Reply) -> Option<SessionReply> {
+    fn into_session_reply(self, reply: Reply) -> Option<SessionReply> {
         let Self::Port(mut ticket) = self else { return None };
         ticket.port.take()?;
-        Some(SessionReply { tag: ticket.tag, action, reply })
+        Some(SessionReply { tag: ticket.tag, reply })
     }
 
     /// Whether the caller is known to have disconnected.

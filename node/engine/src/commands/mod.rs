@@ -558,10 +558,11 @@ pub enum Action {
     Admit(Box<AdmissionBatch>),
 }
 
-/// The buyer of an action, borrowed or owned as the action is.
-macro_rules! buyer_of {
-    ($action:expr $(, $borrow:tt)?) => {
-        match $action {
+impl Action {
+    /// The buyer who asks for it. None for an action of an administrator or of the node.
+    #[inline]
+    pub fn buyer(&self) -> Option<&BuyerId> {
+        match self {
             Action::Hold { buyer, .. }
             | Action::HoldBestAvailable { buyer, .. }
             | Action::HoldWithAccess { buyer, .. }
@@ -573,25 +574,11 @@ macro_rules! buyer_of {
             | Action::LeaveWaitlist { buyer, .. }
             | Action::BeginRefund { by: RefundBy::Buyer(buyer), .. }
             | Action::CancelDeposit { buyer: Some(buyer), .. } => Some(buyer),
-            Action::SellHold(sale) => Some($($borrow)? sale.buyer),
-            Action::IssueComplimentary(gift) => Some($($borrow)? gift.buyer),
-            Action::ExchangeSeats(swap) => ($($borrow)? swap.buyer).into(),
+            Action::SellHold(sale) => Some(&sale.buyer),
+            Action::IssueComplimentary(gift) => Some(&gift.buyer),
+            Action::ExchangeSeats(swap) => swap.buyer.as_ref(),
             _ => None,
         }
-    };
-}
-
-impl Action {
-    /// The buyer who asks for it. None for an action of an administrator or of the node.
-    #[inline]
-    pub fn buyer(&self) -> Option<&BuyerId> {
-        buyer_of!(self, &)
-    }
-
-    /// The same buyer, without a copy.
-    #[inline]
-    pub fn into_buyer(self) -> Option<BuyerId> {
-        buyer_of!(self)
     }
 
     #[inline]

@@ -8,6 +8,7 @@
 //! with the same request id gets the answer, and the record. The node that the client is connected to does it, whoever owns the
 //! performance. A client that hangs up ends no such call: its change would be made and not recorded.
 
+use std::borrow::Cow;
 use std::convert::Infallible;
 use std::future::ready;
 use std::net::IpAddr;
@@ -25,7 +26,7 @@ use earlybird_persistence::{AdminCallRow, AdminLogStore};
 use earlybird_proto::methods::{ApiMethod, METHODS};
 use futures::future::{BoxFuture, Either};
 use hashbrown::HashMap;
-use http::{HeaderMap, Request, Response};
+use http::{Request, Response};
 use http_body_util::BodyExt as _;
 use hyper::body::Frame;
 use parking_lot::Mutex;
@@ -36,7 +37,7 @@ use tower::Service;
 
 use super::request_text::{describe_request, find_message};
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason, reason_of};
+use crate::api::errors::{Problem, Reason, find_status, reason_of};
 use crate::api::listener::open_call::OpenCall;
 
 /// How the text of a request tells that it is for a buyer.
@@ -119,10 +120,10 @@ impl RecordedCall {
     ///
     /// # Errors
     /// It has changed something, and cannot be recorded.
-    async fn end(self, response_headers: &HeaderMap) -> Result<(), Problem> {
+    async fn end(self, status: Option<Status>) -> Result<(), Problem> {
         let Some(method) = self.recorder.methods.get(self.path.as_str()) else { return Ok(()) };
         // A call that succeeds has its status behind the response.
-        let refusal = Status::from_header_map(response_headers).filter(|status| status.code() != Code::Ok);
+        let refusal = status.filter(|status| status.code() != Code::Ok);
         let body = std::mem::take(&mut *self.request.lock());
         let request = match find_message(&body) {
             Some(message) => describe_request(method, message),
@@ -197,7 +198,7 @@ where
         let recorded = tokio::spawn(traces::follow(async move {
             let _counted = (counted, open);
             let response = answered.await?;
-            let recorded = call.end(response.headers()).await;
+            let recorded = call.end(find_status(&response).map(Cow::into_owned)).await;
             Ok(recorded.map_or_else(|problem| Status::from(problem).into_http(), |()| response))
         }));
         Either::Right(Box::pin(async move {

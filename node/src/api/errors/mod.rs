@@ -12,6 +12,7 @@
 
 mod access_code;
 mod coupon;
+mod details;
 mod failure;
 mod rejection;
 mod render;
@@ -24,8 +25,9 @@ use std::time::Duration;
 use earlybird_engine::SeatList;
 use tonic::{Code, Status};
 
+pub(crate) use details::StatusDetails;
 pub use earlybird_proto::Reason;
-pub(crate) use render::reason_of;
+pub(crate) use render::{find_status, reason_of};
 
 /// One error, before it becomes a status or an error of a session.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,43 +1,31 @@
 //! Writes a problem as a gRPC status, and as an error of a session.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
-use std::fmt::Write as _;
 
-use earlybird_engine::SeatIndex;
-use earlybird_proto::ERROR_DOMAIN;
 use earlybird_proto::v1::SessionError;
 use tonic::Status;
-use tonic_types::{ErrorDetails, StatusExt as _};
 
+use super::details::{StatusDetails, write_details};
 use super::{Detail, Problem};
 
 impl From<Problem> for Status {
     fn from(problem: Problem) -> Self {
-        let mut metadata = all_metadata(problem.metadata, problem.detail.as_deref());
-        if !problem.seats.is_empty() {
-            metadata.insert("seats".to_owned(), join_seats(&problem.seats));
-        }
-        let mut details = ErrorDetails::with_error_info(problem.reason.as_str_name(), ERROR_DOMAIN, metadata);
-        if let Some(delay) = problem.retry_delay {
-            details.set_retry_info(Some(delay));
-        }
-        match problem.detail.map(|detail| *detail) {
-            Some(Detail::Field { field, description }) => {
-                details.add_bad_request_violation(field, description);
-            }
-            Some(Detail::Quota { subject, description }) => {
-                details.add_quota_failure_violation(subject, description);
-            }
-            None => {}
-        }
-        Self::with_error_details(problem.reason.code(), problem.message, details)
+        let details = write_details(&problem);
+        Self::with_details(problem.reason.code(), problem.message, details.into())
     }
+}
+
+/// The status of a call that ended before its first message. A response of this node has it as a value, and one of another node in
+/// its headers.
+pub(crate) fn find_status<B>(response: &http::Response<B>) -> Option<Cow<'_, Status>> {
+    let value = response.extensions().get().map(Cow::Borrowed);
+    value.or_else(|| Status::from_header_map(response.headers()).map(Cow::Owned))
 }
 
 /// The reason in a status, if the status comes from an earlybird server.
 pub(crate) fn reason_of(status: &Status) -> Option<String> {
-    let info = status.get_details_error_info().filter(|info| info.domain == ERROR_DOMAIN)?;
-    Some(info.reason)
+    StatusDetails::read(status).reason().map(str::to_owned)
 }
 
 impl From<Problem> for SessionError {
@@ -63,15 +51,4 @@ fn all_metadata(metadata: Vec<(&'static str, String)>, detail: Option<&Detail>) 
         _ => None,
     };
     metadata.into_iter().chain(field).map(|(name, value)| (name.to_owned(), value)).collect()
-}
-
-/// Seats for the metadata: decimal numbers, separated by commas.
-fn join_seats(seats: &[SeatIndex]) -> String {
-    let mut text = String::with_capacity(seats.len() * 6);
-    for seat in seats {
-        let separator = if text.is_empty() { "" } else { "," };
-        // Writing to a string cannot fail.
-        let _ = write!(text, "{separator}{seat}");
-    }
-    text
 }

@@ -25,6 +25,7 @@ use earlybird_core::runtime::traces::{Part, Span};
 use earlybird_persistence::Bucket;
 use earlybird_proto::fields::Fields;
 use earlybird_proto::methods::{RoutingField, find_method};
+use http::header::TE;
 use http::request::Parts;
 use http::{HeaderValue, Request, Response};
 use http_body_util::{BodyExt as _, Full, Limited};
@@ -33,7 +34,7 @@ use tonic::Status;
 use tonic::body::Body;
 use tower::{Service, ServiceExt as _};
 
-use crate::api::errors::{Problem, Reason, denies_execution, is_owner_change, reason_of};
+use crate::api::errors::{Problem, Reason, denies_execution, find_status, is_owner_change, reason_of};
 use crate::api::wire::names;
 
 pub(crate) struct Router {
@@ -126,6 +127,8 @@ impl Router {
         mut request: Request<Body>,
     ) -> Result<Response<Body>, NoReply> {
         request.headers_mut().insert(FORWARDED, HeaderValue::from_static("1"));
+        // gRPC requires it, and a call that came as JSON lacks it.
+        request.headers_mut().insert(TE, HeaderValue::from_static("trailers"));
         metrics::counter!("earlybird_calls_forwarded_total").increment(1);
         let channel = self.cluster.peer_channel(address).map_err(|_| NoReply { may_have_arrived: false })?;
         let span = Span::begin(Part::Forward);
@@ -158,7 +161,7 @@ fn rebuild_request(parts: &Parts, body: &Bytes) -> Request<Body> {
 
 /// The reason of a response that is an error.
 fn read_reason(response: &Response<Body>) -> Option<String> {
-    Status::from_header_map(response.headers()).and_then(|status| reason_of(&status))
+    reason_of(&*find_status(response)?)
 }
 
 /// Reads the `{performance}` or `{room}` from a field of an encoded request; none when it has no valid one. Both kinds of id

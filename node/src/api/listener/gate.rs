@@ -16,7 +16,7 @@ use earlybird_core::tickets::ScannerTokens;
 use earlybird_proto::methods::find_method;
 use http::header::HOST;
 use http::uri::Authority;
-use http::{HeaderMap, Request, Version};
+use http::{HeaderMap, HeaderName, HeaderValue, Request, Version};
 use metrics::Gauge;
 use tokio::sync::{Notify, OwnedSemaphorePermit};
 use tokio::time::Instant;
@@ -54,6 +54,8 @@ const PEER_PATHS: &str = "/earlybird.cluster.v1.Peer/";
 
 /// The paths of the service that accepts messages as long as a seating plan.
 const CATALOG_PATHS: &str = "/earlybird.v1.Catalog/";
+
+static FORWARDED_HEADER: HeaderName = HeaderName::from_static(FORWARDED);
 
 /// How long a seating plan may take to arrive: 32 MiB at 1 Mbit/s.
 const IMPORT_TIMEOUT: Duration = Duration::from_secs(300);
@@ -215,6 +217,7 @@ impl Gate {
         }
         connection.occupant.raise_trust(trust_in(&caller));
         let visitor = if is_node { Visitor::Node } else { Visitor::Client };
+        let connect = request.extensions_mut().remove::<ConnectBody>();
         let open = Arc::new(OpenCall {
             connection: Some(Arc::clone(connection)),
             _on_connection: Some(open_call(connection, visitor)?),
@@ -226,7 +229,9 @@ impl Gate {
                 uri: request.uri().clone(),
             }),
             memory: Some(memory),
-            is_text: request.extensions().get::<TextResponse>().is_some(),
+            is_text: connect
+                .as_ref()
+                .map_or_else(|| request.extensions().get::<TextResponse>().is_some(), ConnectBody::is_json),
             span: Span::of_call(request.uri().path(), is_forwarded, caller.buyer().is_some()),
         });
 
@@ -246,7 +251,7 @@ impl Gate {
         if is_one_message {
             self.limit_body(request, &caller, Arc::clone(&open));
         }
-        if let Some(connect) = request.extensions_mut().remove::<ConnectBody>() {
+        if let Some(connect) = connect {
             let bytes_max = self.decompressed_bytes_max(request.uri().path(), &caller);
             *request.body_mut() = connect.translate(std::mem::take(request.body_mut()), bytes_max);
         }
@@ -307,14 +312,14 @@ impl Gate {
             Some(known) => known.and_then(|caller| caller.require_access(access).map(|()| caller)),
             None => self.identify_caller(&connection.failed_checks, request.headers(), is_forwarded, access),
         };
-        let address = forwarded_address(request.headers()).filter(|_| is_forwarded);
+        let address = is_forwarded.then(|| forwarded_address(request.headers())).flatten();
         let address = address.unwrap_or_else(|| connection.address());
         let caller = identified.inspect_err(|refusal| {
             self.refusals.count(refusal.code(), refusal.message(), address, request.uri().path());
         })?;
         if !is_forwarded {
             // A client may say so, too. Its call would be recorded by nobody, and not brought to the owner.
-            request.headers_mut().remove(FORWARDED);
+            request.headers_mut().remove(&FORWARDED_HEADER);
         }
         Ok((caller, address))
     }
@@ -416,7 +421,13 @@ fn names_this_machine<B>(request: &Request<B>) -> bool {
     if request.version() >= Version::HTTP_2 {
         return true;
     }
-    let host = request.headers().get(HOST).and_then(|host| host.to_str().ok()?.parse::<Authority>().ok());
+    let Some(host) = request.headers().get(HOST).map(HeaderValue::as_bytes) else { return false };
+    // Parsing costs as much as the rest of the gate, so the usual names are compared first.
+    let port = host.strip_prefix(b"127.0.0.1:").or_else(|| host.strip_prefix(b"localhost:"));
+    if port.is_some_and(|port| port.iter().all(u8::is_ascii_digit)) {
+        return true;
+    }
+    let host = Authority::try_from(host).ok();
     host.is_some_and(|host| {
         let name = host.host().trim_matches(['[', ']']);
         name == "localhost" || name.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())

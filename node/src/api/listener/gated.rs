@@ -1,5 +1,6 @@
 //! The services of a connection behind its gate, and the responses on their way back.
 
+use std::borrow::Cow;
 use std::convert::Infallible;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -7,7 +8,7 @@ use std::task::{Context, Poll, ready};
 
 use earlybird_core::runtime::traces::{self, TraceContext};
 use futures::future::BoxFuture;
-use http::{HeaderMap, Request, Response};
+use http::{Request, Response};
 use tonic::body::Body;
 use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
@@ -17,6 +18,7 @@ use super::gate::{AdmittedCall, Gate};
 use super::oversize;
 use super::refusals::out_of_memory;
 use super::response_body::ResponseBody;
+use crate::api::errors::find_status;
 
 /// The services of a connection, behind a [`Gate`].
 #[derive(Clone)]
@@ -105,7 +107,7 @@ where
                     return Poll::Ready(Ok(response));
                 };
                 open.span.read_code(response.headers());
-                if !is_forwarded && let Some(refusal) = denied_status(response.headers()) {
+                if !is_forwarded && let Some(refusal) = denied_status(&response) {
                     open.count_refusal(refusal.code(), refusal.message());
                 }
                 let (head, body) = response.into_parts();
@@ -125,9 +127,7 @@ where
 }
 
 /// The status of a call whose caller may not make it, the only one that is counted. Most others are not worth decoding.
-fn denied_status(headers: &HeaderMap) -> Option<Status> {
-    let code = headers.get(Status::GRPC_STATUS)?;
-    (Code::from_bytes(code.as_bytes()) == Code::PermissionDenied)
-        .then(|| Status::from_header_map(headers))
-        .flatten()
+fn denied_status(response: &Response<Body>) -> Option<Cow<'_, Status>> {
+    let code = response.headers().get(Status::GRPC_STATUS)?;
+    (Code::from_bytes(code.as_bytes()) == Code::PermissionDenied).then(|| find_status(response)).flatten()
 }

@@ -22,7 +22,7 @@ const WEB: &str = "application/grpc-web";
 const WEB_TEXT: &str = "application/grpc-web-text";
 const WEB_TEXT_PROTO: &str = "application/grpc-web-text+proto";
 
-/// Marks a request whose response is sent as text: in Base64, or as JSON.
+/// Marks a request whose response is sent in Base64.
 #[derive(Clone, Copy)]
 pub(crate) struct TextResponse;
 

@@ -6,7 +6,7 @@ use std::task::{Context, Poll, ready};
 
 use bytes::{Buf as _, Bytes, BytesMut};
 use flate2::bufread::MultiGzDecoder;
-use http::HeaderMap;
+use http::{HeaderMap, HeaderName};
 use hyper::body::{Body as HttpBody, Frame};
 use tonic::Status;
 use tonic::body::Body;
@@ -15,6 +15,7 @@ use tonic::metadata::MetadataValue;
 use crate::api::errors::Problem;
 
 const ENCODING: &str = "grpc-encoding";
+pub(super) static GRPC_ENCODING: HeaderName = HeaderName::from_static(ENCODING);
 /// The prefix of a gRPC message: a flag for compression, and the length.
 const PREFIX_BYTES: usize = 5;
 const COMPRESSED: u8 = 1;
@@ -24,7 +25,7 @@ const COMPRESSED: u8 = 1;
 /// # Errors
 /// `UNIMPLEMENTED` for another compression, with the accepted ones as gRPC prescribes.
 pub(super) fn take_gzip_encoding(headers: &mut HeaderMap) -> Result<bool, Status> {
-    take_codings(headers, ENCODING).ok_or_else(|| {
+    take_codings(headers, &GRPC_ENCODING).ok_or_else(|| {
         let mut status = Status::unimplemented("grpc-encoding must be gzip or identity");
         status.metadata_mut().insert("grpc-accept-encoding", MetadataValue::from_static("gzip,identity"));
         status
@@ -33,7 +34,10 @@ pub(super) fn take_gzip_encoding(headers: &mut HeaderMap) -> Result<bool, Status
 
 /// Removes a header that lists content codings (RFC 9110, section 8.4), and returns whether it names gzip. None if it names another
 /// compression, or more than one.
-pub(super) fn take_codings(headers: &mut HeaderMap, name: &str) -> Option<bool> {
+pub(super) fn take_codings(headers: &mut HeaderMap, name: &HeaderName) -> Option<bool> {
+    if !headers.contains_key(name) {
+        return Some(false);
+    }
     let mut is_gzip = false;
     for line in headers.get_all(name) {
         for coding in line.to_str().ok()?.to_ascii_lowercase().split(',') {

@@ -13,12 +13,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_core::config::GrpcConfig;
-use http::{Request, Response};
+use futures::future::Either;
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt as _, StreamExt as _};
+use http::{Request, Response, Version};
 use hyper::body::Incoming;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
-use hyper_util::service::TowerToHyperService;
+use parking_lot::Mutex;
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::io::InspectWriter;
 use tokio_util::sync::CancellationToken;
@@ -113,10 +116,15 @@ impl ConnectionServer {
             let service = make_service(Arc::clone(&place.0));
             let (server, stop) = (Arc::clone(&server), stop.clone());
             tasks.spawn(async move {
+                let must_close = async {
+                    tokio::select! {
+                        () = place.0.occupant.wait_until_displaced() => {}
+                        () = place.0.backlog.wait_until_answers_pile_up(READ_WITHIN) => {}
+                    }
+                };
                 tokio::select! {
                     () = server.serve_stream(stream, &place.0, service, &stop) => {}
-                    () = place.0.occupant.wait_until_displaced() => {}
-                    () = place.0.backlog.wait_until_answers_pile_up(READ_WITHIN) => {}
+                    () = poll_only_when_woken(must_close) => {}
                 }
             });
         }
@@ -145,16 +153,31 @@ impl ConnectionServer {
         let service = service
             .map_request(|request: Request<Incoming>| request.map(Body::new))
             .map_response(move |answer| count_answer(answer, &unread));
-        let (service, intake) = (TowerToHyperService::new(service), Arc::clone(&self.intake));
+        let (service, intake) = (Mutex::new(service), Arc::clone(&self.intake));
         let sender = Arc::clone(connection);
         let service = service_fn(move |request: Request<Incoming>| {
-            intake.count_request(&sender, request.version(), hyper::service::Service::call(&service, request))
+            let (mut service, version) = (service.lock(), request.version());
+            // A request of HTTP/2 is admitted in its own task, by a clone of the service. One of HTTP/1 has no task, and needs none.
+            let answer = if version < Version::HTTP_2 && service.ready().now_or_never().is_some() {
+                Either::Left(service.call(request))
+            } else {
+                Either::Right(service.clone().oneshot(request))
+            };
+            intake.count_request(&sender, version, answer)
         });
         let reader = Arc::clone(connection);
         let stream = InspectWriter::new(stream, move |sent: &[u8]| reader.backlog.count_sent(sent.len()));
         let stream = self.intake.read_in_turn(connection, stream);
         let served = self.http.serve_connection(TokioIo::new(stream), service);
         let mut served = std::pin::pin!(served);
+        let should_go = async {
+            tokio::select! {
+                () = connection.wait_until_unused(self.first_call_timeout, self.idle_timeout) => {}
+                () = connection.backlog.wait_until_unread(self.idle_timeout) => {}
+                () = connection.wait_until_it_keeps_failing() => {}
+                () = stop.cancelled() => {}
+            }
+        };
         tokio::select! {
             ended = served.as_mut() => {
                 if let Err(error) = ended {
@@ -162,10 +185,7 @@ impl ConnectionServer {
                 }
                 return;
             }
-            () = connection.wait_until_unused(self.first_call_timeout, self.idle_timeout) => {}
-            () = connection.backlog.wait_until_unread(self.idle_timeout) => {}
-            () = connection.wait_until_it_keeps_failing() => {}
-            () = stop.cancelled() => {}
+            () = poll_only_when_woken(should_go) => {}
         }
         // 3. Ask the client to go. Calls under way end here, and it makes further ones on a new connection. What it does not read
         //    would never end, and keep its memory.
@@ -184,4 +204,9 @@ impl ConnectionServer {
             () = connection.backlog.wait_until_unread(self.idle_timeout) => {}
         }
     }
+}
+
+/// Gives a rare event a waker of its own. Otherwise each request of the connection would poll its timers and locks again.
+async fn poll_only_when_woken(event: impl Future<Output = ()>) {
+    FuturesUnordered::from_iter([event]).next().await;
 }

@@ -16,10 +16,9 @@ use bytes::Bytes;
 use earlybird_core::runtime::traces::{Part, Span, draw_call, is_recording};
 use earlybird_core::sale::reply::{ReplyTicket, ReplyTo, Unavailable};
 use earlybird_core::sale::shard::QueuedCommand;
-use earlybird_engine::{Rejection, RequestId};
+use earlybird_engine::{Rejection, RequestId, Urgency};
 use earlybird_proto::v1;
 use earlybird_proto::v1::session_request::Command;
-use prost::Message as _;
 use tokio::time::Instant;
 use tonic::Status;
 
@@ -27,6 +26,7 @@ use super::RouteIndex;
 use super::Session;
 use super::awaiting_grade::CommandAwaitingGrade;
 use super::background;
+use super::decode::decode_request;
 use super::in_flight::{CommandStage, InFlightCommand};
 use super::routes::{
     DeferredHold, ReadyCommand, RouteState, WaitingCommand, is_settled_later, may_overtake_holds,
@@ -54,6 +54,9 @@ pub(super) struct ReceivedCommand {
 
 /// Most commands that are read before they are submitted: as many as a shard takes in one wake-up.
 const BATCH_MAX: usize = 256;
+
+/// After so many holds in a row that may succeed, the rest of a batch is not previewed: each would be decided twice.
+const PASSES_BEFORE_SKIPPING: usize = 16;
 
 /// The longest command. One with 1,000 seats has 5 kilobytes.
 pub(super) const COMMAND_BYTES_MAX: usize = 64 * 1024;
@@ -146,7 +149,8 @@ impl Session {
             return Err(Status::out_of_range(problem));
         }
         // 1. A command of a performance that this node is not known to own is not decoded: its owner does that.
-        let may_leave_session = self.origin.may_forward || self.refund_calls.is_some();
+        let may_leave_session =
+            self.origin.may_forward || (self.refund_calls.is_some() && wire::may_be_refund(&message));
         if may_leave_session
             && let Some(header) = wire::CommandHeader::read_from(&message)
             && (self.accept_admin_refund(header, &message, now)
@@ -254,6 +258,7 @@ impl Session {
             may_be_executed: false,
             span,
             reservation: None,
+            buyer: None,
         })
     }
 
@@ -417,7 +422,9 @@ impl Session {
         //    queue is left to commands that change something. Holds of seats that an undecided command may free are left to the
         //    shard, but not all others with them: in a burst, each session always has some release in flight.
         let requests = route.batch.iter().filter_map(|ready| ready.command.request.map(|stamp| stamp.id));
-        let mut preview = shard.is_open().then(|| shard.preview_holds(requests));
+        let is_normal = |ready: &ReadyCommand| ready.command.action.urgency() == Urgency::Normal;
+        let mut preview =
+            (route.batch.iter().any(is_normal) && shard.is_open()).then(|| shard.preview_holds(requests));
         if !route.may_look_ahead() {
             let actions = route.batch.iter().map(|ready| &ready.command.action);
             preview = preview.and_then(|preview| preview.allow_for_returns(actions));
@@ -426,14 +433,25 @@ impl Session {
         let is_forwarded = self.origin.is_forwarded;
         if let Some(preview) = preview {
             // The preview holds a lock on the state, which the shard needs. It is dropped at the end of this block.
+            let mut passed = 0;
             route.batch.retain(|ready| {
-                let Some(rejection) = preview.find_rejection(&ready.command) else { return true };
+                if passed >= PASSES_BEFORE_SKIPPING {
+                    return true;
+                }
+                let Some(rejection) = preview.find_rejection(&ready.command) else {
+                    passed += usize::from(is_normal(ready));
+                    return true;
+                };
+                passed = 0;
                 rejected.push((ready.slot, rejection));
                 false
             });
         }
         for ReadyCommand { slot, command, expires_at } in route.batch.drain(..) {
             let reply = ReplyTo::Port(ReplyTicket::new(self.reply_queue.clone(), slot.into()));
+            if let Some(in_flight) = self.in_flight.get_mut(slot) {
+                in_flight.buyer = command.action.buyer().cloned();
+            }
             let span = match command.request {
                 Some(request) if !is_forwarded => {
                     let kind = self.in_flight.get(slot).map_or(CommandKind::INVALID, |command| command.kind);
@@ -471,9 +489,4 @@ pub(super) fn read_request_id(message: &[u8]) -> Option<RequestId> {
     let request = decode_request(message).ok()?;
     let checked = check_session_command(request.command, &mut Fingerprinter::default()).ok()?;
     Some(checked.request_id())
-}
-
-fn decode_request(message: &[u8]) -> Result<v1::SessionRequest, Problem> {
-    v1::SessionRequest::decode(message)
-        .map_err(|error| Problem::invalid_field("command", format!("the command cannot be decoded: {error}")))
 }

@@ -7,6 +7,7 @@ use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::session_response::Result as Reply;
 use prost::Message as _;
 
+use super::decode::decode_request;
 use super::taken_holds::HoldFields;
 use super::wire::{self, CommandHeader, ForwardedCommand, PeerReply};
 use crate::api::commands::Mutation;
@@ -23,6 +24,7 @@ pub fn check_session_message(message: &[u8]) {
     assert_eq!(Fields(message).all(|field| field.is_ok()), is_whole);
     assert_eq!(wire::tag_of(message).is_some(), is_whole);
     let request = v1::SessionRequest::decode(message).ok();
+    assert_eq!(decode_request(message).ok(), request);
     check_batch(message);
     check_header(message, request.as_ref());
     check_hold(message, request.as_ref());

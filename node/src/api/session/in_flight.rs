@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use earlybird_core::runtime::traces::Span;
+use earlybird_engine::BuyerId;
 use tokio::time::Instant;
 
 use super::RouteIndex;
@@ -31,6 +32,8 @@ pub(super) struct InFlightCommand {
     pub(super) span: Span,
     /// The tickets that its access code has reserved for it.
     pub(super) reservation: Option<Box<PendingReservation>>,
+    /// For the reply. It is set when the command goes to a shard.
+    pub(super) buyer: Option<BuyerId>,
 }
 
 impl InFlightCommand {
@@ -149,6 +152,7 @@ mod tests {
             may_be_executed: false,
             span: Span::default(),
             reservation: None,
+            buyer: None,
         }
     }
 

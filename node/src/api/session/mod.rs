@@ -17,6 +17,7 @@ mod awaiting_grade;
 mod background;
 mod commands;
 mod deadlines;
+mod decode;
 mod forward;
 #[cfg(any(test, fuzzing))]
 pub(super) mod fuzz;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use earlybird_core::sale::reply::{Failure, SessionReply, Unavailable};
-use earlybird_engine::{Action, Answer};
+use earlybird_engine::Answer;
 use earlybird_proto::v1;
 use earlybird_proto::v1::session_response::Result as Message;
 use tokio::time::Instant;
@@ -44,16 +44,13 @@ impl Session {
         if !delivered.is_empty() {
             for delivered in delivered.drain(..) {
                 match delivered {
-                    QueuedReply::Reply(SessionReply { tag, action, reply: Ok(answer) }) => {
-                        self.reply_or_settle(slot_of(tag), action, answer);
+                    QueuedReply::Reply(SessionReply { tag, reply: Ok(answer) }) => {
+                        self.reply_or_settle(slot_of(tag), answer);
                     }
-                    QueuedReply::Reply(SessionReply {
-                        tag,
-                        reply: Err(Failure::Unavailable(reason)),
-                        ..
-                    }) if matches!(reason, Unavailable::NotOwner | Unavailable::Draining)
-                        && self.requeue_for_new_owner(slot_of(tag)) => {}
-                    QueuedReply::Reply(SessionReply { tag, reply: Err(failure), .. }) => {
+                    QueuedReply::Reply(SessionReply { tag, reply: Err(Failure::Unavailable(reason)) })
+                        if matches!(reason, Unavailable::NotOwner | Unavailable::Draining)
+                            && self.requeue_for_new_owner(slot_of(tag)) => {}
+                    QueuedReply::Reply(SessionReply { tag, reply: Err(failure) }) => {
                         let problem = Problem::from_failure(failure, self.performance_of(slot_of(tag)));
                         self.send_result(slot_of(tag), Err(problem));
                     }
@@ -73,15 +70,15 @@ impl Session {
     }
 
     /// Sends the reply to a command that the engine accepted. A payment or refund is settled first, in the background.
-    fn reply_or_settle(&mut self, slot: u32, action: Action, answer: Answer) {
-        let Some(command) = self.in_flight.get(slot) else { return };
-        let expires_at = command.expires_at;
+    fn reply_or_settle(&mut self, slot: u32, answer: Answer) {
+        let Some(command) = self.in_flight.get_mut(slot) else { return };
+        let (expires_at, buyer) = (command.expires_at, command.buyer.take());
         let Some(shard) = self.routes.get(command.route).and_then(|route| route.shard.as_ref()) else {
             return;
         };
         let message = match answer {
             Answer::WaitlistJoined { seat, position } => {
-                Ok(Message::WaitlistEntry(write_waitlist_entry(shard, action.into_buyer(), seat, position)))
+                Ok(Message::WaitlistEntry(write_waitlist_entry(shard, buyer, seat, position)))
             }
             Answer::WaitlistLeft { .. } => Ok(Message::Left(v1::LeaveWaitlistResponse {})),
             Answer::PaymentBegun { order, .. } => {
@@ -94,7 +91,7 @@ impl Session {
                 let settling = async move { api.settle_refund(&shard, refund, order, expires_at).await };
                 return self.background.push(background::settle_order(slot, settling));
             }
-            answer => write_hold(shard, action.into_buyer(), answer)
+            answer => write_hold(shard, buyer, answer)
                 .map(Message::Hold)
                 .ok_or_else(|| Problem::new(Reason::Internal, FOREIGN_ANSWER)),
         };

@@ -8,16 +8,19 @@ use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::sync::LazyLock;
 
-use bytes::{Buf as _, BufMut, Bytes};
+use bytes::{BufMut, Bytes};
 use earlybird_engine::{Rejection, SeatIndex, SeatList};
+use earlybird_proto::encode::{
+    begin_field, push_varint, put_nested, put_number, put_numbers, put_present_number, put_text, put_time,
+};
 use earlybird_proto::fields::{Fields, Value};
-use earlybird_proto::v1;
+use earlybird_proto::{UnreadDecoder, v1};
 use prost::Message as _;
-use prost::encoding::{WireType, encode_varint, encoded_len_varint, int32, key_len, uint32, uint64};
+use prost::encoding::{encode_varint, encoded_len_varint, int32, key_len, uint32, uint64};
 use tonic::Status;
-use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
+use tonic::codec::{Codec, EncodeBuf, Encoder};
 
-use crate::api::commands::MUTATIONS;
+use crate::api::commands::{MUTATIONS, Mutation as _};
 use crate::api::errors::{Problem, Reason, is_owner_change};
 use crate::api::metrics::CommandKind;
 
@@ -31,6 +34,9 @@ const CODE: u32 = 1;
 const REASON: u32 = 2;
 const MESSAGE: u32 = 3;
 const SEATS: u32 = 4;
+/// `SessionResponse.hold`, and enough bytes for most.
+const HOLD: u32 = 3;
+const USUAL_HOLD_BYTES: usize = 160;
 /// `BatchSessionResponse.replies`.
 const REPLIES: u32 = 1;
 /// A batch of replies ends when it has this many bytes. gRPC clients accept 4 MiB by default.
@@ -49,6 +55,12 @@ pub(super) const FORWARDED_BYTES_MAX: usize = (1 + 10) + (1 + 5) + (2 + 5) + (2 
 /// The command that a field number of `SessionRequest` stands for.
 fn kind_of(field: u32) -> Option<CommandKind> {
     MUTATIONS.iter().find(|(.., number)| *number == Some(field)).map(|(kind, ..)| *kind)
+}
+
+/// Whether a command has the field of a refund.
+pub(super) fn may_be_refund(command: &[u8]) -> bool {
+    Fields(command)
+        .any(|field| field.is_ok_and(|(number, _)| Some(number) == v1::RefundOrderRequest::SESSION_FIELD))
 }
 
 /// The client's tag of a command; none if the message is damaged.
@@ -172,8 +184,8 @@ pub(crate) enum ClientReply {
         tag: u64,
         reply: Bytes,
     },
-    /// An encoded `BatchSessionResponse`.
-    Batch(Vec<u8>),
+    /// An encoded `SessionResponse` with a hold, or an encoded `BatchSessionResponse`.
+    Encoded(Vec<u8>),
 }
 
 /// The encoded `SessionError` of `SEAT_TAKEN`, without its seats.
@@ -193,7 +205,7 @@ impl ClientReply {
             begin_field(REPLIES, encoded.len(), &mut batch);
             batch.extend_from_slice(&encoded);
         }
-        Self::Batch(batch)
+        Self::Encoded(batch)
     }
 
     /// Appends the encoded message.
@@ -206,12 +218,18 @@ impl ClientReply {
                 write_refusal(*tag, *reason, message, seats, buffer)
             }
             Self::FromPeer { tag, reply } => write_reply(*tag, reply, buffer),
-            Self::Batch(batch) => buffer.extend_from_slice(batch),
+            Self::Encoded(message) => buffer.extend_from_slice(message),
         }
     }
 
     pub(super) fn of_result(tag: u64, result: v1::session_response::Result) -> Self {
-        Self::Own(Box::new(v1::SessionResponse { tag, result: Some(result) }))
+        let v1::session_response::Result::Hold(hold) = &result else {
+            return Self::Own(Box::new(v1::SessionResponse { tag, result: Some(result) }));
+        };
+        let mut encoded = Vec::with_capacity(USUAL_HOLD_BYTES);
+        put_number(TAG, tag, &mut encoded);
+        put_nested(HOLD, &mut encoded, |buffer| write_hold(hold, buffer));
+        Self::Encoded(encoded)
     }
 
     pub(super) fn of_problem(tag: u64, problem: Problem) -> Self {
@@ -226,19 +244,6 @@ impl ClientReply {
             } if metadata.is_empty() => Self::Refusal { tag, reason, message, seats },
             problem => Self::of_result(tag, v1::session_response::Result::Error(problem.into())),
         }
-    }
-}
-
-/// A decoder that leaves messages encoded.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct UnreadDecoder;
-
-impl Decoder for UnreadDecoder {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn decode(&mut self, message: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(message.copy_to_bytes(message.remaining())))
     }
 }
 
@@ -271,7 +276,7 @@ impl Encoder for SessionCodec {
     fn encode(&mut self, message: ClientReply, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
         match &message {
             ClientReply::FromPeer { tag, reply } => write_reply(*tag, reply, buffer),
-            ClientReply::Batch(batch) => buffer.put_slice(batch),
+            ClientReply::Encoded(message) => buffer.put_slice(message),
             ClientReply::Own(_) | ClientReply::SeatTaken { .. } | ClientReply::Refusal { .. } => {
                 self.encoded.clear();
                 message.write(&mut self.encoded);
@@ -359,20 +364,39 @@ fn write_seat_taken(tag: u64, seats: &[SeatIndex], buffer: &mut Vec<u8>) {
     seats.iter().for_each(|seat| push_varint(seat.0.into(), buffer));
 }
 
-#[inline]
-fn begin_field(field: u32, bytes: usize, buffer: &mut Vec<u8>) {
-    push_varint(u64::from(field << 3 | WireType::LengthDelimited as u32), buffer);
-    push_varint(bytes as u64, buffer);
-}
-
-/// Like prost's `encode_varint`, which is not inlined and so costs a call for each constant key.
-#[inline(always)]
-fn push_varint(mut value: u64, buffer: &mut Vec<u8>) {
-    while value >= 0x80 {
-        buffer.push(value as u8 | 0x80);
-        value >>= 7;
+/// Writes the same bytes as prost, in a third of the time.
+fn write_hold(hold: &v1::Hold, buffer: &mut Vec<u8>) {
+    let v1::Hold {
+        name,
+        buyer_id,
+        seats,
+        state,
+        expire_time,
+        server_time,
+        remaining,
+        amount_minor,
+        offer,
+        together,
+        entry_numbers,
+    } = hold;
+    put_text(1, name, buffer);
+    put_text(2, buyer_id, buffer);
+    put_numbers(3, seats, buffer);
+    put_number(4, i64::from(*state).cast_unsigned(), buffer);
+    for (field, time) in [(5, expire_time), (6, server_time)] {
+        if let Some(time) = time {
+            put_time(field, time.seconds, time.nanos, buffer);
+        }
     }
-    buffer.push(value as u8);
+    if let Some(span) = remaining {
+        put_time(7, span.seconds, span.nanos, buffer);
+    }
+    put_number(8, amount_minor.cast_unsigned(), buffer);
+    put_number(9, (*offer).into(), buffer);
+    if let Some(together) = *together {
+        put_present_number(10, together.into(), buffer);
+    }
+    put_numbers(11, entry_numbers, buffer);
 }
 
 pub(super) fn write_reply(tag: u64, reply: &[u8], buffer: &mut impl BufMut) {
@@ -384,9 +408,11 @@ pub(super) fn write_reply(tag: u64, reply: &[u8], buffer: &mut impl BufMut) {
 mod tests {
     use earlybird_proto::v1::session_request::Command;
     use earlybird_proto::v1::session_response::Result as Reply;
+    use rand::SeedableRng as _;
+    use rand::rngs::StdRng;
+    use rand::seq::IndexedRandom as _;
 
     use super::*;
-    use crate::api::commands::Mutation as _;
 
     #[test]
     fn a_refusal_is_written_as_its_message_would_be() {
@@ -400,6 +426,37 @@ mod tests {
                 let built = v1::SessionResponse { tag, result: Some(Reply::Error(problem.into())) };
                 assert_eq!(written, built.encode_to_vec(), "{built:?}");
             }
+        }
+    }
+
+    #[test]
+    fn hold_is_written_as_its_message_would_be() {
+        let mut random = StdRng::seed_from_u64(1);
+        for _ in 0..2_000 {
+            let mut number = || *[0, 1, 2, 200, 1_800_000_000, -1].choose(&mut random).unwrap();
+            let mut time = || {
+                (number() > 0).then(|| prost_types::Timestamp { seconds: number().into(), nanos: number() })
+            };
+            let (expire_time, server_time, span) = (time(), time(), time());
+            let mut length = || number().clamp(0, 200) as usize;
+            let [name, buyer, seats, entries] = [(); 4].map(|()| length());
+            let hold = v1::Hold {
+                name: "n".repeat(name),
+                buyer_id: "김".repeat(buyer),
+                seats: vec![number() as u32; seats],
+                state: number(),
+                expire_time,
+                server_time,
+                remaining: span
+                    .map(|span| prost_types::Duration { seconds: span.seconds, nanos: span.nanos }),
+                amount_minor: number().into(),
+                offer: number() > 1,
+                together: (number() > 1).then(|| number() > 1),
+                entry_numbers: vec![number() as u32; entries],
+            };
+            let (tag, mut written) = (number() as u64, Vec::new());
+            ClientReply::of_result(tag, Reply::Hold(hold.clone())).write(&mut written);
+            assert_eq!(written, reply(tag, Some(Reply::Hold(hold))));
         }
     }
 

@@ -5,10 +5,12 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tonic::metadata::MetadataMap;
 
+static GRPC_TIMEOUT: http::HeaderName = http::HeaderName::from_static("grpc-timeout");
+
 /// The deadline of a call that has just arrived. `request_timeout` is the server's limit.
 #[must_use]
 pub(crate) fn of_call(metadata: &MetadataMap, request_timeout: Duration) -> Instant {
-    let asked_for = metadata.get("grpc-timeout").and_then(|value| parse(value.to_str().ok()?));
+    let asked_for = metadata.as_ref().get(&GRPC_TIMEOUT).and_then(|value| parse(value.to_str().ok()?));
     Instant::now() + asked_for.map_or(request_timeout, |timeout| timeout.min(request_timeout))
 }
 

@@ -11,6 +11,9 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The number of the method. The others are `Mutation::KIND`.
 const UPDATE_PERFORMANCE: u8 = 13;
 
+/// Enough for a hold. A unary call has a new buffer, which would otherwise grow five times.
+const USUAL_BYTES: usize = 192;
+
 /// Makes fingerprints, with one buffer for all of them.
 #[derive(Default)]
 pub(crate) struct Fingerprinter(Vec<u8>);
@@ -18,6 +21,7 @@ pub(crate) struct Fingerprinter(Vec<u8>);
 impl Fingerprinter {
     pub(crate) fn hash_body(&mut self, method: u8, fields: impl FnOnce(&mut Body<'_>)) -> u64 {
         self.0.clear();
+        self.0.reserve(USUAL_BYTES);
         self.0.push(method);
         fields(&mut Body(&mut self.0));
         xxh3_64(&self.0)

@@ -169,7 +169,7 @@ pub mod catalog_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for CatalogServer<T>
     where
         T: Catalog,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -184,501 +184,70 @@ pub mod catalog_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Catalog/ImportVenue" => {
-                    #[allow(non_camel_case_types)]
-                    struct ImportVenueSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::ImportVenueRequest>
-                    for ImportVenueSvc<T> {
-                        type Response = crate::v1::Venue;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ImportVenueRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::import_venue(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ImportVenueSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::import_venue(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/GetVenue" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetVenueSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::GetVenueRequest>
-                    for GetVenueSvc<T> {
-                        type Response = crate::v1::Venue;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetVenueRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::get_venue(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetVenueSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::get_venue(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/UpdateVenue" => {
-                    #[allow(non_camel_case_types)]
-                    struct UpdateVenueSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::UpdateVenueRequest>
-                    for UpdateVenueSvc<T> {
-                        type Response = crate::v1::Venue;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UpdateVenueRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::update_venue(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UpdateVenueSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::update_venue(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/DeleteVenue" => {
-                    #[allow(non_camel_case_types)]
-                    struct DeleteVenueSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::DeleteVenueRequest>
-                    for DeleteVenueSvc<T> {
-                        type Response = crate::v1::DeleteVenueResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::DeleteVenueRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::delete_venue(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DeleteVenueSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::delete_venue(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/ListVenues" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListVenuesSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::ListVenuesRequest>
-                    for ListVenuesSvc<T> {
-                        type Response = crate::v1::ListVenuesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListVenuesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::list_venues(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListVenuesSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::list_venues(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/ListSeats" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSeatsSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::ListSeatsRequest>
-                    for ListSeatsSvc<T> {
-                        type Response = crate::v1::ListSeatsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListSeatsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::list_seats(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSeatsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::list_seats(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/CreatePerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreatePerformanceSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::CreatePerformanceRequest>
-                    for CreatePerformanceSvc<T> {
-                        type Response = crate::v1::Performance;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CreatePerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::create_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreatePerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::create_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/GetPerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetPerformanceSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::GetPerformanceRequest>
-                    for GetPerformanceSvc<T> {
-                        type Response = crate::v1::Performance;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetPerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::get_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetPerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::get_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/ListPerformances" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListPerformancesSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::ListPerformancesRequest>
-                    for ListPerformancesSvc<T> {
-                        type Response = crate::v1::ListPerformancesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListPerformancesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::list_performances(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListPerformancesSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::list_performances(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/ValidateVenue" => {
-                    #[allow(non_camel_case_types)]
-                    struct ValidateVenueSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::ValidateVenueRequest>
-                    for ValidateVenueSvc<T> {
-                        type Response = crate::v1::ValidateVenueResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ValidateVenueRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::validate_venue(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ValidateVenueSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::validate_venue(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Catalog/ValidatePerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct ValidatePerformanceSvc<T: Catalog>(pub Arc<T>);
-                    impl<
-                        T: Catalog,
-                    > tonic::server::UnaryService<crate::v1::ValidatePerformanceRequest>
-                    for ValidatePerformanceSvc<T> {
-                        type Response = crate::v1::ValidatePerformanceResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                crate::v1::ValidatePerformanceRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Catalog>::validate_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ValidatePerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::validate_performance(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -846,7 +415,7 @@ pub mod shows_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for ShowsServer<T>
     where
         T: Shows,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -861,272 +430,40 @@ pub mod shows_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Shows/CreateShow" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreateShowSvc<T: Shows>(pub Arc<T>);
-                    impl<
-                        T: Shows,
-                    > tonic::server::UnaryService<crate::v1::CreateShowRequest>
-                    for CreateShowSvc<T> {
-                        type Response = crate::v1::Show;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CreateShowRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Shows>::create_show(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreateShowSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Shows>::create_show(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Shows/GetShow" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetShowSvc<T: Shows>(pub Arc<T>);
-                    impl<T: Shows> tonic::server::UnaryService<crate::v1::GetShowRequest>
-                    for GetShowSvc<T> {
-                        type Response = crate::v1::Show;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetShowRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Shows>::get_show(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetShowSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Shows>::get_show(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Shows/UpdateShow" => {
-                    #[allow(non_camel_case_types)]
-                    struct UpdateShowSvc<T: Shows>(pub Arc<T>);
-                    impl<
-                        T: Shows,
-                    > tonic::server::UnaryService<crate::v1::UpdateShowRequest>
-                    for UpdateShowSvc<T> {
-                        type Response = crate::v1::Show;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UpdateShowRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Shows>::update_show(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UpdateShowSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Shows>::update_show(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Shows/DeleteShow" => {
-                    #[allow(non_camel_case_types)]
-                    struct DeleteShowSvc<T: Shows>(pub Arc<T>);
-                    impl<
-                        T: Shows,
-                    > tonic::server::UnaryService<crate::v1::DeleteShowRequest>
-                    for DeleteShowSvc<T> {
-                        type Response = crate::v1::DeleteShowResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::DeleteShowRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Shows>::delete_show(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DeleteShowSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Shows>::delete_show(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Shows/SearchShows" => {
-                    #[allow(non_camel_case_types)]
-                    struct SearchShowsSvc<T: Shows>(pub Arc<T>);
-                    impl<
-                        T: Shows,
-                    > tonic::server::UnaryService<crate::v1::SearchShowsRequest>
-                    for SearchShowsSvc<T> {
-                        type Response = crate::v1::SearchShowsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::SearchShowsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Shows>::search_shows(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SearchShowsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Shows>::search_shows(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Shows/ValidateShow" => {
-                    #[allow(non_camel_case_types)]
-                    struct ValidateShowSvc<T: Shows>(pub Arc<T>);
-                    impl<
-                        T: Shows,
-                    > tonic::server::UnaryService<crate::v1::ValidateShowRequest>
-                    for ValidateShowSvc<T> {
-                        type Response = crate::v1::ValidateShowResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ValidateShowRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Shows>::validate_show(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ValidateShowSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Shows>::validate_show(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -1303,7 +640,7 @@ pub mod waitlist_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for WaitlistServer<T>
     where
         T: Waitlist,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -1318,187 +655,28 @@ pub mod waitlist_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Waitlist/JoinWaitlist" => {
-                    #[allow(non_camel_case_types)]
-                    struct JoinWaitlistSvc<T: Waitlist>(pub Arc<T>);
-                    impl<
-                        T: Waitlist,
-                    > tonic::server::UnaryService<crate::v1::JoinWaitlistRequest>
-                    for JoinWaitlistSvc<T> {
-                        type Response = crate::v1::WaitlistEntry;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::JoinWaitlistRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Waitlist>::join_waitlist(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = JoinWaitlistSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Waitlist>::join_waitlist(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Waitlist/LeaveWaitlist" => {
-                    #[allow(non_camel_case_types)]
-                    struct LeaveWaitlistSvc<T: Waitlist>(pub Arc<T>);
-                    impl<
-                        T: Waitlist,
-                    > tonic::server::UnaryService<crate::v1::LeaveWaitlistRequest>
-                    for LeaveWaitlistSvc<T> {
-                        type Response = crate::v1::LeaveWaitlistResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::LeaveWaitlistRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Waitlist>::leave_waitlist(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = LeaveWaitlistSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Waitlist>::leave_waitlist(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Waitlist/GetWaitlistEntry" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetWaitlistEntrySvc<T: Waitlist>(pub Arc<T>);
-                    impl<
-                        T: Waitlist,
-                    > tonic::server::UnaryService<crate::v1::GetWaitlistEntryRequest>
-                    for GetWaitlistEntrySvc<T> {
-                        type Response = crate::v1::WaitlistEntry;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetWaitlistEntryRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Waitlist>::get_waitlist_entry(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetWaitlistEntrySvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Waitlist>::get_waitlist_entry(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Waitlist/ListWaitlistEntries" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListWaitlistEntriesSvc<T: Waitlist>(pub Arc<T>);
-                    impl<
-                        T: Waitlist,
-                    > tonic::server::UnaryService<crate::v1::ListWaitlistEntriesRequest>
-                    for ListWaitlistEntriesSvc<T> {
-                        type Response = crate::v1::ListWaitlistEntriesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                crate::v1::ListWaitlistEntriesRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Waitlist>::list_waitlist_entries(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListWaitlistEntriesSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Waitlist>::list_waitlist_entries(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Waitlist/WatchOffers" => {
                     #[allow(non_camel_case_types)]
@@ -1787,7 +965,7 @@ pub mod orders_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for OrdersServer<T>
     where
         T: Orders,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -1802,454 +980,64 @@ pub mod orders_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Orders/PayHold" => {
-                    #[allow(non_camel_case_types)]
-                    struct PayHoldSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::PayHoldRequest>
-                    for PayHoldSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::PayHoldRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::pay_hold(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PayHoldSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::pay_hold(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/BeginPayment" => {
-                    #[allow(non_camel_case_types)]
-                    struct BeginPaymentSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::BeginPaymentRequest>
-                    for BeginPaymentSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::BeginPaymentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::begin_payment(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BeginPaymentSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::begin_payment(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/SettlePayment" => {
-                    #[allow(non_camel_case_types)]
-                    struct SettlePaymentSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::SettlePaymentRequest>
-                    for SettlePaymentSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::SettlePaymentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::settle_payment(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SettlePaymentSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::settle_payment(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/SettleRefund" => {
-                    #[allow(non_camel_case_types)]
-                    struct SettleRefundSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::SettleRefundRequest>
-                    for SettleRefundSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::SettleRefundRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::settle_refund(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SettleRefundSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::settle_refund(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/GetOrder" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetOrderSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::GetOrderRequest>
-                    for GetOrderSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetOrderRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::get_order(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetOrderSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::get_order(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/ListOrders" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListOrdersSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::ListOrdersRequest>
-                    for ListOrdersSvc<T> {
-                        type Response = crate::v1::ListOrdersResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListOrdersRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::list_orders(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListOrdersSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::list_orders(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/RefundOrder" => {
-                    #[allow(non_camel_case_types)]
-                    struct RefundOrderSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::RefundOrderRequest>
-                    for RefundOrderSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::RefundOrderRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::refund_order(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RefundOrderSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::refund_order(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/QuoteRefund" => {
-                    #[allow(non_camel_case_types)]
-                    struct QuoteRefundSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::QuoteRefundRequest>
-                    for QuoteRefundSvc<T> {
-                        type Response = crate::v1::QuoteRefundResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::QuoteRefundRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::quote_refund(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = QuoteRefundSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::quote_refund(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/CancelDeposit" => {
-                    #[allow(non_camel_case_types)]
-                    struct CancelDepositSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::CancelDepositRequest>
-                    for CancelDepositSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CancelDepositRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::cancel_deposit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CancelDepositSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::cancel_deposit(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Orders/ExchangeSeats" => {
-                    #[allow(non_camel_case_types)]
-                    struct ExchangeSeatsSvc<T: Orders>(pub Arc<T>);
-                    impl<
-                        T: Orders,
-                    > tonic::server::UnaryService<crate::v1::ExchangeSeatsRequest>
-                    for ExchangeSeatsSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ExchangeSeatsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Orders>::exchange_seats(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ExchangeSeatsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::exchange_seats(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -2454,7 +1242,7 @@ pub mod seating_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for SeatingServer<T>
     where
         T: Seating,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -2469,49 +1257,10 @@ pub mod seating_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Seating/GetSeatMap" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetSeatMapSvc<T: Seating>(pub Arc<T>);
-                    impl<
-                        T: Seating,
-                    > tonic::server::UnaryService<crate::v1::GetSeatMapRequest>
-                    for GetSeatMapSvc<T> {
-                        type Response = crate::v1::SeatMap;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetSeatMapRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seating>::get_seat_map(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetSeatMapSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Seating>::get_seat_map(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Seating/WatchSeatMap" => {
                     #[allow(non_camel_case_types)]
@@ -2561,274 +1310,40 @@ pub mod seating_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Seating/HoldSeats" => {
-                    #[allow(non_camel_case_types)]
-                    struct HoldSeatsSvc<T: Seating>(pub Arc<T>);
-                    impl<
-                        T: Seating,
-                    > tonic::server::UnaryService<crate::v1::HoldSeatsRequest>
-                    for HoldSeatsSvc<T> {
-                        type Response = crate::v1::Hold;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::HoldSeatsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seating>::hold_seats(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = HoldSeatsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Seating>::hold_seats(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Seating/HoldBestAvailable" => {
-                    #[allow(non_camel_case_types)]
-                    struct HoldBestAvailableSvc<T: Seating>(pub Arc<T>);
-                    impl<
-                        T: Seating,
-                    > tonic::server::UnaryService<crate::v1::HoldBestAvailableRequest>
-                    for HoldBestAvailableSvc<T> {
-                        type Response = crate::v1::Hold;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::HoldBestAvailableRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seating>::hold_best_available(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = HoldBestAvailableSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Seating>::hold_best_available(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Seating/ExtendHold" => {
-                    #[allow(non_camel_case_types)]
-                    struct ExtendHoldSvc<T: Seating>(pub Arc<T>);
-                    impl<
-                        T: Seating,
-                    > tonic::server::UnaryService<crate::v1::ExtendHoldRequest>
-                    for ExtendHoldSvc<T> {
-                        type Response = crate::v1::Hold;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ExtendHoldRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seating>::extend_hold(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ExtendHoldSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Seating>::extend_hold(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Seating/ReleaseHold" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReleaseHoldSvc<T: Seating>(pub Arc<T>);
-                    impl<
-                        T: Seating,
-                    > tonic::server::UnaryService<crate::v1::ReleaseHoldRequest>
-                    for ReleaseHoldSvc<T> {
-                        type Response = crate::v1::Hold;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ReleaseHoldRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seating>::release_hold(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReleaseHoldSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Seating>::release_hold(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Seating/GetHold" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetHoldSvc<T: Seating>(pub Arc<T>);
-                    impl<
-                        T: Seating,
-                    > tonic::server::UnaryService<crate::v1::GetHoldRequest>
-                    for GetHoldSvc<T> {
-                        type Response = crate::v1::Hold;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetHoldRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seating>::get_hold(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetHoldSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Seating>::get_hold(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Seating/ListHolds" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListHoldsSvc<T: Seating>(pub Arc<T>);
-                    impl<
-                        T: Seating,
-                    > tonic::server::UnaryService<crate::v1::ListHoldsRequest>
-                    for ListHoldsSvc<T> {
-                        type Response = crate::v1::ListHoldsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListHoldsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seating>::list_holds(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListHoldsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Seating>::list_holds(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -3044,7 +1559,7 @@ pub mod admin_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for AdminServer<T>
     where
         T: Admin,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -3059,499 +1574,70 @@ pub mod admin_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Admin/AuditPerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct AuditPerformanceSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::AuditPerformanceRequest>
-                    for AuditPerformanceSvc<T> {
-                        type Response = crate::v1::AuditReport;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::AuditPerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::audit_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AuditPerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::audit_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/BlockSeats" => {
-                    #[allow(non_camel_case_types)]
-                    struct BlockSeatsSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::BlockSeatsRequest>
-                    for BlockSeatsSvc<T> {
-                        type Response = crate::v1::BlockSeatsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::BlockSeatsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::block_seats(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BlockSeatsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::block_seats(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/UnblockSeats" => {
-                    #[allow(non_camel_case_types)]
-                    struct UnblockSeatsSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::UnblockSeatsRequest>
-                    for UnblockSeatsSvc<T> {
-                        type Response = crate::v1::UnblockSeatsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UnblockSeatsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::unblock_seats(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UnblockSeatsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::unblock_seats(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/DeletePerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct DeletePerformanceSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::DeletePerformanceRequest>
-                    for DeletePerformanceSvc<T> {
-                        type Response = crate::v1::DeletePerformanceResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::DeletePerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::delete_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DeletePerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::delete_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/PauseSale" => {
-                    #[allow(non_camel_case_types)]
-                    struct PauseSaleSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::PauseSaleRequest>
-                    for PauseSaleSvc<T> {
-                        type Response = crate::v1::PauseSaleResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::PauseSaleRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::pause_sale(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PauseSaleSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::pause_sale(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/ResumeSale" => {
-                    #[allow(non_camel_case_types)]
-                    struct ResumeSaleSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::ResumeSaleRequest>
-                    for ResumeSaleSvc<T> {
-                        type Response = crate::v1::ResumeSaleResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ResumeSaleRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::resume_sale(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ResumeSaleSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::resume_sale(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/UpdatePerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct UpdatePerformanceSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::UpdatePerformanceRequest>
-                    for UpdatePerformanceSvc<T> {
-                        type Response = crate::v1::Performance;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UpdatePerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::update_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UpdatePerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::update_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/CancelPerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct CancelPerformanceSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::CancelPerformanceRequest>
-                    for CancelPerformanceSvc<T> {
-                        type Response = crate::v1::CancelPerformanceResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CancelPerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::cancel_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CancelPerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::cancel_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/EndRefund" => {
-                    #[allow(non_camel_case_types)]
-                    struct EndRefundSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::EndRefundRequest>
-                    for EndRefundSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::EndRefundRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::end_refund(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EndRefundSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::end_refund(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/ListAdminCalls" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListAdminCallsSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::ListAdminCallsRequest>
-                    for ListAdminCallsSvc<T> {
-                        type Response = crate::v1::ListAdminCallsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListAdminCallsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::list_admin_calls(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListAdminCallsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::list_admin_calls(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Admin/GetSaleFigures" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetSaleFiguresSvc<T: Admin>(pub Arc<T>);
-                    impl<
-                        T: Admin,
-                    > tonic::server::UnaryService<crate::v1::GetSaleFiguresRequest>
-                    for GetSaleFiguresSvc<T> {
-                        type Response = crate::v1::SaleFigures;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetSaleFiguresRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Admin>::get_sale_figures(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetSaleFiguresSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::get_sale_figures(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -3717,7 +1803,7 @@ pub mod members_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for MembersServer<T>
     where
         T: Members,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -3780,139 +1866,22 @@ pub mod members_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Members/GetMember" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetMemberSvc<T: Members>(pub Arc<T>);
-                    impl<
-                        T: Members,
-                    > tonic::server::UnaryService<crate::v1::GetMemberRequest>
-                    for GetMemberSvc<T> {
-                        type Response = crate::v1::Member;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetMemberRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Members>::get_member(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetMemberSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Members>::get_member(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Members/ListMembers" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListMembersSvc<T: Members>(pub Arc<T>);
-                    impl<
-                        T: Members,
-                    > tonic::server::UnaryService<crate::v1::ListMembersRequest>
-                    for ListMembersSvc<T> {
-                        type Response = crate::v1::ListMembersResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListMembersRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Members>::list_members(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListMembersSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Members>::list_members(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Members/DeleteMember" => {
-                    #[allow(non_camel_case_types)]
-                    struct DeleteMemberSvc<T: Members>(pub Arc<T>);
-                    impl<
-                        T: Members,
-                    > tonic::server::UnaryService<crate::v1::DeleteMemberRequest>
-                    for DeleteMemberSvc<T> {
-                        type Response = crate::v1::DeleteMemberResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::DeleteMemberRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Members>::delete_member(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DeleteMemberSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Members>::delete_member(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -4055,7 +2024,7 @@ pub mod jobs_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for JobsServer<T>
     where
         T: Jobs,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -4070,178 +2039,28 @@ pub mod jobs_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Jobs/GetJob" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetJobSvc<T: Jobs>(pub Arc<T>);
-                    impl<T: Jobs> tonic::server::UnaryService<crate::v1::GetJobRequest>
-                    for GetJobSvc<T> {
-                        type Response = crate::v1::Job;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetJobRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Jobs>::get_job(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetJobSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Jobs>::get_job(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Jobs/ListJobs" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListJobsSvc<T: Jobs>(pub Arc<T>);
-                    impl<T: Jobs> tonic::server::UnaryService<crate::v1::ListJobsRequest>
-                    for ListJobsSvc<T> {
-                        type Response = crate::v1::ListJobsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListJobsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Jobs>::list_jobs(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListJobsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Jobs>::list_jobs(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Jobs/StartJob" => {
-                    #[allow(non_camel_case_types)]
-                    struct StartJobSvc<T: Jobs>(pub Arc<T>);
-                    impl<T: Jobs> tonic::server::UnaryService<crate::v1::StartJobRequest>
-                    for StartJobSvc<T> {
-                        type Response = crate::v1::Job;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::StartJobRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Jobs>::start_job(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = StartJobSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Jobs>::start_job(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Jobs/CancelJob" => {
-                    #[allow(non_camel_case_types)]
-                    struct CancelJobSvc<T: Jobs>(pub Arc<T>);
-                    impl<
-                        T: Jobs,
-                    > tonic::server::UnaryService<crate::v1::CancelJobRequest>
-                    for CancelJobSvc<T> {
-                        type Response = crate::v1::Job;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CancelJobRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Jobs>::cancel_job(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CancelJobSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Jobs>::cancel_job(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -4455,7 +2274,7 @@ pub mod coupons_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for CouponsServer<T>
     where
         T: Coupons,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -4470,544 +2289,76 @@ pub mod coupons_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Coupons/CreateCampaign" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreateCampaignSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::CreateCampaignRequest>
-                    for CreateCampaignSvc<T> {
-                        type Response = crate::v1::Campaign;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CreateCampaignRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::create_campaign(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreateCampaignSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::create_campaign(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/GetCampaign" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetCampaignSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::GetCampaignRequest>
-                    for GetCampaignSvc<T> {
-                        type Response = crate::v1::Campaign;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetCampaignRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::get_campaign(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetCampaignSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::get_campaign(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/ListCampaigns" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListCampaignsSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::ListCampaignsRequest>
-                    for ListCampaignsSvc<T> {
-                        type Response = crate::v1::ListCampaignsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListCampaignsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::list_campaigns(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListCampaignsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::list_campaigns(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/UpdateCampaign" => {
-                    #[allow(non_camel_case_types)]
-                    struct UpdateCampaignSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::UpdateCampaignRequest>
-                    for UpdateCampaignSvc<T> {
-                        type Response = crate::v1::Campaign;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UpdateCampaignRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::update_campaign(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UpdateCampaignSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::update_campaign(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/EndCampaign" => {
-                    #[allow(non_camel_case_types)]
-                    struct EndCampaignSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::EndCampaignRequest>
-                    for EndCampaignSvc<T> {
-                        type Response = crate::v1::Campaign;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::EndCampaignRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::end_campaign(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EndCampaignSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::end_campaign(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/IssueCoupon" => {
-                    #[allow(non_camel_case_types)]
-                    struct IssueCouponSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::IssueCouponRequest>
-                    for IssueCouponSvc<T> {
-                        type Response = crate::v1::Coupon;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::IssueCouponRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::issue_coupon(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = IssueCouponSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::issue_coupon(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/IssueCoupons" => {
-                    #[allow(non_camel_case_types)]
-                    struct IssueCouponsSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::IssueCouponsRequest>
-                    for IssueCouponsSvc<T> {
-                        type Response = crate::v1::Job;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::IssueCouponsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::issue_coupons(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = IssueCouponsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::issue_coupons(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/ClaimCoupon" => {
-                    #[allow(non_camel_case_types)]
-                    struct ClaimCouponSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::ClaimCouponRequest>
-                    for ClaimCouponSvc<T> {
-                        type Response = crate::v1::Coupon;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ClaimCouponRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::claim_coupon(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ClaimCouponSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::claim_coupon(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/RevokeCoupon" => {
-                    #[allow(non_camel_case_types)]
-                    struct RevokeCouponSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::RevokeCouponRequest>
-                    for RevokeCouponSvc<T> {
-                        type Response = crate::v1::Coupon;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::RevokeCouponRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::revoke_coupon(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RevokeCouponSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::revoke_coupon(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/GetCoupon" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetCouponSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::GetCouponRequest>
-                    for GetCouponSvc<T> {
-                        type Response = crate::v1::Coupon;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetCouponRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::get_coupon(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetCouponSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::get_coupon(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/ListCoupons" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListCouponsSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::ListCouponsRequest>
-                    for ListCouponsSvc<T> {
-                        type Response = crate::v1::ListCouponsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListCouponsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::list_coupons(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListCouponsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::list_coupons(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Coupons/QuotePrice" => {
-                    #[allow(non_camel_case_types)]
-                    struct QuotePriceSvc<T: Coupons>(pub Arc<T>);
-                    impl<
-                        T: Coupons,
-                    > tonic::server::UnaryService<crate::v1::QuotePriceRequest>
-                    for QuotePriceSvc<T> {
-                        type Response = crate::v1::PriceQuote;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::QuotePriceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Coupons>::quote_price(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = QuotePriceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Coupons>::quote_price(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -5172,7 +2523,7 @@ pub mod payments_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for PaymentsServer<T>
     where
         T: Payments,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -5233,139 +2584,22 @@ pub mod payments_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Payments/GetReport" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetReportSvc<T: Payments>(pub Arc<T>);
-                    impl<
-                        T: Payments,
-                    > tonic::server::UnaryService<crate::v1::GetReportRequest>
-                    for GetReportSvc<T> {
-                        type Response = crate::v1::Report;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetReportRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Payments>::get_report(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetReportSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Payments>::get_report(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Payments/ListDifferences" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListDifferencesSvc<T: Payments>(pub Arc<T>);
-                    impl<
-                        T: Payments,
-                    > tonic::server::UnaryService<crate::v1::ListDifferencesRequest>
-                    for ListDifferencesSvc<T> {
-                        type Response = crate::v1::ListDifferencesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListDifferencesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Payments>::list_differences(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListDifferencesSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Payments>::list_differences(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Payments/CloseDifference" => {
-                    #[allow(non_camel_case_types)]
-                    struct CloseDifferenceSvc<T: Payments>(pub Arc<T>);
-                    impl<
-                        T: Payments,
-                    > tonic::server::UnaryService<crate::v1::CloseDifferenceRequest>
-                    for CloseDifferenceSvc<T> {
-                        type Response = crate::v1::PaymentDifference;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CloseDifferenceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Payments>::close_difference(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CloseDifferenceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Payments>::close_difference(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -5579,7 +2813,7 @@ pub mod cluster_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for ClusterServer<T>
     where
         T: Cluster,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -5594,184 +2828,28 @@ pub mod cluster_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Cluster/GetCluster" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetClusterSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::GetClusterRequest>
-                    for GetClusterSvc<T> {
-                        type Response = crate::v1::ClusterView;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetClusterRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::get_cluster(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetClusterSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::get_cluster(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Cluster/ListPlacements" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListPlacementsSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::ListPlacementsRequest>
-                    for ListPlacementsSvc<T> {
-                        type Response = crate::v1::ListPlacementsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListPlacementsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::list_placements(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListPlacementsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::list_placements(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Cluster/GetRouting" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetRoutingSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::GetRoutingRequest>
-                    for GetRoutingSvc<T> {
-                        type Response = crate::v1::Routing;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetRoutingRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::get_routing(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetRoutingSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::get_routing(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Cluster/PlanRebalance" => {
-                    #[allow(non_camel_case_types)]
-                    struct PlanRebalanceSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::PlanRebalanceRequest>
-                    for PlanRebalanceSvc<T> {
-                        type Response = crate::v1::RebalancePlan;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::PlanRebalanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::plan_rebalance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PlanRebalanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::plan_rebalance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Cluster/ApplyRebalance" => {
                     #[allow(non_camel_case_types)]
@@ -5867,184 +2945,28 @@ pub mod cluster_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Cluster/UndrainNode" => {
-                    #[allow(non_camel_case_types)]
-                    struct UndrainNodeSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::UndrainNodeRequest>
-                    for UndrainNodeSvc<T> {
-                        type Response = crate::v1::ClusterNode;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UndrainNodeRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::undrain_node(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UndrainNodeSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::undrain_node(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Cluster/PinPerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct PinPerformanceSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::PinPerformanceRequest>
-                    for PinPerformanceSvc<T> {
-                        type Response = crate::v1::Routing;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::PinPerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::pin_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PinPerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::pin_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Cluster/UnpinPerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct UnpinPerformanceSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::UnpinPerformanceRequest>
-                    for UnpinPerformanceSvc<T> {
-                        type Response = crate::v1::Routing;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UnpinPerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::unpin_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UnpinPerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::unpin_performance(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Cluster/MovePerformance" => {
-                    #[allow(non_camel_case_types)]
-                    struct MovePerformanceSvc<T: Cluster>(pub Arc<T>);
-                    impl<
-                        T: Cluster,
-                    > tonic::server::UnaryService<crate::v1::MovePerformanceRequest>
-                    for MovePerformanceSvc<T> {
-                        type Response = crate::v1::Routing;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::MovePerformanceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Cluster>::move_performance(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = MovePerformanceSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Cluster>::move_performance(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -6176,7 +3098,7 @@ pub mod browsers_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for BrowsersServer<T>
     where
         T: Browsers,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -6191,52 +3113,10 @@ pub mod browsers_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Browsers/CreateBrowserSession" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreateBrowserSessionSvc<T: Browsers>(pub Arc<T>);
-                    impl<
-                        T: Browsers,
-                    > tonic::server::UnaryService<crate::v1::CreateBrowserSessionRequest>
-                    for CreateBrowserSessionSvc<T> {
-                        type Response = crate::v1::BrowserSession;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                crate::v1::CreateBrowserSessionRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Browsers>::create_browser_session(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreateBrowserSessionSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Browsers>::create_browser_session(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -6400,7 +3280,7 @@ pub mod tickets_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for TicketsServer<T>
     where
         T: Tickets,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -6415,184 +3295,28 @@ pub mod tickets_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Tickets/ListTickets" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListTicketsSvc<T: Tickets>(pub Arc<T>);
-                    impl<
-                        T: Tickets,
-                    > tonic::server::UnaryService<crate::v1::ListTicketsRequest>
-                    for ListTicketsSvc<T> {
-                        type Response = crate::v1::ListTicketsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListTicketsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Tickets>::list_tickets(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListTicketsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::list_tickets(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Tickets/ReissueTicket" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReissueTicketSvc<T: Tickets>(pub Arc<T>);
-                    impl<
-                        T: Tickets,
-                    > tonic::server::UnaryService<crate::v1::ReissueTicketRequest>
-                    for ReissueTicketSvc<T> {
-                        type Response = crate::v1::IssuedTicket;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ReissueTicketRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Tickets>::reissue_ticket(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReissueTicketSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::reissue_ticket(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Tickets/ListTicketKeys" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListTicketKeysSvc<T: Tickets>(pub Arc<T>);
-                    impl<
-                        T: Tickets,
-                    > tonic::server::UnaryService<crate::v1::ListTicketKeysRequest>
-                    for ListTicketKeysSvc<T> {
-                        type Response = crate::v1::ListTicketKeysResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListTicketKeysRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Tickets>::list_ticket_keys(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListTicketKeysSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::list_ticket_keys(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Tickets/RotateTicketKey" => {
-                    #[allow(non_camel_case_types)]
-                    struct RotateTicketKeySvc<T: Tickets>(pub Arc<T>);
-                    impl<
-                        T: Tickets,
-                    > tonic::server::UnaryService<crate::v1::RotateTicketKeyRequest>
-                    for RotateTicketKeySvc<T> {
-                        type Response = crate::v1::TicketKey;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::RotateTicketKeyRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Tickets>::rotate_ticket_key(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RotateTicketKeySvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::rotate_ticket_key(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -6774,7 +3498,7 @@ pub mod check_ins_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for CheckInsServer<T>
     where
         T: CheckIns,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -6789,319 +3513,46 @@ pub mod check_ins_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.CheckIns/CheckIn" => {
-                    #[allow(non_camel_case_types)]
-                    struct CheckInSvc<T: CheckIns>(pub Arc<T>);
-                    impl<
-                        T: CheckIns,
-                    > tonic::server::UnaryService<crate::v1::CheckInRequest>
-                    for CheckInSvc<T> {
-                        type Response = crate::v1::CheckInResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CheckInRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CheckIns>::check_in(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CheckInSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as CheckIns>::check_in(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.CheckIns/UndoCheckIn" => {
-                    #[allow(non_camel_case_types)]
-                    struct UndoCheckInSvc<T: CheckIns>(pub Arc<T>);
-                    impl<
-                        T: CheckIns,
-                    > tonic::server::UnaryService<crate::v1::UndoCheckInRequest>
-                    for UndoCheckInSvc<T> {
-                        type Response = crate::v1::RecordedScan;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UndoCheckInRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CheckIns>::undo_check_in(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UndoCheckInSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as CheckIns>::undo_check_in(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.CheckIns/ListCheckIns" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListCheckInsSvc<T: CheckIns>(pub Arc<T>);
-                    impl<
-                        T: CheckIns,
-                    > tonic::server::UnaryService<crate::v1::ListCheckInsRequest>
-                    for ListCheckInsSvc<T> {
-                        type Response = crate::v1::ListCheckInsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListCheckInsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CheckIns>::list_check_ins(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListCheckInsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as CheckIns>::list_check_ins(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.CheckIns/GetDoorStatus" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetDoorStatusSvc<T: CheckIns>(pub Arc<T>);
-                    impl<
-                        T: CheckIns,
-                    > tonic::server::UnaryService<crate::v1::GetDoorStatusRequest>
-                    for GetDoorStatusSvc<T> {
-                        type Response = crate::v1::DoorStatus;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetDoorStatusRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CheckIns>::get_door_status(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetDoorStatusSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as CheckIns>::get_door_status(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.CheckIns/CreateScanner" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreateScannerSvc<T: CheckIns>(pub Arc<T>);
-                    impl<
-                        T: CheckIns,
-                    > tonic::server::UnaryService<crate::v1::CreateScannerRequest>
-                    for CreateScannerSvc<T> {
-                        type Response = crate::v1::Scanner;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CreateScannerRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CheckIns>::create_scanner(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreateScannerSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as CheckIns>::create_scanner(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.CheckIns/RevokeScanner" => {
-                    #[allow(non_camel_case_types)]
-                    struct RevokeScannerSvc<T: CheckIns>(pub Arc<T>);
-                    impl<
-                        T: CheckIns,
-                    > tonic::server::UnaryService<crate::v1::RevokeScannerRequest>
-                    for RevokeScannerSvc<T> {
-                        type Response = crate::v1::Scanner;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::RevokeScannerRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CheckIns>::revoke_scanner(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RevokeScannerSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as CheckIns>::revoke_scanner(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.CheckIns/GetScannerTable" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetScannerTableSvc<T: CheckIns>(pub Arc<T>);
-                    impl<
-                        T: CheckIns,
-                    > tonic::server::UnaryService<crate::v1::GetScannerTableRequest>
-                    for GetScannerTableSvc<T> {
-                        type Response = crate::v1::ScannerTable;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetScannerTableRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as CheckIns>::get_scanner_table(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetScannerTableSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as CheckIns>::get_scanner_table(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -7254,7 +3705,7 @@ pub mod changes_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for ChangesServer<T>
     where
         T: Changes,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -7316,49 +3767,10 @@ pub mod changes_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Changes/ListHistory" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListHistorySvc<T: Changes>(pub Arc<T>);
-                    impl<
-                        T: Changes,
-                    > tonic::server::UnaryService<crate::v1::ListHistoryRequest>
-                    for ListHistorySvc<T> {
-                        type Response = crate::v1::ListHistoryResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListHistoryRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Changes>::list_history(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListHistorySvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Changes>::list_history(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -7539,7 +3951,7 @@ pub mod webhooks_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for WebhooksServer<T>
     where
         T: Webhooks,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -7554,319 +3966,46 @@ pub mod webhooks_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Webhooks/PutReceiver" => {
-                    #[allow(non_camel_case_types)]
-                    struct PutReceiverSvc<T: Webhooks>(pub Arc<T>);
-                    impl<
-                        T: Webhooks,
-                    > tonic::server::UnaryService<crate::v1::PutReceiverRequest>
-                    for PutReceiverSvc<T> {
-                        type Response = crate::v1::Receiver;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::PutReceiverRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Webhooks>::put_receiver(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PutReceiverSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Webhooks>::put_receiver(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Webhooks/ListReceivers" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListReceiversSvc<T: Webhooks>(pub Arc<T>);
-                    impl<
-                        T: Webhooks,
-                    > tonic::server::UnaryService<crate::v1::ListReceiversRequest>
-                    for ListReceiversSvc<T> {
-                        type Response = crate::v1::ListReceiversResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListReceiversRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Webhooks>::list_receivers(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListReceiversSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Webhooks>::list_receivers(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Webhooks/DisableReceiver" => {
-                    #[allow(non_camel_case_types)]
-                    struct DisableReceiverSvc<T: Webhooks>(pub Arc<T>);
-                    impl<
-                        T: Webhooks,
-                    > tonic::server::UnaryService<crate::v1::DisableReceiverRequest>
-                    for DisableReceiverSvc<T> {
-                        type Response = crate::v1::Receiver;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::DisableReceiverRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Webhooks>::disable_receiver(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DisableReceiverSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Webhooks>::disable_receiver(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Webhooks/TestReceiver" => {
-                    #[allow(non_camel_case_types)]
-                    struct TestReceiverSvc<T: Webhooks>(pub Arc<T>);
-                    impl<
-                        T: Webhooks,
-                    > tonic::server::UnaryService<crate::v1::TestReceiverRequest>
-                    for TestReceiverSvc<T> {
-                        type Response = crate::v1::TestReceiverResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::TestReceiverRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Webhooks>::test_receiver(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = TestReceiverSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Webhooks>::test_receiver(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Webhooks/ListDeliveries" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListDeliveriesSvc<T: Webhooks>(pub Arc<T>);
-                    impl<
-                        T: Webhooks,
-                    > tonic::server::UnaryService<crate::v1::ListDeliveriesRequest>
-                    for ListDeliveriesSvc<T> {
-                        type Response = crate::v1::ListDeliveriesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListDeliveriesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Webhooks>::list_deliveries(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListDeliveriesSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Webhooks>::list_deliveries(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Webhooks/SkipDelivery" => {
-                    #[allow(non_camel_case_types)]
-                    struct SkipDeliverySvc<T: Webhooks>(pub Arc<T>);
-                    impl<
-                        T: Webhooks,
-                    > tonic::server::UnaryService<crate::v1::SkipDeliveryRequest>
-                    for SkipDeliverySvc<T> {
-                        type Response = crate::v1::SkipDeliveryResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::SkipDeliveryRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Webhooks>::skip_delivery(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SkipDeliverySvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Webhooks>::skip_delivery(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Webhooks/ReplayDelivery" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReplayDeliverySvc<T: Webhooks>(pub Arc<T>);
-                    impl<
-                        T: Webhooks,
-                    > tonic::server::UnaryService<crate::v1::ReplayDeliveryRequest>
-                    for ReplayDeliverySvc<T> {
-                        type Response = crate::v1::ReplayDeliveryResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ReplayDeliveryRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Webhooks>::replay_delivery(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReplayDeliverySvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Webhooks>::replay_delivery(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -8004,7 +4143,7 @@ pub mod allotments_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for AllotmentsServer<T>
     where
         T: Allotments,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -8019,94 +4158,16 @@ pub mod allotments_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Allotments/ListAllotments" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListAllotmentsSvc<T: Allotments>(pub Arc<T>);
-                    impl<
-                        T: Allotments,
-                    > tonic::server::UnaryService<crate::v1::ListAllotmentsRequest>
-                    for ListAllotmentsSvc<T> {
-                        type Response = crate::v1::ListAllotmentsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListAllotmentsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Allotments>::list_allotments(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListAllotmentsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Allotments>::list_allotments(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.Allotments/ReleaseAllotment" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReleaseAllotmentSvc<T: Allotments>(pub Arc<T>);
-                    impl<
-                        T: Allotments,
-                    > tonic::server::UnaryService<crate::v1::ReleaseAllotmentRequest>
-                    for ReleaseAllotmentSvc<T> {
-                        type Response = crate::v1::ReleaseAllotmentResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ReleaseAllotmentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Allotments>::release_allotment(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReleaseAllotmentSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Allotments>::release_allotment(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -8273,7 +4334,7 @@ pub mod access_codes_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for AccessCodesServer<T>
     where
         T: AccessCodes,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -8288,232 +4349,34 @@ pub mod access_codes_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.AccessCodes/CreateAccessCodes" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreateAccessCodesSvc<T: AccessCodes>(pub Arc<T>);
-                    impl<
-                        T: AccessCodes,
-                    > tonic::server::UnaryService<crate::v1::CreateAccessCodesRequest>
-                    for CreateAccessCodesSvc<T> {
-                        type Response = crate::v1::CreateAccessCodesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CreateAccessCodesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as AccessCodes>::create_access_codes(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreateAccessCodesSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as AccessCodes>::create_access_codes(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.AccessCodes/ListAccessCodes" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListAccessCodesSvc<T: AccessCodes>(pub Arc<T>);
-                    impl<
-                        T: AccessCodes,
-                    > tonic::server::UnaryService<crate::v1::ListAccessCodesRequest>
-                    for ListAccessCodesSvc<T> {
-                        type Response = crate::v1::ListAccessCodesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListAccessCodesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as AccessCodes>::list_access_codes(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListAccessCodesSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as AccessCodes>::list_access_codes(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.AccessCodes/RedeemAccessCode" => {
-                    #[allow(non_camel_case_types)]
-                    struct RedeemAccessCodeSvc<T: AccessCodes>(pub Arc<T>);
-                    impl<
-                        T: AccessCodes,
-                    > tonic::server::UnaryService<crate::v1::RedeemAccessCodeRequest>
-                    for RedeemAccessCodeSvc<T> {
-                        type Response = crate::v1::RedeemAccessCodeResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::RedeemAccessCodeRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as AccessCodes>::redeem_access_code(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RedeemAccessCodeSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as AccessCodes>::redeem_access_code(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.AccessCodes/RevokeAccessCode" => {
-                    #[allow(non_camel_case_types)]
-                    struct RevokeAccessCodeSvc<T: AccessCodes>(pub Arc<T>);
-                    impl<
-                        T: AccessCodes,
-                    > tonic::server::UnaryService<crate::v1::RevokeAccessCodeRequest>
-                    for RevokeAccessCodeSvc<T> {
-                        type Response = crate::v1::AccessCode;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::RevokeAccessCodeRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as AccessCodes>::revoke_access_code(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RevokeAccessCodeSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as AccessCodes>::revoke_access_code(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.AccessCodes/FreeAccessCode" => {
-                    #[allow(non_camel_case_types)]
-                    struct FreeAccessCodeSvc<T: AccessCodes>(pub Arc<T>);
-                    impl<
-                        T: AccessCodes,
-                    > tonic::server::UnaryService<crate::v1::FreeAccessCodeRequest>
-                    for FreeAccessCodeSvc<T> {
-                        type Response = crate::v1::AccessCode;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::FreeAccessCodeRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as AccessCodes>::free_access_code(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FreeAccessCodeSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as AccessCodes>::free_access_code(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -8646,7 +4509,7 @@ pub mod box_office_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for BoxOfficeServer<T>
     where
         T: BoxOffice,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -8661,94 +4524,16 @@ pub mod box_office_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.BoxOffice/SellHold" => {
-                    #[allow(non_camel_case_types)]
-                    struct SellHoldSvc<T: BoxOffice>(pub Arc<T>);
-                    impl<
-                        T: BoxOffice,
-                    > tonic::server::UnaryService<crate::v1::SellHoldRequest>
-                    for SellHoldSvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::SellHoldRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as BoxOffice>::sell_hold(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SellHoldSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as BoxOffice>::sell_hold(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.BoxOffice/IssueComplimentary" => {
-                    #[allow(non_camel_case_types)]
-                    struct IssueComplimentarySvc<T: BoxOffice>(pub Arc<T>);
-                    impl<
-                        T: BoxOffice,
-                    > tonic::server::UnaryService<crate::v1::IssueComplimentaryRequest>
-                    for IssueComplimentarySvc<T> {
-                        type Response = crate::v1::Order;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::IssueComplimentaryRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as BoxOffice>::issue_complimentary(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = IssueComplimentarySvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as BoxOffice>::issue_complimentary(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {
@@ -8965,7 +4750,7 @@ pub mod waiting_rooms_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for WaitingRoomsServer<T>
     where
         T: WaitingRooms,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -8980,511 +4765,70 @@ pub mod waiting_rooms_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.WaitingRooms/CreateWaitingRoom" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreateWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::CreateWaitingRoomRequest>
-                    for CreateWaitingRoomSvc<T> {
-                        type Response = crate::v1::WaitingRoom;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::CreateWaitingRoomRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::create_waiting_room(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreateWaitingRoomSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::create_waiting_room(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/GetWaitingRoom" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::GetWaitingRoomRequest>
-                    for GetWaitingRoomSvc<T> {
-                        type Response = crate::v1::WaitingRoom;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::GetWaitingRoomRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::get_waiting_room(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetWaitingRoomSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::get_waiting_room(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/ListWaitingRooms" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListWaitingRoomsSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::ListWaitingRoomsRequest>
-                    for ListWaitingRoomsSvc<T> {
-                        type Response = crate::v1::ListWaitingRoomsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::ListWaitingRoomsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::list_waiting_rooms(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListWaitingRoomsSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::list_waiting_rooms(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/UpdateWaitingRoom" => {
-                    #[allow(non_camel_case_types)]
-                    struct UpdateWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::UpdateWaitingRoomRequest>
-                    for UpdateWaitingRoomSvc<T> {
-                        type Response = crate::v1::WaitingRoom;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::UpdateWaitingRoomRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::update_waiting_room(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UpdateWaitingRoomSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::update_waiting_room(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/DeleteWaitingRoom" => {
-                    #[allow(non_camel_case_types)]
-                    struct DeleteWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::DeleteWaitingRoomRequest>
-                    for DeleteWaitingRoomSvc<T> {
-                        type Response = crate::v1::DeleteWaitingRoomResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::DeleteWaitingRoomRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::delete_waiting_room(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DeleteWaitingRoomSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::delete_waiting_room(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetWaitingRoomStatusSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::GetWaitingRoomStatusRequest>
-                    for GetWaitingRoomStatusSvc<T> {
-                        type Response = crate::v1::WaitingRoomStatus;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                crate::v1::GetWaitingRoomStatusRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::get_waiting_room_status(
-                                        &inner,
-                                        request,
-                                    )
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetWaitingRoomStatusSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::get_waiting_room_status(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/EnterWaitingRoom" => {
-                    #[allow(non_camel_case_types)]
-                    struct EnterWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::EnterWaitingRoomRequest>
-                    for EnterWaitingRoomSvc<T> {
-                        type Response = crate::v1::EnterWaitingRoomResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::EnterWaitingRoomRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::enter_waiting_room(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EnterWaitingRoomSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::enter_waiting_room(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/TakeTurn" => {
-                    #[allow(non_camel_case_types)]
-                    struct TakeTurnSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::TakeTurnRequest>
-                    for TakeTurnSvc<T> {
-                        type Response = crate::v1::Entrant;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::TakeTurnRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::take_turn(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = TakeTurnSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::take_turn(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/LeaveWaitingRoom" => {
-                    #[allow(non_camel_case_types)]
-                    struct LeaveWaitingRoomSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::LeaveWaitingRoomRequest>
-                    for LeaveWaitingRoomSvc<T> {
-                        type Response = crate::v1::Entrant;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::LeaveWaitingRoomRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::leave_waiting_room(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = LeaveWaitingRoomSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::leave_waiting_room(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/AdmitBuyer" => {
-                    #[allow(non_camel_case_types)]
-                    struct AdmitBuyerSvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::AdmitBuyerRequest>
-                    for AdmitBuyerSvc<T> {
-                        type Response = crate::v1::Entrant;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::AdmitBuyerRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::admit_buyer(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AdmitBuyerSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::admit_buyer(&inner, request).await
+                    })
                 }
                 "/earlybird.v1.WaitingRooms/DrawLocally" => {
-                    #[allow(non_camel_case_types)]
-                    struct DrawLocallySvc<T: WaitingRooms>(pub Arc<T>);
-                    impl<
-                        T: WaitingRooms,
-                    > tonic::server::UnaryService<crate::v1::DrawLocallyRequest>
-                    for DrawLocallySvc<T> {
-                        type Response = crate::v1::QueueDraw;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::DrawLocallyRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as WaitingRooms>::draw_locally(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DrawLocallySvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as WaitingRooms>::draw_locally(&inner, request).await
+                    })
                 }
                 _ => {
                     Box::pin(async move {

@@ -14,7 +14,7 @@ use super::state::{TRACESTATE, read_state};
 use crate::runtime::real_machine::draw_from_system;
 
 /// The header that takes a trace from one program to the next.
-const TRACEPARENT: &str = "traceparent";
+static TRACEPARENT: http::HeaderName = http::HeaderName::from_static("traceparent");
 
 /// The length of the header in the one version that there is.
 const TRACEPARENT_BYTES: usize = 55;
@@ -36,7 +36,7 @@ pub struct TraceContext {
 impl TraceContext {
     /// The place that the caller of a request names, or a new trace.
     pub fn of_call(headers: &HeaderMap) -> Self {
-        let named = headers.get(TRACEPARENT).and_then(|value| Self::parse(value.to_str().ok()?));
+        let named = headers.get(&TRACEPARENT).and_then(|value| Self::parse(value.to_str().ok()?));
         match named {
             Some(named) => Self { state: read_state(headers), ..named },
             None => Self::new_trace(draw_from_system(), false),
@@ -73,7 +73,7 @@ impl TraceContext {
     /// Names this place in the headers of a call to another program.
     pub fn pass_on(&self, headers: &mut HeaderMap) {
         if let Ok(value) = HeaderValue::try_from(self.to_string()) {
-            headers.insert(TRACEPARENT, value);
+            headers.insert(&TRACEPARENT, value);
         }
         // A forwarded request still has the client's header, which may be invalid or too long.
         match self.state.as_deref().and_then(|state| HeaderValue::from_str(state).ok()) {
@@ -163,7 +163,7 @@ mod tests {
     fn a_trace_is_passed_on_as_it_came() {
         for text in [NAMED, "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00"] {
             let mut headers = HeaderMap::new();
-            headers.insert(TRACEPARENT, HeaderValue::from_static(text));
+            headers.insert(&TRACEPARENT, HeaderValue::from_static(text));
             let trace = TraceContext::of_call(&headers);
             assert_eq!(trace.trace_id, 0x4bf9_2f35_77b3_4da6_a3ce_929d_0e0e_4736);
             let mut passed_on = HeaderMap::new();

@@ -1,6 +1,6 @@
 //! What an actor remembers.
 
-use earlybird_engine::Form;
+use earlybird_engine::{Action, Form};
 
 use super::*;
 use crate::config::{Config, LaneConfig};
@@ -17,7 +17,7 @@ async fn a_full_lane_is_no_outage_of_the_store() {
         row: None,
         projection: None,
         reply: None,
-        news: smallvec::SmallVec::new(),
+        news: Vec::new(),
         queued_at: Instant::now(),
         span: Span::default(),
     };

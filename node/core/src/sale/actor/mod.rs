@@ -1,6 +1,7 @@
 //! The actor of a performance: it alone changes the state. It decides waiting commands, expires holds, and queues the entries
 //! for the journal. It never waits for the store, another node or a caller. The rules are in `node/engine`.
 
+mod backpressure;
 mod expiry;
 mod long_commands;
 mod offers;
@@ -16,9 +17,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use earlybird_engine::{
-    Action, Answer, Chance, Decision, Entry, Event, SeatIndex, Sequence, State, Timestamp,
-};
+use earlybird_engine::{Answer, Chance, Decision, Entry, Event, SeatIndex, Sequence, State, Timestamp};
 use earlybird_engine::{decide, encode_entry, evolve};
 use earlybird_persistence as store;
 use metrics::Histogram;
@@ -36,6 +35,7 @@ use super::shard::reservation_changes::find_ending_reservations;
 use super::shard::{NEVER_MS, Shard, ShardMessage, SnapshotRequest};
 use crate::runtime::time::to_store;
 use crate::runtime::traces::{Part, Span};
+use backpressure::COMMANDS_PER_TICK;
 use long_commands::{FEW_RECORDS_MAX, change_beside_readers};
 use offers::makes_offer;
 use timers::{HoldDeadline, Timers};
@@ -63,7 +63,7 @@ pub(crate) struct ShardActorArguments {
 #[derive(Default)]
 struct BatchOutcome {
     /// Sent at once: most rejections, and holds that are acknowledged from memory.
-    replies: Vec<(ReplyTo, Action, Reply)>,
+    replies: Vec<(ReplyTo, Reply)>,
     /// Sent when their entries are durable, or those that they tell of.
     decided: Vec<DecidedCommand>,
     /// How many those were in the batch before. They are large, and a vector that grows copies them each time.
@@ -103,6 +103,8 @@ pub(crate) struct ActorState {
     changed: Vec<SeatIndex>,
     /// Whether the sale was paused, resumed or cancelled, or its terms were changed, since then.
     is_sale_news: bool,
+    /// Whether commands wait in the inbox for the next tick, because the lane is behind.
+    is_delaying: bool,
     published_at: Timestamp,
     expiry_late: Histogram,
 }
@@ -130,7 +132,7 @@ impl Actor for ShardActor {
         match message {
             ShardMessage::Wake => {
                 state.release_due_allotments();
-                if state.decide_waiting_commands() {
+                if state.decide_waiting_commands(0) {
                     myself.send_message(ShardMessage::Wake)?;
                 }
             }
@@ -138,6 +140,8 @@ impl Actor for ShardActor {
                 state.release_due_allotments();
                 if state.expire_due_holds() {
                     myself.send_message(ShardMessage::Tick)?;
+                } else if state.is_delaying && state.decide_waiting_commands(COMMANDS_PER_TICK) {
+                    myself.send_message(ShardMessage::Wake)?;
                 }
             }
             ShardMessage::Rest => state.rest_if_idle(&myself),
@@ -160,6 +164,7 @@ impl ActorState {
             release_at: shard.read_state(|state| Some(state.next_release()?.0)),
             changed: Vec::new(),
             is_sale_news: false,
+            is_delaying: false,
             published_at: now,
             expiry_late: metrics::histogram!("earlybird_expiry_late_seconds"),
             shard,
@@ -181,8 +186,8 @@ impl ActorState {
         self.timers.arm_for_holds(&self.shard.state.read());
     }
 
-    /// Decides a batch of waiting commands. Returns whether more are waiting.
-    fn decide_waiting_commands(&mut self) -> bool {
+    /// Decides a batch of waiting commands, or only `granted` while the lane is behind. Returns whether another batch may follow at once.
+    fn decide_waiting_commands(&mut self, granted: usize) -> bool {
         let shard = Arc::clone(&self.shard);
 
         let (mut commands, mut outcome) = BATCH_BUFFERS.take();
@@ -193,13 +198,18 @@ impl ActorState {
             //    either decided or in the inbox. One clock reading serves all of them.
             let mut state = shard.state.write();
             state.write_in_form(self.journal_form.form_to_write());
-            has_more = shard.inbox.take_commands(BATCH_COMMANDS_MAX, &mut commands);
+            let refusal = self.refusal_reason();
+            let limit = match refusal {
+                None => self.admit_batch(&state, granted, &mut outcome),
+                Some(_) => BATCH_COMMANDS_MAX,
+            };
+            has_more = shard.inbox.take_commands(limit, &mut commands);
+            self.is_delaying &= has_more && refusal.is_none();
             now = self.shard.now();
             shard.used_ms.store(now.0, Ordering::Relaxed);
             let instant = Instant::now();
 
             // 2. Decide them one after the other, each on the state that the one before left.
-            let refusal = self.refusal_reason();
             outcome.decided.reserve(outcome.decided_before.min(commands.len()));
             for queued in commands.drain(..) {
                 match refusal {
@@ -212,7 +222,7 @@ impl ActorState {
                     None => self.decide_command(&mut state, now, instant, queued, &mut outcome),
                     Some(reason) => {
                         let refusal = Err(Failure::Unavailable(reason));
-                        outcome.replies.push((queued.reply, queued.command.action, refusal));
+                        outcome.replies.push((queued.reply, refusal));
                     }
                 }
             }
@@ -235,7 +245,7 @@ impl ActorState {
         // 5. Show changed seats to watchers, and tell the ticker when the next deadline is.
         self.publish_seat_map_when_due(now);
         self.schedule_next_tick();
-        has_more
+        has_more && !self.is_delaying
     }
 
     /// Why no command may be decided now, if so.
@@ -266,7 +276,7 @@ impl ActorState {
             return;
         }
         if expires_at.is_some_and(|expires_at| expires_at <= instant) {
-            outcome.replies.push((reply, command.action, Err(Failure::DeadlineExceeded)));
+            outcome.replies.push((reply, Err(Failure::DeadlineExceeded)));
             return;
         }
 
@@ -275,7 +285,7 @@ impl ActorState {
         command.clock_lead = self.shard.clock_lead();
         let told = match decide(state, now, &command) {
             Err(rejection) if self.shard.may_be_told(state, &rejection) => {
-                outcome.replies.push((reply, command.action, Err(Failure::Rejected(rejection))));
+                outcome.replies.push((reply, Err(Failure::Rejected(rejection))));
                 return;
             }
             Err(rejection) => Err(Failure::Rejected(rejection)),
@@ -286,7 +296,7 @@ impl ActorState {
                 if !self.lane.has_room() || (makes_offer(&entry) && self.lane.is_failing()) =>
             {
                 let refusal = Err(Failure::Unavailable(Unavailable::OutboxFull));
-                outcome.replies.push((reply, command.action, refusal));
+                outcome.replies.push((reply, refusal));
                 return;
             }
             // The same while the payment provider is too slow for the organiser.
@@ -294,7 +304,7 @@ impl ActorState {
                 if self.backlog.refuses_action(&self.shard.performance.id, &command.action) =>
             {
                 let refusal = Err(Failure::Overloaded { retry_after: BACKLOG_RETRY_DELAY });
-                outcome.replies.push((reply, command.action, refusal));
+                outcome.replies.push((reply, refusal));
                 return;
             }
             // 4. Apply the entry to the state. The reply is sent when the entry is durable.
@@ -306,9 +316,9 @@ impl ActorState {
                     && self.shard.has_valid_lease()
                     && matches!(answer, Answer::Held { .. })
                 {
-                    outcome.replies.push((reply, command.action, Ok(answer)));
+                    outcome.replies.push((reply, Ok(answer)));
                 } else {
-                    decided.reply = Some((reply, command.action, Ok(answer)));
+                    decided.reply = Some((reply, Ok(answer)));
                 }
                 outcome.decided.push(decided);
                 return;
@@ -317,10 +327,10 @@ impl ActorState {
 
         // 5. Other rejections and repeated answers tell of earlier entries, which a crash could take back: they wait behind them.
         if self.lane.has_room() {
-            let (reply, span) = ((reply, command.action, told), span.then(Part::Commit));
+            let (reply, span) = ((reply, told), span.then(Part::Commit));
             outcome.decided.push(DecidedCommand::without_entry(reply, instant, span));
         } else {
-            outcome.replies.push((reply, command.action, Err(Failure::Unavailable(Unavailable::Store))));
+            outcome.replies.push((reply, Err(Failure::Unavailable(Unavailable::Store))));
         }
     }
 
@@ -399,7 +409,7 @@ impl ActorState {
     fn schedule_next_tick(&self) {
         let expiry =
             self.timers.next_due().into_iter().chain(self.release_at).min().map_or(NEVER_MS, |due| due.0);
-        let overdue = if self.due_holds.is_empty() { NEVER_MS } else { 0 };
+        let overdue = if self.due_holds.is_empty() && !self.is_delaying { NEVER_MS } else { 0 };
         let publication = match self.has_news() {
             true => self.shard.seat_map.next_publication(self.published_at).0,
             false => NEVER_MS,

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use earlybird_engine::{
     Action, BuyerId, Command, Decision, Entry, Event, HoldView, State, Timestamp, decide,
 };
-use smallvec::SmallVec;
 use tokio::time::Instant;
 
 use super::timers::HoldDeadline;
@@ -73,8 +72,8 @@ impl ActorState {
     }
 
     /// Offers that an entry makes or ends. Called before the entry is applied, while the ended holds are still in the state.
-    pub(super) fn offer_news_of(&self, state: &State, entry: &Entry) -> SmallVec<[(BuyerId, OfferNews); 1]> {
-        let mut news = SmallVec::new();
+    pub(super) fn offer_news_of(&self, state: &State, entry: &Entry) -> Vec<(BuyerId, OfferNews)> {
+        let mut news = Vec::new();
         for event in &entry.events {
             match event {
                 Event::Offered { hold, buyer, seat, deadline, .. } => {

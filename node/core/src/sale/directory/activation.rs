@@ -183,7 +183,7 @@ impl Directory {
         drop(slots);
         drop(ended);
         let id = id.clone();
-        tokio::spawn(traces::follow(async move {
+        self.runtime.spawn(traces::follow(async move {
             let _turn = turn;
             directory.run_activation(id, sender).await;
         }));
@@ -398,7 +398,7 @@ impl Directory {
         self.remember_next_hold(shard);
         if let Some(directory) = self.itself.upgrade() {
             self.failed.lock().push(bucket);
-            tokio::spawn(async move {
+            self.runtime.spawn(async move {
                 directory.activate_again(&id).await;
                 let mut failed = directory.failed.lock();
                 if let Some(index) = failed.iter().position(|failed| *failed == bucket) {

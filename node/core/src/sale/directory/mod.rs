@@ -128,6 +128,8 @@ pub struct Directory {
     /// The last generation of a seat map, without the bits of the epoch.
     generation: AtomicU64,
     itself: Weak<Self>,
+    /// The runtime that started the node. Actors run there, also if a task of the API asked for them first.
+    runtime: tokio::runtime::Handle,
     /// When buckets were handed over to this node, by the clock of the node that had them.
     handed_over_at: Mutex<HashMap<Bucket, Timestamp>>,
 }
@@ -137,6 +139,7 @@ impl Directory {
     pub(crate) fn new(parts: DirectoryParts) -> Arc<Self> {
         Arc::new_cyclic(|itself| Self {
             parts,
+            runtime: tokio::runtime::Handle::current(),
             slots: RwLock::default(),
             rest_flags: Mutex::default(),
             turns: Arc::new(Semaphore::new(TURNS)),
@@ -194,7 +197,7 @@ impl Directory {
         self.parts.clock.machine()
     }
 
-    fn lane(&self, bucket: Bucket) -> &Arc<Lane> {
+    pub(in crate::sale) fn lane(&self, bucket: Bucket) -> &Arc<Lane> {
         let lanes = &self.parts.lanes;
         &lanes[usize::from(bucket.number()) % lanes.len()]
     }

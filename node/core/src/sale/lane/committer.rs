@@ -95,8 +95,10 @@ impl Committer {
             let batches = self.lane.next_batches().await;
             let batch_count = batches.len();
             let command_count = batches.iter().map(|batch| batch.commands.len()).sum();
-            let next_at = is_rush(&batches).then(|| Instant::now() + RUSH_COMMIT_EVERY);
+            let began = Instant::now();
+            let next_at = is_rush(&batches).then(|| began + RUSH_COMMIT_EVERY);
             self.commit_batches(batches).await;
+            self.lane.record_commit_time(began.elapsed());
             self.lane.mark_settled(batch_count, command_count);
             if let Some(next_at) = next_at {
                 tokio::time::sleep_until(next_at).await;

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::{Committer, CommitterHooks, DecidedCommand, Lane, ShardBatch};
 use crate::config::{Config, LaneConfig};
 use crate::node::Node;
-use crate::node::node_tests::{House, held, hold, until};
+use crate::node::node_tests::{House, command, held, hold, pay, provider, until};
 use crate::runtime::real_machine::RealMachine;
 use crate::runtime::traces::Span;
 use crate::sale::DueSettlement;
@@ -33,7 +33,7 @@ fn batch(shard: &Arc<Shard>, entries: u64) -> ShardBatch {
         }),
         projection: None,
         reply: None,
-        news: smallvec::SmallVec::new(),
+        news: Vec::new(),
         queued_at: Instant::now(),
         span: Span::default(),
     };
@@ -237,5 +237,55 @@ async fn an_append_that_is_found_by_a_read_back_tells_that_the_store_is_there() 
     };
     tokio::join!(settle(&node, &lane, vec![batch(&shard, 1), question]), answer);
     assert!(lane.has_taken_since(asked_at));
+    node.drain().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn overloaded_lane_refuses_new_holds_and_finishes_sales() {
+    use std::sync::atomic::Ordering;
+
+    use earlybird_engine::{Action, OrderId, OrderStateName, Rejection};
+
+    let (_simulator, config) = provider().await;
+    let (node, shard) = House::new().start(&config).await;
+    let paid = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    let released = held(shard.submit_and_wait(hold(2, "ben", 2), None).await);
+    let lane = node.directory.lane(shard.performance().bucket);
+    // Stands for the entries of other performances.
+    let backlog = lane.config.outbox_entries_max * 9 / 10;
+    lane.depth.fetch_add(backlog, Ordering::Relaxed);
+    lane.wait_until_settled().await;
+    (0..2).for_each(|_| lane.record_commit_time(Duration::from_millis(100)));
+
+    let send = |command| shard.submit_and_wait(command, None);
+    assert!(matches!(send(hold(3, "cleo", 3)).await, Err(Failure::Overloaded { .. })));
+    assert!(matches!(send(hold(4, "dan", 1)).await, Err(Failure::Rejected(Rejection::SeatTaken(_)))));
+    assert_eq!(held(send(hold(1, "ann", 1)).await), paid, "a retry gets its first answer");
+    let release = send(command(5, Action::ReleaseHold { buyer: "ben".into(), hold: released }));
+    let (release, behind) = tokio::join!(biased; release, send(hold(7, "eve", 2)));
+    assert!(release.is_ok() && !matches!(behind, Err(Failure::Rejected(_))), "{release:?} {behind:?}");
+    send(pay(6, "ann", paid, "key")).await.expect("the payment begins");
+    let state = || shard.read_state(|state| state.order(OrderId(1)).map(|order| order.state));
+    until("the order is paid", || state() == Some(OrderStateName::Paid)).await;
+
+    lane.depth.fetch_sub(backlog, Ordering::Relaxed);
+    held(send(hold(3, "cleo", 3)).await);
+    node.drain().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sale_does_not_run_on_the_runtime_of_its_first_caller() {
+    let house = House::new();
+    let (node, _) = house.start(&Config::default()).await;
+    let id = house.create(&*node.store, "aida").await;
+    let callers = tokio::runtime::Builder::new_multi_thread().enable_all().build().unwrap();
+    let directory = Arc::clone(&node.directory);
+    let shard = callers.spawn(async move { directory.get_shard(&id).await }).await.unwrap().unwrap();
+    // The callers' tasks make no progress from here on.
+    let ended = callers.spawn(std::future::pending::<()>());
+    callers.shutdown_background();
+    ended.await.unwrap_err();
+    let reply = tokio::time::timeout(Duration::from_secs(30), shard.submit_and_wait(hold(1, "ann", 1), None));
+    held(reply.await.expect("the actor runs"));
     node.drain().await;
 }

@@ -12,16 +12,16 @@
 //! The setting `store.lanes` means something else: the number of database connections for writes.
 
 mod committer;
+mod congestion;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use earlybird_engine::{Action, BuyerId};
+use earlybird_engine::BuyerId;
 use earlybird_persistence::{AppendBatch, Bucket, DiskError, JournalRow};
 use parking_lot::Mutex;
-use smallvec::SmallVec;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
@@ -39,9 +39,9 @@ pub(crate) struct DecidedCommand {
     pub row: Option<JournalRow>,
     /// Rows of other tables that are written in the same transaction.
     pub(crate) projection: Option<Box<Projection>>,
-    pub reply: Option<(ReplyTo, Action, Reply)>,
+    pub reply: Option<(ReplyTo, Reply)>,
     /// Offers made or lapsed by this command, for the waiting buyers who watch.
-    pub news: SmallVec<[(BuyerId, OfferNews); 1]>,
+    pub news: Vec<(BuyerId, OfferNews)>,
     /// The reply times out `ack_timeout` after this.
     pub(crate) queued_at: Instant,
     /// Of its commit.
@@ -49,8 +49,8 @@ pub(crate) struct DecidedCommand {
 }
 
 impl DecidedCommand {
-    pub(crate) fn without_entry(reply: (ReplyTo, Action, Reply), queued_at: Instant, span: Span) -> Self {
-        Self { row: None, projection: None, reply: Some(reply), news: SmallVec::new(), queued_at, span }
+    pub(crate) fn without_entry(reply: (ReplyTo, Reply), queued_at: Instant, span: Span) -> Self {
+        Self { row: None, projection: None, reply: Some(reply), news: Vec::new(), queued_at, span }
     }
 
     /// Payments and refunds that the entry begins.
@@ -59,7 +59,7 @@ impl DecidedCommand {
     }
 
     /// Takes the news of offers out, and leaves that of lapsed ones.
-    fn take_offers(&mut self) -> SmallVec<[(BuyerId, OfferNews); 1]> {
+    fn take_offers(&mut self) -> Vec<(BuyerId, OfferNews)> {
         let (offers, others) =
             self.news.drain(..).partition(|(_, news)| matches!(news, OfferNews::Offered { .. }));
         self.news = others;
@@ -67,7 +67,7 @@ impl DecidedCommand {
     }
 
     /// Publishes the offer news, and adds the reply to `replies`.
-    fn release_reply(self, shard: &Shard, replies: &mut Vec<(ReplyTo, Action, Reply)>) {
+    fn release_reply(self, shard: &Shard, replies: &mut Vec<(ReplyTo, Reply)>) {
         for (buyer, news) in &self.news {
             shard.publish_offer_news(buyer, *news);
         }
@@ -76,10 +76,10 @@ impl DecidedCommand {
 
     /// Answers the caller, if it has no answer yet, that the outcome is unknown. The entry stays and may still be written.
     fn answer_unavailable(&mut self, reason: Unavailable) {
-        if let Some((reply_to, action, _)) = self.reply.take() {
+        if let Some((reply_to, _)) = self.reply.take() {
             self.span.fail();
             let reply: Reply = Err(Failure::Unavailable(reason));
-            reply_to.send_reply(action, reply);
+            reply_to.send_reply(reply);
         }
     }
 }
@@ -138,6 +138,8 @@ pub(crate) struct Lane {
     taken_at: Mutex<Option<Instant>>,
     /// When the append under way was first tried; none while there is no append.
     appending_since: Mutex<Option<Instant>>,
+    /// How long the last commit took, and the one before it.
+    commit_micros: [AtomicU64; 2],
     pub config: LaneConfig,
 }
 
@@ -153,6 +155,7 @@ impl Lane {
             disk_error: Mutex::new(None),
             taken_at: Mutex::new(None),
             appending_since: Mutex::new(None),
+            commit_micros: Default::default(),
             config,
         }
     }

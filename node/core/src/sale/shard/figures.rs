@@ -26,6 +26,8 @@ pub struct SaleFigures {
     capacity: u32,
     /// The count of `SEAT_TAKEN` at the last call of [`Self::take_new_rejections`].
     rejections_taken: AtomicU64,
+    /// The same for `OVERLOADED` and [`Self::take_new_overloads`].
+    overloads_taken: AtomicU64,
 }
 
 impl SaleFigures {
@@ -36,6 +38,7 @@ impl SaleFigures {
             requests: OnceLock::new(),
             capacity,
             rejections_taken: AtomicU64::new(0),
+            overloads_taken: AtomicU64::new(0),
         }
     }
 
@@ -81,6 +84,12 @@ impl SaleFigures {
     pub(in crate::sale) fn take_new_rejections(&self) -> u64 {
         let total = self.outcomes[Reason::SeatTaken as usize].load(Relaxed);
         total.saturating_sub(self.rejections_taken.swap(total, Relaxed))
+    }
+
+    /// How many commands were refused with `OVERLOADED` since the last call.
+    pub(crate) fn take_new_overloads(&self) -> u64 {
+        let total = self.outcomes[Reason::Overloaded as usize].load(Relaxed);
+        total.saturating_sub(self.overloads_taken.swap(total, Relaxed))
     }
 
     /// The reasons for which commands were refused, each with their number.

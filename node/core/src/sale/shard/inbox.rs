@@ -54,7 +54,7 @@ fn request_of_hold(command: &Command) -> Option<RequestId> {
 }
 
 #[inline]
-pub(super) fn holds_named_seats(action: &Action) -> bool {
+pub(crate) fn holds_named_seats(action: &Action) -> bool {
     match action {
         Action::Hold { .. } => true,
         Action::HoldWithAccess { request, .. } => matches!(request.seats, SeatChoice::Named(_)),
@@ -72,6 +72,8 @@ pub(super) enum InboxRefusal {
 
 #[derive(Default)]
 struct Queues {
+    /// The node's own commands, such as the outcomes of payments. They end sales that have begun, so they go first.
+    own: VecDeque<QueuedCommand>,
     urgent: VecDeque<QueuedCommand>,
     normal: VecDeque<QueuedCommand>,
     /// How often each request of a hold is in `normal`.
@@ -89,11 +91,15 @@ struct Queues {
 }
 
 impl Queues {
+    fn len(&self) -> usize {
+        self.own.len() + self.urgent.len() + self.normal.len()
+    }
+
     fn take_all(&mut self) -> Vec<QueuedCommand> {
         self.waiting_holds.clear();
         let urgent = std::mem::take(&mut self.urgent);
         let normal = std::mem::take(&mut self.normal);
-        urgent.into_iter().chain(normal).collect()
+        std::mem::take(&mut self.own).into_iter().chain(urgent).chain(normal).collect()
     }
 
     fn forget_waiting_hold(&mut self, request: RequestId) {
@@ -108,7 +114,7 @@ impl Queues {
 
 pub(crate) struct Inbox {
     queues: Mutex<Queues>,
-    /// Most commands in each of the two queues.
+    /// Most commands in each of the two queues of callers.
     capacity: usize,
     /// Somebody is about to send a command, so the performance does not go to rest.
     is_wanted: AtomicBool,
@@ -138,7 +144,11 @@ impl Inbox {
                 refused.push((queued, InboxRefusal::Closed(reason)));
                 continue;
             }
-            let queue = if urgency == Urgency::Normal { &mut queues.normal } else { &mut queues.urgent };
+            let queue = match urgency {
+                Urgency::Normal => &mut queues.normal,
+                Urgency::Internal if !queued.may_take_long() => &mut queues.own,
+                Urgency::Internal | Urgency::Urgent => &mut queues.urgent,
+            };
             if urgency != Urgency::Internal && queue.len() >= self.capacity {
                 refused.push((queued, InboxRefusal::Full));
                 continue;
@@ -149,7 +159,7 @@ impl Inbox {
                 *queues.waiting_holds.entry(request).or_default() += 1;
             }
         }
-        let waiting = !queues.urgent.is_empty() || !queues.normal.is_empty();
+        let waiting = queues.len() > 0;
         let wake = waiting && !queues.awake;
         queues.awake |= wake;
         wake
@@ -163,8 +173,10 @@ impl Inbox {
             // The actor is woken when they may be decided again.
             return false;
         }
-        let long = queues.urgent.iter().take(limit).position(QueuedCommand::may_take_long);
-        let limit = long.map_or(limit, |before| before.max(1));
+        let own = queues.own.len().min(limit);
+        into.extend(queues.own.drain(..own));
+        let long = queues.urgent.iter().take(limit - own).position(QueuedCommand::may_take_long);
+        let limit = long.map_or(limit - own, |before| before.max(usize::from(own == 0)));
         let urgent = queues.urgent.len().min(limit);
         into.extend(queues.urgent.drain(..urgent));
         let normal = queues.normal.len().min(limit - urgent);
@@ -173,9 +185,26 @@ impl Inbox {
         for request in into[first_normal..].iter().filter_map(|queued| request_of_hold(&queued.command)) {
             queues.forget_waiting_hold(request);
         }
-        queues.in_hand = urgent + normal;
-        queues.awake = !queues.urgent.is_empty() || !queues.normal.is_empty();
+        queues.in_hand = own + urgent + normal;
+        queues.awake = queues.len() > 0;
         queues.awake
+    }
+
+    /// Takes out those of the commands without priority that `is_shed` chooses.
+    pub(crate) fn take_normal_if(&self, is_shed: impl Fn(&Command) -> bool) -> Vec<QueuedCommand> {
+        let (mut queues, mut shed) = (self.queues.lock(), Vec::new());
+        for _ in 0..queues.normal.len() {
+            let Some(queued) = queues.normal.pop_front() else { break };
+            if !is_shed(&queued.command) {
+                queues.normal.push_back(queued);
+                continue;
+            }
+            if let Some(request) = request_of_hold(&queued.command) {
+                queues.forget_waiting_hold(request);
+            }
+            shed.push(queued);
+        }
+        shed
     }
 
     /// Those of the requests that a hold in the inbox has.
@@ -187,9 +216,11 @@ impl Inbox {
         requests.filter(|request| queues.waiting_holds.contains_key(request)).collect()
     }
 
-    /// Shows the actions that wait and go before holds, such as releases.
-    pub(super) fn visit_urgent(&self, visit: impl FnMut(&Action)) {
-        self.queues.lock().urgent.iter().map(|queued| &queued.command.action).for_each(visit);
+    /// Shows the actions that wait and go before holds, such as releases. None if there are more than `max`.
+    pub(crate) fn visit_urgent(&self, max: usize, visit: impl FnMut(&Action)) -> Option<()> {
+        let queues = self.queues.lock();
+        let actions = queues.urgent.iter().map(|queued| &queued.command.action);
+        (actions.len() <= max).then(|| actions.for_each(visit))
     }
 
     /// The commands that were taken out are decided, and their entries are with the lane.
@@ -200,10 +231,10 @@ impl Inbox {
     /// Number of commands that wait or are being decided. At zero the entries of all commands are with the lane.
     pub(super) fn len(&self) -> usize {
         let queues = self.queues.lock();
-        queues.urgent.len() + queues.normal.len() + queues.in_hand
+        queues.len() + queues.in_hand
     }
 
-    /// How full the fuller of the two queues is, from 0 to 1; commands of the node itself may exceed it.
+    /// How full the fuller queue of callers is, from 0 to 1.
     pub(super) fn fullness(&self) -> f64 {
         let queues = self.queues.lock();
         queues.urgent.len().max(queues.normal.len()) as f64 / self.capacity as f64
@@ -253,7 +284,7 @@ impl Inbox {
     pub(crate) fn close_if_empty(&self, reason: Unavailable) -> bool {
         let mut queues = self.queues.lock();
         let is_wanted = self.is_wanted.load(Ordering::Relaxed);
-        if is_wanted || queues.is_suspended || !queues.urgent.is_empty() || !queues.normal.is_empty() {
+        if is_wanted || queues.is_suspended || queues.len() > 0 {
             return false;
         }
         queues.closed.get_or_insert(reason);
@@ -311,6 +342,19 @@ mod tests {
             (taken.len(), has_more)
         });
         assert_eq!(batches, [(2, true), (1, true), (1, true), (2, false)]);
+    }
+
+    #[test]
+    fn outcome_of_a_payment_overtakes_callers_and_is_no_part_of_a_long_batch() {
+        let confirm =
+            Action::ConfirmPayment { order: earlybird_engine::OrderId(1), receipt: Default::default() };
+        let inbox = Inbox::new(10);
+        inbox.push([Action::ResumeSale, confirm.clone()].into_iter().map(queued), &mut Vec::new());
+        for (limit, expected) in [(0, vec![]), (10, vec![confirm]), (10, vec![Action::ResumeSale])] {
+            let mut taken = Vec::new();
+            inbox.take_commands(limit, &mut taken);
+            assert_eq!(taken.into_iter().map(|queued| queued.command.action).collect::<Vec<_>>(), expected);
+        }
     }
 
     #[test]

@@ -224,7 +224,7 @@ impl Shard {
                 InboxRefusal::Full => Failure::Overloaded { retry_after: RETRY_AFTER },
                 InboxRefusal::Closed(reason) => Failure::Unavailable(reason),
             };
-            job.reply.send_reply(job.command.action, Err(failure));
+            job.reply.send_reply(Err(failure));
         }
     }
 
@@ -415,7 +415,7 @@ impl Shard {
     /// Ends this activation: answers the waiting commands with an error, ends the watches, and stops the actor.
     pub(crate) fn close_shard(&self, reason: Unavailable) {
         for job in self.inbox.close(reason) {
-            job.reply.send_reply(job.command.action, Err(Failure::Unavailable(reason)));
+            job.reply.send_reply(Err(Failure::Unavailable(reason)));
         }
         self.close_feeds();
         if let Some(actor) = self.actor.get() {

@@ -11,6 +11,8 @@ use super::inbox::holds_named_seats;
 
 /// Most seats on their way back that each rejection is compared with.
 const RETURNING_MAX: usize = 256;
+/// Most waiting commands that are looked at, under the lock of the inbox.
+const VISITED_MAX: usize = 1_024;
 
 /// The state under a read lock, for a batch of commands. Must be dropped soon, since the actor waits.
 ///
@@ -29,7 +31,7 @@ pub struct HoldPreview<'s> {
 
 impl HoldPreview<'_> {
     /// Keeps the preview from rejecting holds of seats that an undecided release gives back. Each release is in the batch, in the inbox, or
-    /// already in the state, since the actor takes commands under the state's lock. None if a refund is undecided, or too many seats come back.
+    /// already in the state, since the actor takes commands under the state's lock. None if a refund is undecided, too many seats come back, or too many commands wait.
     #[must_use]
     pub fn allow_for_returns<'a>(mut self, batch: impl Iterator<Item = &'a Action>) -> Option<Self> {
         let (mut seats, mut has_release, mut has_refund) = (Vec::new(), false, false);
@@ -44,7 +46,7 @@ impl HoldPreview<'_> {
             _ => {}
         };
         batch.for_each(&mut visit);
-        self.shard.inbox.visit_urgent(visit);
+        self.shard.inbox.visit_urgent(VISITED_MAX, visit)?;
         if has_refund || seats.len() > RETURNING_MAX {
             return None;
         }

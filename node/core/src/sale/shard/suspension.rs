@@ -16,7 +16,7 @@ impl Shard {
     pub(in crate::sale) fn end_waiting(&self, reason: Unavailable) {
         self.refuse_commands(reason);
         for job in self.inbox.take_waiting() {
-            job.reply.send_reply(job.command.action, Err(Failure::Unavailable(reason)));
+            job.reply.send_reply(Err(Failure::Unavailable(reason)));
         }
     }
 }

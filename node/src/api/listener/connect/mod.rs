@@ -15,13 +15,13 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
 use bytes::Bytes;
+use earlybird_proto::StatusAsValue;
+use earlybird_proto::json::MethodShape;
 use earlybird_proto::methods::find_method;
-use earlybird_proto::reflection::DESCRIPTORS;
 use futures::future::{BoxFuture, Either};
-use http::header::{ACCEPT_ENCODING, ALLOW, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, TE};
-use http::{HeaderMap, HeaderValue, Method, Request, Response, StatusCode};
+use http::header::{ACCEPT_ENCODING, ALLOW, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE};
+use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, Response, StatusCode};
 use http_body_util::Full;
-use prost_reflect::MethodDescriptor;
 use tonic::Status;
 use tonic::body::Body;
 use tower::Service;
@@ -29,14 +29,15 @@ use tower::Service;
 use self::request::{BodyFormat, ConnectBody};
 use self::response::{translate_response, write_error};
 use super::connection::Connection;
-use super::grpc_web::{GrpcWeb, TextResponse};
-use super::gzip::take_codings;
+use super::grpc_web::GrpcWeb;
+use super::gzip::{GRPC_ENCODING, take_codings};
 use super::unread::count_bytes;
 use crate::api::errors::Problem;
 
 const API_PATHS: &str = "/earlybird.v1.";
 const GRPC: &str = "application/grpc";
 const TIMEOUT: &str = "connect-timeout-ms";
+static TIMEOUT_HEADER: HeaderName = HeaderName::from_static(TIMEOUT);
 /// `grpc-timeout` has at most eight digits. This is 27 hours.
 const TIMEOUT_MS_MAX: u64 = 99_999_999;
 
@@ -82,7 +83,7 @@ where
         Either::Right(Box::pin(async move {
             let response = match call {
                 Ok((response, method, format)) => {
-                    translate_response(response.await?, method.output(), format).await
+                    translate_response(response.await?, method.response, format).await
                 }
                 Err(refusal) => *refusal,
             };
@@ -92,15 +93,14 @@ where
 }
 
 /// Gives a request the headers of a gRPC call, and marks its body for the gate. The error is the response to a request that is no call.
-fn translate_head(
-    request: &mut Request<Body>,
-) -> Result<(MethodDescriptor, BodyFormat), Box<Response<Bytes>>> {
+fn translate_head(request: &mut Request<Body>) -> Result<(MethodShape, BodyFormat), Box<Response<Bytes>>> {
     let refuse = |http_status: StatusCode, status: Status| {
         let mut response = write_error(&status);
         *response.status_mut() = http_status;
         Box::new(response)
     };
-    let Some(method) = describe_method(request.uri().path()) else {
+    let method = find_method(request.uri().path());
+    let Some((method, shape)) = method.zip(method.and_then(MethodShape::of_method)) else {
         let message = "there is no such method; a path looks like /earlybird.v1.Seating/HoldSeats";
         return Err(refuse(StatusCode::NOT_FOUND, Status::unimplemented(message)));
     };
@@ -110,8 +110,9 @@ fn translate_head(
         refusal.headers_mut().insert(ALLOW, HeaderValue::from_static("POST"));
         return Err(refusal);
     }
-    if method.is_client_streaming() || method.is_server_streaming() {
-        let message = format!("{} is a stream: call it with gRPC, or use an SDK", method.name());
+    if method.is_stream {
+        let name = method.name.rsplit('/').next().unwrap_or_default();
+        let message = format!("{name} is a stream: call it with gRPC, or use an SDK");
         return Err(refuse(StatusCode::UNSUPPORTED_MEDIA_TYPE, Status::unimplemented(message)));
     }
     // A page from anywhere can make a browser send a form or plain text. For these two types the browser asks the node first.
@@ -121,29 +122,21 @@ fn translate_head(
     };
     let headers = request.headers_mut();
     translate_timeout(headers).map_err(|status| Box::new(write_error(&status)))?;
-    let Some(is_gzip) = take_codings(headers, CONTENT_ENCODING.as_str()) else {
+    let Some(is_gzip) = take_codings(headers, &CONTENT_ENCODING) else {
         let mut refusal = write_error(&Status::unimplemented("content-encoding must be gzip or identity"));
         refusal.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
         return Err(Box::new(refusal));
     };
     headers.remove(CONTENT_LENGTH);
-    headers.remove("grpc-encoding");
-    headers.insert(CONTENT_TYPE, HeaderValue::from_static(GRPC));
-    headers.insert(TE, HeaderValue::from_static("trailers"));
-    request.extensions_mut().insert(ConnectBody { message: method.input(), format, is_gzip });
-    if format == BodyFormat::Json {
-        request.extensions_mut().insert(TextResponse);
-    }
-    Ok((method, format))
-}
-
-fn describe_method(path: &str) -> Option<MethodDescriptor> {
-    let (service, name) = find_method(path)?.path.strip_prefix('/')?.split_once('/')?;
-    DESCRIPTORS.get_service_by_name(service)?.methods().find(|method| method.name() == name)
+    headers.remove(&GRPC_ENCODING);
+    headers.insert(CONTENT_TYPE, const { HeaderValue::from_static(GRPC) });
+    request.extensions_mut().insert(ConnectBody { message: shape.request, format, is_gzip });
+    request.extensions_mut().insert(StatusAsValue);
+    Ok((shape, format))
 }
 
 fn translate_timeout(headers: &mut HeaderMap) -> Result<(), Status> {
-    let Some(timeout) = headers.remove(TIMEOUT) else { return Ok(()) };
+    let Some(timeout) = headers.remove(&TIMEOUT_HEADER) else { return Ok(()) };
     let timeout_ms = timeout.to_str().ok().and_then(|text| text.parse::<u64>().ok());
     let timeout = timeout_ms
         .and_then(|timeout_ms| HeaderValue::try_from(format!("{}m", timeout_ms.min(TIMEOUT_MS_MAX))).ok())

@@ -2,11 +2,12 @@
 
 use std::io::Read as _;
 
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
+use earlybird_proto::json::MessageShape;
 use flate2::bufread::MultiGzDecoder;
-use http::HeaderMap;
 use http::header::CONTENT_TYPE;
-use http_body_util::{BodyExt as _, Limited, StreamBody};
+use http::{HeaderMap, HeaderValue};
+use http_body_util::{BodyExt as _, StreamBody};
 use hyper::body::Frame;
 use prost::Message as _;
 use prost_reflect::{DynamicMessage, MessageDescriptor};
@@ -17,6 +18,10 @@ use crate::api::errors::{Problem, Reason};
 
 /// The prefix of a gRPC message: a flag for compression, and the length.
 pub(super) const PREFIX_BYTES: usize = 5;
+const JSON: &str = "application/json";
+const PROTOBUF: &str = "application/proto";
+/// Most requests are shorter. A longer one makes its buffer grow.
+const USUAL_MESSAGE_BYTES: usize = 256;
 /// The longest explanation of invalid JSON. It can quote the request.
 const CAUSE_CHARS_MAX: usize = 300;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -35,16 +40,19 @@ pub(super) enum BodyFormat {
 
 impl BodyFormat {
     pub(super) fn of_headers(headers: &HeaderMap) -> Option<Self> {
-        let name = headers.get(CONTENT_TYPE)?.to_str().ok()?.split(';').next()?.trim();
-        [Self::Json, Self::Protobuf]
-            .into_iter()
-            .find(|format| name.eq_ignore_ascii_case(format.content_type()))
+        let value = headers.get(CONTENT_TYPE)?;
+        if value == JSON {
+            return Some(Self::Json);
+        }
+        let name = value.to_str().ok()?.split(';').next()?.trim();
+        let formats = [(JSON, Self::Json), (PROTOBUF, Self::Protobuf)];
+        formats.into_iter().find_map(|(known, format)| name.eq_ignore_ascii_case(known).then_some(format))
     }
 
-    pub(super) fn content_type(self) -> &'static str {
+    pub(super) fn header_value(self) -> HeaderValue {
         match self {
-            Self::Json => "application/json",
-            Self::Protobuf => "application/proto",
+            Self::Json => const { HeaderValue::from_static(JSON) },
+            Self::Protobuf => const { HeaderValue::from_static(PROTOBUF) },
         }
     }
 }
@@ -52,12 +60,16 @@ impl BodyFormat {
 /// The extension of a request whose body is still in the form of Connect.
 #[derive(Clone)]
 pub(in crate::api::listener) struct ConnectBody {
-    pub(super) message: MessageDescriptor,
+    pub(super) message: &'static MessageShape,
     pub(super) format: BodyFormat,
     pub(super) is_gzip: bool,
 }
 
 impl ConnectBody {
+    pub(in crate::api::listener) fn is_json(&self) -> bool {
+        self.format == BodyFormat::Json
+    }
+
     /// A body with the same message in the form of gRPC. It fails if the request is invalid or too long.
     pub(in crate::api::listener) fn translate(self, body: Body, message_bytes_max: usize) -> Body {
         // Base64 makes a seating plan a third longer.
@@ -66,12 +78,7 @@ impl ConnectBody {
             BodyFormat::Protobuf => message_bytes_max,
         };
         let message = async move {
-            let received = Limited::new(body, bytes_max).collect().await;
-            let received = received
-                .map_err(|error| {
-                    error.downcast::<Status>().map_or_else(|_| too_long(bytes_max), |status| *status)
-                })?
-                .to_bytes();
+            let received = read_body(body, bytes_max).await?;
             // Clients send an empty message without compressing it, whatever the header says.
             let is_compressed = self.is_gzip && !received.is_empty();
             let plain = if is_compressed { decompress(&received, bytes_max)? } else { received };
@@ -81,15 +88,40 @@ impl ConnectBody {
     }
 
     fn write_message(&self, plain: &[u8]) -> Result<Bytes, Status> {
-        let mut message = vec![0; PREFIX_BYTES];
+        let mut message = Vec::with_capacity(USUAL_MESSAGE_BYTES);
+        message.resize(PREFIX_BYTES, 0);
         match self.format {
-            BodyFormat::Json => read_json(self.message.clone(), plain)?.encode_raw(&mut message),
+            BodyFormat::Json => {
+                if self.message.read_json(plain, &mut message).is_none() {
+                    message.truncate(PREFIX_BYTES);
+                    read_json(self.message.descriptor.clone(), plain)?.encode_raw(&mut message);
+                }
+            }
             BodyFormat::Protobuf => message.extend_from_slice(plain),
         }
         let length = u32::try_from(message.len() - PREFIX_BYTES).map_err(|_| too_long(u32::MAX as usize))?;
         message[1..PREFIX_BYTES].copy_from_slice(&length.to_be_bytes());
         Ok(message.into())
     }
+}
+
+/// A body of one frame is not copied.
+async fn read_body(mut body: Body, bytes_max: usize) -> Result<Bytes, Status> {
+    let mut received = Bytes::new();
+    while let Some(frame) = body.frame().await {
+        let Ok(data) = frame?.into_data() else { continue };
+        if received.len() + data.len() > bytes_max {
+            return Err(too_long(bytes_max));
+        }
+        if received.is_empty() {
+            received = data;
+        } else {
+            let mut joined = BytesMut::from(received);
+            joined.extend_from_slice(&data);
+            received = joined.freeze();
+        }
+    }
+    Ok(received)
 }
 
 /// Reads protobuf's JSON, and refuses unknown fields. An empty body is an empty message.

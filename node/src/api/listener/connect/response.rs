@@ -1,34 +1,33 @@
 //! Turns the response of a unary gRPC call into a Connect response.
 
-use std::collections::BTreeMap;
-
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use bytes::Bytes;
+use earlybird_proto::json::{MessageShape, push_json_text};
 use http::header::{CONTENT_TYPE, RETRY_AFTER, X_CONTENT_TYPE_OPTIONS};
 use http::{HeaderMap, HeaderValue, Response, StatusCode};
 use http_body_util::BodyExt as _;
-use prost::Message as _;
-use prost_reflect::{DynamicMessage, MessageDescriptor};
-use serde::Serialize;
-use serde_json::{Value, json};
+use prost_reflect::DynamicMessage;
 use tonic::body::Body;
 use tonic::{Code, Status};
-use tonic_types::StatusExt as _;
 
 use super::request::{BodyFormat, PREFIX_BYTES};
+use crate::api::errors::{StatusDetails, find_status};
 use crate::api::listener::challenge::set_status;
+
+/// Enough for a hold, or for its rejection.
+const USUAL_JSON_BYTES: usize = 384;
 
 pub(super) async fn translate_response(
     response: Response<Body>,
-    descriptor: MessageDescriptor,
+    shape: &MessageShape,
     format: BodyFormat,
 ) -> Response<Bytes> {
-    let (head, body) = response.into_parts();
-    let written = match find_error(&head.headers) {
-        Some(status) => Err(status),
-        None => read_message(body).await.and_then(|message| write_message(message, descriptor, format)),
-    };
+    if let Some(status) = find_status(&response).filter(|status| status.code() != Code::Ok) {
+        return write_error(&status);
+    }
+    let written =
+        read_message(response.into_body()).await.and_then(|message| write_message(message, shape, format));
     written.map_or_else(|status| write_error(&status), |body| respond(format, body))
 }
 
@@ -49,14 +48,18 @@ async fn read_message(body: Body) -> Result<Bytes, Status> {
     Ok(framed.slice(PREFIX_BYTES..))
 }
 
-fn write_message(message: Bytes, descriptor: MessageDescriptor, format: BodyFormat) -> Result<Bytes, Status> {
+fn write_message(message: Bytes, shape: &MessageShape, format: BodyFormat) -> Result<Bytes, Status> {
     if format == BodyFormat::Protobuf {
         return Ok(message);
     }
     let failed =
         |error: &dyn std::error::Error| Status::internal(format!("the response has no JSON form: {error}"));
-    let decoded = DynamicMessage::decode(descriptor, &message[..]).map_err(|error| failed(&error))?;
-    let mut json = serde_json::to_vec(&decoded).map_err(|error| failed(&error))?;
+    let mut json = Vec::with_capacity(USUAL_JSON_BYTES);
+    if shape.write_json(&message, &mut json).is_none() {
+        let decoded = DynamicMessage::decode(shape.descriptor.clone(), &message[..]);
+        json =
+            serde_json::to_vec(&decoded.map_err(|error| failed(&error))?).map_err(|error| failed(&error))?;
+    }
     json.push(b'\n');
     Ok(Bytes::from_owner(JsonFrame { json, _binary: message }))
 }
@@ -73,43 +76,43 @@ impl AsRef<[u8]> for JsonFrame {
     }
 }
 
-/// The error of Connect. Its `details` are in Base64, so their facts are repeated as plain fields, which Connect clients ignore.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct ConnectError<'s> {
-    code: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<&'s str>,
-    message: &'s str,
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    metadata: BTreeMap<&'s String, &'s String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    retry_delay_ms: Option<u64>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    details: Vec<Value>,
-}
-
+/// Writes the error of Connect. Its `details` are in Base64, so their facts are repeated as plain fields, which Connect clients
+/// ignore.
 pub(super) fn write_error(status: &Status) -> Response<Bytes> {
     let (code, http_status) = describe_code(status.code());
-    let known = status.get_error_details();
+    let details = StatusDetails::read(status);
     // Rounded up, so that no client tries again too early.
-    let delay = known.retry_info().and_then(|info| info.retry_delay);
-    let delay_ms = delay.map(|delay| u64::try_from(delay.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX));
-    let details = tonic_types::pb::Status::decode(status.details()).unwrap_or_default().details;
-    let write_detail = |detail: &prost_types::Any| {
-        let value = STANDARD_NO_PAD.encode(&detail.value);
-        json!({"type": detail.type_url.rsplit('/').next(), "value": value})
+    let delay_ms = details
+        .retry_delay
+        .map(|delay| u64::try_from(delay.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX));
+    let mut json = Vec::with_capacity(USUAL_JSON_BYTES);
+    let push_field = |start: &str, text: &str, json: &mut Vec<u8>| {
+        json.extend_from_slice(start.as_bytes());
+        push_json_text(text, json);
     };
-    let error = ConnectError {
-        code,
-        reason: known.error_info().map(|info| info.reason.as_str()),
-        message: status.message(),
-        metadata: known.error_info().iter().flat_map(|info| &info.metadata).collect(),
-        retry_delay_ms: delay_ms,
-        details: details.iter().map(write_detail).collect(),
-    };
-    let json = serde_json::to_string(&error).expect("an error has only texts and numbers");
-    let mut response = respond(BodyFormat::Json, (json + "\n").into());
+    push_field(r#"{"code":"#, code, &mut json);
+    if let Some(reason) = details.reason() {
+        push_field(r#","reason":"#, reason, &mut json);
+    }
+    push_field(r#","message":"#, status.message(), &mut json);
+    for (place, (name, value)) in details.metadata.iter().enumerate() {
+        push_field(if place == 0 { r#","metadata":{"# } else { "," }, name, &mut json);
+        push_field(":", value, &mut json);
+    }
+    json.extend((!details.metadata.is_empty()).then_some(b'}'));
+    if let Some(delay_ms) = delay_ms {
+        json.extend_from_slice(format!(r#","retryDelayMs":{delay_ms}"#).as_bytes());
+    }
+    for (place, (type_url, value)) in details.all.iter().enumerate() {
+        let start = if place == 0 { r#","details":[{"type":"# } else { r#",{"type":"# };
+        push_field(start, type_url.strip_prefix("type.googleapis.com/").unwrap_or(type_url), &mut json);
+        json.extend_from_slice(br#","value":""#);
+        json.extend_from_slice(STANDARD_NO_PAD.encode(value).as_bytes());
+        json.extend_from_slice(br#""}"#);
+    }
+    json.extend((!details.all.is_empty()).then_some(b']'));
+    json.extend_from_slice(b"}\n");
+    let mut response = respond(BodyFormat::Json, json.into());
     set_status(&mut response, http_status);
     if let Some(delay_ms) = delay_ms {
         response.headers_mut().insert(RETRY_AFTER, delay_ms.div_ceil(1_000).into());
@@ -119,8 +122,8 @@ pub(super) fn write_error(status: &Status) -> Response<Bytes> {
 
 fn respond(format: BodyFormat, body: Bytes) -> Response<Bytes> {
     let mut response = Response::new(body);
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(format.content_type()));
-    response.headers_mut().insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    response.headers_mut().insert(CONTENT_TYPE, format.header_value());
+    response.headers_mut().insert(X_CONTENT_TYPE_OPTIONS, const { HeaderValue::from_static("nosniff") });
     response
 }
 
@@ -145,3 +148,7 @@ fn describe_code(code: Code) -> (&'static str, StatusCode) {
         Code::Unauthenticated => ("unauthenticated", StatusCode::UNAUTHORIZED),
     }
 }
+
+#[cfg(test)]
+#[path = "error_tests.rs"]
+mod tests;
