@@ -16,10 +16,13 @@ pub fn render(rows: &[Row]) -> String {
     let mut table = Table::new();
     table.load_preset(ASCII_MARKDOWN);
     table.set_header(["benchmark", "measured", "peer", "ratio", "target", "result"]);
+    let mut above = None;
     for row in rows {
+        // A second peer of one figure has no cells of its own for it.
+        let is_repeated = above.replace((&row.what, row.measured)) == Some((&row.what, row.measured));
         table.add_row([
-            row.what.clone(),
-            figure(row.measured),
+            if is_repeated { String::new() } else { row.what.clone() },
+            if is_repeated { String::new() } else { figure(row.measured) },
             row.peer.as_ref().map_or_else(String::new, |(name, peer)| format!("{} {name}", figure(*peer))),
             row.ratio().map_or_else(String::new, |ratio| format!("{ratio:.2}")),
             goal(row),

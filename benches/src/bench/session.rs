@@ -142,17 +142,17 @@ impl Stage {
             };
             rows.push(beside_older(world, &what, [&mut self.ours, old], measure).await?);
         }
-        let batch_what = format!("batch {what}");
+        let batch = Row::new(format!("batch {what}"), figure(batched), Goal::None);
         let Some(Pipeline { connections, depth }) = pipeline else {
-            rows.push(Row::new(&batch_what, figure(batched), Goal::None).against("session", ours));
+            rows.push(batch);
             return Ok(rows);
         };
         let peers = self.redis.iter().zip(redis.into_iter().map(median));
         let (server, rate) = peers.max_by(|one, other| one.1.total_cmp(&other.1)).context("no peer")?;
         let (peer, rate) =
             (format!("{}, -c {connections} -P {depth}", server.name), Figure::per_second(rate));
-        rows.push(Row::new(&what, ours, Goal::TimesPeer(3.0)).against(peer.clone(), rate));
-        rows.push(Row::new(&batch_what, figure(batched), Goal::None).against(peer, rate));
+        rows.push(Row::new(&what, ours, Goal::TimesPeer(3.0)).against(peer, rate));
+        rows.push(batch);
         Ok(rows)
     }
 

@@ -24,8 +24,6 @@ pin_project_lite::pin_project! {
         call: Arc<OpenCall>,
         // Bytes that may still arrive without being counted.
         uncounted_left: usize,
-        // Whether the body was found missing before.
-        has_waited: bool,
         // None until the body has to be waited for. Most arrive with their headers.
         #[pin]
         timer: Option<Sleep>,
@@ -34,15 +32,7 @@ pin_project_lite::pin_project! {
 
 impl RequestBody {
     pub(super) fn new(body: Body, bytes_max: usize, arrives_by: Instant, call: Arc<OpenCall>) -> Self {
-        Self {
-            body,
-            bytes_left: bytes_max,
-            arrives_by,
-            call,
-            uncounted_left: SHORT_BYTES,
-            has_waited: false,
-            timer: None,
-        }
+        Self { body, bytes_left: bytes_max, arrives_by, call, uncounted_left: SHORT_BYTES, timer: None }
     }
 }
 
@@ -70,11 +60,6 @@ impl HttpBody for RequestBody {
                 }
                 None => Some(Err(Problem::new(Reason::InvalidField, "the request is too long").into())),
             });
-        }
-        // HTTP/1 passes a body on only when it was asked for, and polls again at once. A timer for that would be wasted.
-        if !std::mem::replace(this.has_waited, true) {
-            context.waker().wake_by_ref();
-            return Poll::Pending;
         }
         if this.timer.is_none() {
             this.timer.set(Some(sleep_until(*this.arrives_by)));

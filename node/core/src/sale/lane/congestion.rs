@@ -30,7 +30,9 @@ impl Lane {
     pub(crate) fn is_behind(&self) -> bool {
         let commits = self.count_commits(self.depth());
         let is_filling = commits >= DELAY_FROM.commits && self.fullness() > FULLNESS_MAX;
-        (is_filling || self.exceeds(commits, DELAY_FROM))
+        // An order costs the store many times as much as a hold, which the pace shows only after its commit.
+        let has_many_orders = self.count_commits(self.queued_rows.load(Ordering::Relaxed)) > 0;
+        (is_filling || has_many_orders || self.exceeds(commits, DELAY_FROM))
             && !self.is_failing()
             && self.append_age() <= STALL_AFTER
     }
@@ -84,6 +86,15 @@ mod tests {
             (97, [1, 1], true),
         ] {
             assert_eq!(make_lane(commits, times_ms).is_behind(), expected, "{commits} of {times_ms:?} ms");
+        }
+    }
+
+    #[test]
+    fn lane_is_behind_with_a_commit_of_orders_in_its_queue() {
+        for (orders, expected) in [(1_023, false), (1_024, true)] {
+            let lane = make_lane(1, [1, 1]);
+            lane.queued_rows.store(orders, Ordering::Relaxed);
+            assert_eq!(lane.is_behind(), expected, "{orders}");
         }
     }
 

@@ -94,6 +94,12 @@ pub(crate) struct ShardBatch {
     pub(crate) holds_accepted: u64,
 }
 
+impl ShardBatch {
+    fn count_rows(&self) -> usize {
+        self.commands.iter().filter(|command| command.projection.is_some()).count()
+    }
+}
+
 /// What several batches come to in one append. The store refuses one that is too large.
 #[derive(Default)]
 struct AppendSize {
@@ -127,6 +133,8 @@ pub(crate) struct Lane {
     filled: Notify,
     /// Commands in the queue and in the append under way.
     depth: AtomicUsize,
+    /// Commands in the queue that also write an order or another row.
+    queued_rows: AtomicUsize,
     /// Number of batches that were ever queued, and of those that were ever settled: committed or given up.
     pushed: AtomicUsize,
     settled: watch::Sender<usize>,
@@ -149,6 +157,7 @@ impl Lane {
             queue: Mutex::new(VecDeque::new()),
             filled: Notify::new(),
             depth: AtomicUsize::new(0),
+            queued_rows: AtomicUsize::new(0),
             pushed: AtomicUsize::new(0),
             settled: watch::Sender::new(0),
             failing: AtomicBool::new(false),
@@ -204,6 +213,7 @@ impl Lane {
 
     pub(crate) fn push(&self, batch: ShardBatch) {
         self.depth.fetch_add(batch.commands.len(), Ordering::Relaxed);
+        self.queued_rows.fetch_add(batch.count_rows(), Ordering::Relaxed);
         let mut queue = self.queue.lock();
         self.pushed.fetch_add(1, Ordering::AcqRel);
         queue.push_back(batch);
@@ -257,6 +267,8 @@ impl Lane {
             }
             count += 1;
         }
+        self.queued_rows
+            .fetch_sub(queue.iter().take(count).map(ShardBatch::count_rows).sum(), Ordering::Relaxed);
         queue.drain(..count).collect()
     }
 
