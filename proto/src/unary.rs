@@ -216,16 +216,18 @@ mod tests {
             let message = GetOrderRequest { name: "n".repeat(random.random_range(0..BYTES_MAX + 4)) };
             let mut bytes = encode_message(&message).unwrap().to_vec();
             let place = random.random_range(0..bytes.len());
-            match random.random_range(0..8) {
+            let fault = random.random_range(0..8);
+            match fault {
                 0 => bytes.truncate(place),
                 1 => bytes[place] = random.random_range(1..=u8::MAX).max(bytes[place]),
                 2 => bytes.extend(bytes.clone()),
                 3 => bytes.push(0),
                 _ => {}
             }
+            // One fault at a time: of a damaged message in a body that then fails, either error is right.
             let (first, second) = bytes.split_at(if random.random() { bytes.len() } else { place });
             let chunks = [first.to_vec(), second.to_vec()];
-            let (chunks, fails) = (&chunks[..random.random_range(0..=2)], random.random_ratio(1, 10));
+            let (chunks, fails) = (&chunks[..random.random_range(0..=2)], fault == 4);
             let ours =
                 serve(make_request(chunks, fails), Some(BYTES_MAX), echo).now_or_never().unwrap().unwrap();
             let mut grpc = Grpc::new(ProstCodec::default()).max_decoding_message_size(BYTES_MAX);

@@ -25,8 +25,9 @@ pub(super) fn check_complaints(sale: &Sale, allowances: &Allowances) -> Vec<Stri
     let unexpected = take_complaints().into_iter().filter(|complaint| {
         let is_any = |parts: &[&str]| parts.iter().any(|part| complaint.message.contains(part));
         let is_calm = complaint.ms < first_fault_ms && !sale.profile.has_faults;
-        !is_any(&EXPECTED)
-            && !(sale.profile.has_tiny_queues && is_any(&["the node is overloaded"]))
+        let is_expected =
+            is_any(&EXPECTED) || sale.profile.has_tiny_queues && is_any(&["the node is overloaded"]);
+        !is_expected
             && (is_calm || complaint.is_error && !sale.may_lose_commits && !is_any(&EXPECTED_AFTER_FAULTS))
     });
     unexpected
