@@ -78,14 +78,14 @@ bench: ## Measure earlybird beside PostgreSQL and Valkey or Redis (installed if 
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target --bin earlybird)
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd sdk/typescript && npm ci --silent && npm run --silent build
-	@scripts/ensure-wrk.sh
+	@scripts/ensure-program.sh wrk
 	redis=$$(scripts/ensure-redis.sh) && postgres=$$(scripts/ensure-postgres.sh) && node=$$(scripts/ensure-node.sh) && \
 	PATH="$$node:$$PATH:$$redis:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side \
 	-- $(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
 
 .PHONY: bench-instructions
 bench-instructions: ## Count the instructions of a rejected hold, and of a hold and its release; they repeat, unlike times
-	@scripts/ensure-valgrind.sh
+	@scripts/ensure-program.sh valgrind
 	postgres=$$(scripts/ensure-postgres.sh) && \
 	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
 

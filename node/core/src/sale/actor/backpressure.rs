@@ -1,4 +1,4 @@
-//! What an actor does while its lane is behind: it delays its commands, and sheds new holds if they would wait too long.
+//! While its lane is behind, an actor delays its commands, and sheds new holds that would wait too long.
 
 use std::time::Duration;
 
