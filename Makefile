@@ -39,7 +39,7 @@ PROFILE = dist
 .PHONY: dist
 dist: sdk-typescript sdk-python seat-map-package ## Build the tarball, the Debian package, the npm tarballs and the wheel in target/packages/
 	@scripts/ensure-dpkg.sh
-	$(CARGO) build --locked --profile $(PROFILE) -p earlybird -p earlybirdctl -p rush -p toss-sim
+	$(CARGO) build --locked --profile $(PROFILE) -p earlybird -p earlybirdctl -p rush -p stripe-sim -p toss-sim
 	packaging/pack.sh "$(TARGET)/$(if $(filter dev test,$(PROFILE)),debug,$(PROFILE))" "$(TARGET)/packages"
 
 .PHONY: image
@@ -63,8 +63,8 @@ own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http:/
 # PLAN is a seating plan of your own, and ORIGIN a page that may call the node: make shop PLAN=my-hall.json ORIGIN=http://localhost:5173
 # earlybirdctl is built separately: its dependencies' features would rebuild the server that `make demo` has built.
 .PHONY: shop
-shop: ## Open a shop on this machine, with concerts and a play to sell and payments that are simulated
-	$(CARGO) build --locked --profile quick --bin earlybird --bin toss-sim
+shop: ## Open a shop on this machine, with concerts and a play to sell and payments that are simulated; STRIPE=1 simulates Stripe
+	$(CARGO) build --locked --profile quick --bin earlybird --bin toss-sim $(if $(STRIPE),--bin stripe-sim)
 	$(CARGO) build --locked --profile quick -p earlybirdctl
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; export PROGRAMS="$(TARGET)/quick"; \
 	(cd node/web && npm ci --silent && npm run --silent generate); exec node node/web/shop/local.mjs $${PLAN:+"$$PLAN"}
@@ -110,7 +110,7 @@ CARGO_TEST = env $(LINTING) $(CARGO) test --locked --workspace --profile dev
 programs:
 	@command -v clippy-driver >/dev/null || { echo "Clippy is not installed: rustup component add clippy"; exit 1; }
 	$(LINTING) $(CARGO) build --locked --workspace --bins --test engine --bench '*'
-	mkdir -p "$(TARGET)/programs"; cp -f "$(TARGET)"/debug/{earlybird,earlybirdctl,rush,simulate,temp-postgres,toss-sim} "$(TARGET)/programs"
+	mkdir -p "$(TARGET)/programs"; cp -f "$(TARGET)"/debug/{earlybird,earlybirdctl,rush,simulate,stripe-sim,temp-postgres,toss-sim} "$(TARGET)/programs"
 
 .PHONY: build-rust-tests
 build-rust-tests: programs
@@ -178,8 +178,19 @@ test-java: ## The Java example, against the programs that test-rust has built
 # Other or more requests: make test-openapi OPENAPI_SEED=2 OPENAPI_EXAMPLES=200
 .PHONY: test-openapi
 test-openapi: ## Validate proto/openapi.json, and check a node's answers to random requests against it
-	python=$$(scripts/ensure-schemathesis.sh); export PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}"; \
+	python=$$(scripts/ensure-venv.sh schemathesis node/tests/openapi/requirements.txt); export PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}"; \
 	HYPOTHESIS_STORAGE_DIRECTORY=target/hypothesis scripts/in-memory.sh "$$python" -B -m pytest -q -p no:cacheprovider node/tests/openapi
+
+.PHONY: test-stripe-sim
+test-stripe-sim: ## stripe-sim against Stripe's Python library
+	python=$$(scripts/ensure-venv.sh stripe-library benches/stripe-sim/tests/requirements.txt); \
+	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" "$$python" -B -m unittest discover --start-directory benches/stripe-sim/tests
+
+.PHONY: test-stripe
+test-stripe: ## The contract suite of the providers against Stripe's sandbox: STRIPE_TEST_KEY=sk_test_... make test-stripe
+	@[[ "$${STRIPE_TEST_KEY:-}" == [sr]k_test_* ]] || { echo "Set STRIPE_TEST_KEY to a test key, which begins with sk_test_ or rk_test_. A live key is refused."; exit 1; }
+	$(MAKE) programs
+	PROGRAMS="$(TARGET)/programs" $(CARGO_TEST) --tests provider_contract::sandbox -- --ignored --test-threads 1
 
 # SOAK_SEEDS are the seeds of chance, each for SOAK_ROUNDS on-sales: make soak SOAK_SEEDS="7 8" SOAK_ROUNDS=3
 SOAK_SEEDS ?= 1 2 3 4 5 6 7 8
@@ -229,7 +240,7 @@ TARGETS ?=
 MINUTES ?= 10
 
 .PHONY: fuzz
-fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): seven targets, ten minutes each
+fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): eight targets, ten minutes each
 	scripts/fuzz.sh "$(MINUTES)" $(TARGETS)
 
 # OLD is the commit of an older release. It is built in a worktree of its own, which stays for the next time.

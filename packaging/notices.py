@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-PROGRAMS = ["earlybird", "earlybirdctl", "rush", "toss-sim"]
+PROGRAMS = ["earlybird", "earlybirdctl", "rush", "stripe-sim", "toss-sim"]
 EMBEDDED_PAGES = ["console", "scanner", "demo"]
 RUST_NOTICES = "THIRD-PARTY-NOTICES-rust.html"
 INTRODUCTION = f"""Third-party notices of {", ".join(PROGRAMS)}

@@ -5,7 +5,7 @@ set -euo pipefail
 umask 022
 
 [[ $# -eq 2 ]] || { echo "usage: $0 PROGRAMS_FOLDER OUTPUT_FOLDER" >&2; exit 2; }
-for program in earlybird earlybirdctl rush toss-sim; do
+for program in earlybird earlybirdctl rush stripe-sim toss-sim; do
   [[ -x $1/$program ]] || { echo "$0: there is no program $1/$program" >&2; exit 1; }
 done
 mkdir -p "$2"
@@ -57,7 +57,7 @@ pack_debian() {
   # Debian has another program named rush. `earlybird demo` finds ours beside the target of the link /usr/bin/earlybird.
   mkdir -p "$prefix/bin" "$prefix/lib/earlybird"
   ln "$work"/stripped/{earlybird,rush} "$prefix/lib/earlybird"
-  ln "$work"/stripped/{earlybirdctl,toss-sim} "$prefix/bin"
+  ln "$work"/stripped/{earlybirdctl,stripe-sim,toss-sim} "$prefix/bin"
   ln -s ../lib/earlybird/earlybird "$prefix/bin/earlybird"
   ln -s ../lib/earlybird/rush "$prefix/bin/earlybird-rush"
   stage_shared_files "$prefix"
@@ -72,7 +72,7 @@ pack_debian() {
   architecture=$(dpkg --print-architecture)
   size=$(du -sk "$root" | cut -f1)
   install -D -t "$root/DEBIAN" packaging/debian/{postinst,prerm,postrm}
-  libraries=$(list_libraries "$prefix"/lib/earlybird/* "$prefix"/bin/{earlybirdctl,toss-sim})
+  libraries=$(list_libraries "$prefix"/lib/earlybird/* "$prefix"/bin/{earlybirdctl,stripe-sim,toss-sim})
   echo /etc/earlybird/earlybird.toml >"$root/DEBIAN/conffiles"
   (cd "$root" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
   sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$size/; s/@LIBRARIES@/$libraries/" \
@@ -82,7 +82,7 @@ pack_debian() {
 }
 
 mkdir "$work/stripped"
-for program in earlybird earlybirdctl rush toss-sim; do
+for program in earlybird earlybirdctl rush stripe-sim toss-sim; do
   strip -o "$work/stripped/$program" "$programs/$program"
   chmod 755 "$work/stripped/$program"
 done

@@ -23,6 +23,7 @@ inputs:
       - google.rpc.RetryInfo
     exclude_types:
       - earlybird.v1.rules
+      - earlybird.v1.TaxRate
 plugins:
   - local: protoc-gen-es
     out: src/api

@@ -118,7 +118,7 @@ class PackageChecks:
         self.assertEqual([path.name for path in self.folder.iterdir()], ["earlybird-demo"])
 
     def test_every_program_has_a_man_page_and_completions(self):
-        programs = ["earlybird", "earlybirdctl", self.rush, "toss-sim"]
+        programs = ["earlybird", "earlybirdctl", self.rush, "stripe-sim", "toss-sim"]
         self.assertCountEqual(os.listdir(self.prefix / "bin"), programs)
         pages = {path.name.partition(".")[0] for path in (self.prefix / "share/man/man1").iterdir()}
         self.assertLessEqual({*programs, "earlybird-serve", "earlybirdctl-apply", f"{self.rush}-demo"}, pages)

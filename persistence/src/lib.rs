@@ -100,7 +100,9 @@ pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, 
 #[cfg(feature = "memory")]
 pub use memory::{DatabaseCopy, Delivery, LateWrite, MemoryDatabase, StoreCall, StoreLink};
 pub use open::{check_postgres_address, open, open_with};
-pub use orders::details::{ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails};
+pub use orders::details::{
+    ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, TaxDetails,
+};
 pub use orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
 pub use payments::{DepositAccountRow, PaymentStore, RefundAccount, WebhookRow};
 pub use postgres::PostgresStore;

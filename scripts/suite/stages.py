@@ -31,6 +31,7 @@ KINDS = {
     "python": ["sdk/python/*"],
     "java": ["sdk/java/*"],
     "openapi": ["node/tests/openapi/*"],
+    "stripe-library": ["benches/stripe-sim/tests/*"],
     "packages": ["packaging/*"],
     "manifests": ["k8s/*"],
 }
@@ -50,7 +51,7 @@ LANES = [
     [
         Stage("setup", needs=()),
         Stage("check-format", RUST),
-        Stage("check-sources", (*WEB, "python", "java", "openapi", "packages", "manifests")),
+        Stage("check-sources", (*WEB, "python", "java", "openapi", "stripe-library", "packages", "manifests")),
         Stage("check-makefile"),
         Stage("check-crates"),
         Stage("check-pages", ANY),
@@ -63,6 +64,7 @@ LANES = [
         Stage("test-sdk-python", ("programs", "python", "walkthroughs"), BUILT),
         Stage("test-java", ("programs", "java", "walkthroughs"), BUILT),
         Stage("test-openapi", ("programs", "openapi"), BUILT),
+        Stage("test-stripe-sim", ("programs", "stripe-library"), BUILT),
         Stage("test-packages", ("programs", "packages", "walkthroughs"), BUILT),
         Stage("test-web", ("programs", *WEB, "walkthroughs"), (*BUILT, "check-web")),
         Stage("test-rust", (*RUST, "currencies", "manifests", "walkthroughs"), (*BUILT, "build-rust-tests")),

@@ -145,6 +145,10 @@ impl Answer {
 
     /// The answer of a payment or a refund.
     pub fn of_order(order: &Order) -> Answer {
+        // The simulator's buyer completes the action, and the same request then gets the outcome.
+        if order.next_action.is_some() {
+            return Answer::Refused(Cause::Told(Reason::PaymentInProgress), None);
+        }
         match trailing_number(&order.name) {
             Some(number) => Answer::Order(OrderAck {
                 order: OrderId(number),

@@ -41,6 +41,7 @@ pub(crate) async fn pay(wire: &Wire, request: PayHoldRequest, timeout: Duration)
         reference,
         grade,
         access_code,
+        return_url: _,
     } = request;
     let begin = BeginPaymentRequest {
         hold,

@@ -123,17 +123,24 @@ pub struct Names {
     grade: String,
     /// Of seats that are sold at the lower price.
     ticket_type: String,
+    /// Whether payment keys are Stripe's confirmation tokens.
+    has_tokens: bool,
 }
 
 impl Names {
     /// Names for `performance` (`performances/{performance}`) and the run marked `run`; buyers below `members` carry `grade`.
     pub fn new(performance: String, run: u64, members: u32, grade: String) -> Names {
-        Names { performance, run, members, grade, ticket_type: String::new() }
+        Names { performance, run, members, grade, ticket_type: String::new(), has_tokens: false }
     }
 
     /// The same, with the name of the tickets at the lower price.
     pub fn with_ticket_type(self, ticket_type: String) -> Names {
         Names { ticket_type, ..self }
+    }
+
+    /// The same, with payment keys for `stripe-sim` or for `toss-sim`.
+    pub fn with_tokens(self, has_tokens: bool) -> Names {
+        Names { has_tokens, ..self }
     }
 
     /// `performances/{performance}`.
@@ -162,7 +169,12 @@ impl Names {
 
     /// The provider's key of a payment. `decline`: one that the provider's simulator declines.
     pub fn payment_key(&self, serial: Serial, decline: bool) -> String {
-        let start = if decline { DECLINED_KEY } else { "" };
+        let start = match (self.has_tokens, decline) {
+            (true, true) => "ctoken_sim.decline.",
+            (true, false) => "ctoken_",
+            (false, true) => DECLINED_KEY,
+            (false, false) => "",
+        };
         format!("{start}rush-{:016x}-{}", self.run, serial.0)
     }
 

@@ -1,17 +1,12 @@
 //! The command line.
 
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
-use anyhow::Context as _;
 use clap::Parser;
-use serde_json::json;
-use tokio::signal::unix::{SignalKind, signal};
-use toss_sim::{Behaviour, Options, SECRET_KEY, Shares, Simulator, WebhookBehaviour};
-use tracing_subscriber::filter::Targets;
-use tracing_subscriber::fmt;
-use tracing_subscriber::prelude::*;
+use provider_sim::{FaultArguments, LatencyArguments, WebhookArguments, serve_until_signal, to_milliseconds};
+use toss_sim::{Behaviour, Options, SECRET_KEY, Simulator};
 
 /// A simulator of Toss Payments: it captures and refunds payments, injects faults, and keeps a ledger for reconciliation.
 ///
@@ -42,56 +37,13 @@ pub(crate) struct Arguments {
     #[arg(long, default_value_t = 1)]
     seed: u64,
     #[command(flatten)]
-    time: TimeArguments,
+    time: LatencyArguments,
     #[command(flatten)]
     faults: FaultArguments,
     #[command(flatten)]
     rules: RuleArguments,
     #[command(flatten)]
     webhooks: WebhookArguments,
-}
-
-#[derive(Debug, clap::Args)]
-#[command(next_help_heading = "Latency")]
-struct TimeArguments {
-    /// Median latency of a call
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "50ms")]
-    median: Duration,
-    /// Spread of the latency: the standard deviation of its logarithm; 0 for constant latency
-    #[arg(long, value_name = "NUMBER", default_value_t = Behaviour::default().latency_sigma)]
-    sigma: f64,
-}
-
-#[derive(Debug, clap::Args)]
-#[command(next_help_heading = "Faults (fractions from 0 to 1)")]
-struct FaultArguments {
-    /// Confirmations that are declined
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    decline: f64,
-    /// Calls that get no reply and have no effect
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    silent: f64,
-    /// Calls that take effect but get no reply
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    silent_done: f64,
-    /// Connections that are reset before the call takes effect
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    reset: f64,
-    /// Connections that are reset after the call takes effect
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    reset_done: f64,
-    /// Calls that return an error and have no effect
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    error: f64,
-    /// Calls that take effect but return an error
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    error_done: f64,
-    /// Refunds of --error-done take effect up to this long after their error
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "0s")]
-    late_refund: Duration,
-    /// Queries that return an error
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    find_error: f64,
 }
 
 #[derive(Debug, clap::Args)]
@@ -126,81 +78,20 @@ struct RuleArguments {
     deposit_within: Duration,
 }
 
-#[derive(Debug, clap::Args)]
-#[command(next_help_heading = "Webhooks")]
-struct WebhookArguments {
-    /// URL that receives the webhooks
-    #[arg(long, value_name = "URL")]
-    webhook_url: Option<String>,
-    /// Number of copies of each webhook
-    #[arg(long, value_name = "NUMBER", default_value_t = 1)]
-    webhook_copies: u32,
-    /// Maximum random delay of each copy, so that webhooks arrive out of order
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, default_value = "0s")]
-    webhook_delay: Duration,
-    /// Fraction of webhooks that are never sent
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
-    webhook_lose: f64,
-}
-
-/// Serves until SIGTERM or SIGINT.
-pub(crate) fn run(arguments: Arguments) -> anyhow::Result<()> {
-    let directives = std::env::var("RUST_LOG").ok().and_then(|text| text.parse().ok());
-    let filter = directives.unwrap_or_else(|| Targets::new().with_default(tracing::Level::INFO));
-    tracing_subscriber::registry().with(filter).with(fmt::layer().with_writer(std::io::stderr)).init();
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let result = runtime.block_on(serve(arguments));
-    // Callers that are kept without an answer must not keep the program.
-    runtime.shutdown_background();
-    result
-}
-
-async fn serve(arguments: Arguments) -> anyhow::Result<()> {
-    let (mut terminate, mut interrupt) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+/// Serves until SIGTERM or SIGINT, and then prints the totals.
+pub(crate) async fn serve(arguments: Arguments) -> anyhow::Result<()> {
     let ready_file = arguments.ready_file.clone();
     let simulator = Simulator::start(arguments.options()).await?;
-    tracing::info!(url = simulator.url(), "Toss Payments is simulated");
-    if let Some(path) = &ready_file {
-        write_ready_file(path, simulator.address())
-            .with_context(|| format!("cannot write {}", path.display()))?;
-    }
-    tokio::select! {
-        _ = terminate.recv() => {}
-        _ = interrupt.recv() => {}
-    }
+    serve_until_signal("Toss Payments", simulator.address(), ready_file.as_deref()).await?;
     let totals = simulator.provider().read(toss_sim::ledger::Ledger::totals);
     println!("{}", serde_json::to_string(&totals)?);
     Ok(())
 }
 
-/// The file appears whole or not at all.
-fn write_ready_file(path: &Path, address: SocketAddr) -> std::io::Result<()> {
-    let content = json!({"url": format!("http://{address}"), "pid": std::process::id()});
-    let mut partial = path.as_os_str().to_owned();
-    partial.push(".partial");
-    std::fs::write(&partial, format!("{content}\n"))?;
-    std::fs::rename(&partial, path)
-}
-
 impl Arguments {
     fn options(self) -> Options {
         let faults = &self.faults;
-        let shares = Shares {
-            decline: faults.decline,
-            silent: faults.silent,
-            silent_done: faults.silent_done,
-            reset: faults.reset,
-            reset_done: faults.reset_done,
-            error: faults.error,
-            error_done: faults.error_done,
-        };
-        let webhooks = WebhookBehaviour {
-            url: self.webhooks.webhook_url,
-            copies: self.webhooks.webhook_copies,
-            delay_ms_max: milliseconds(self.webhooks.webhook_delay),
-            lose: self.webhooks.webhook_lose,
-            ..WebhookBehaviour::default()
-        };
+        let (shares, webhooks) = (faults.shares(), self.webhooks.behaviour());
         let behaviour = Behaviour {
             latency_median_ms: self.time.median.as_secs_f64() * 1_000.0,
             latency_sigma: self.time.sigma,
@@ -209,13 +100,13 @@ impl Arguments {
             forbids_consecutive_cancels: self.rules.forbid_consecutive_cancels,
             partial_refunds_end_cancelled: self.rules.partial_refunds_end_cancelled,
             repeats_server_errors: self.rules.repeat_server_errors,
-            late_refund_ms_max: milliseconds(faults.late_refund),
+            late_refund_ms_max: to_milliseconds(faults.late_refund),
             needs_sessions: self.rules.need_sessions,
             needs_refund_account: !self.rules.need_no_refund_account,
             expired_accounts_keep_status: self.rules.expired_accounts_keep_status,
             lists_issued_accounts: self.rules.list_issued_accounts,
-            confirm_within_ms: milliseconds(self.rules.confirm_within),
-            deposit_within_ms: milliseconds(self.rules.deposit_within),
+            confirm_within_ms: to_milliseconds(self.rules.confirm_within),
+            deposit_within_ms: to_milliseconds(self.rules.deposit_within),
             webhooks,
             ..Behaviour::default()
         };
@@ -227,11 +118,6 @@ impl Arguments {
             behaviour,
         }
     }
-}
-
-/// Out of bounds it is the largest, which the settings' check then names.
-fn milliseconds(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]

@@ -4,25 +4,18 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use axum::body::HttpBody;
-use axum::extract::ConnectInfo;
 use axum::response::Response;
 use axum::{BoxError, Router};
 use bytes::Bytes;
 use http::Request;
-use tower::ServiceExt as _;
+use provider_sim::{HungUp, call_in_process};
 
 use crate::api::{Shop, router};
 use crate::fault::Behaviour;
 use crate::ledger::Ledger;
-use crate::net::Hangup;
 use crate::provider::Provider;
 use crate::simulator::SECRET_KEY;
 use crate::time::from_unix_ms;
-
-/// The call ended without a response. Over a socket, its connection would have been reset.
-#[derive(Debug, thiserror::Error)]
-#[error("the provider reset the connection")]
-pub struct HungUp;
 
 /// Answers the same requests as a simulator on a port, with the key [`SECRET_KEY`]. Clones share the ledger.
 #[derive(Clone)]
@@ -50,13 +43,10 @@ impl InProcessSimulator {
     ///
     /// # Errors
     /// When the provider hangs up, which it also does after a long silence.
-    pub async fn call<B>(&self, mut request: Request<B>) -> Result<Response, HungUp>
+    pub async fn call<B>(&self, request: Request<B>) -> Result<Response, HungUp>
     where
         B: HttpBody<Data = Bytes, Error: Into<BoxError>> + Send + 'static,
     {
-        let hangup = Hangup::default();
-        request.extensions_mut().insert(ConnectInfo(hangup.clone()));
-        let Ok(response) = self.router.clone().oneshot(request).await;
-        if hangup.is_pulled() { Err(HungUp) } else { Ok(response) }
+        call_in_process(&self.router, request).await
     }
 }

@@ -15,7 +15,6 @@ pub mod idempotency;
 pub mod ids;
 mod in_process;
 pub mod ledger;
-mod net;
 pub mod payment;
 pub mod provider;
 mod simulator;
@@ -24,5 +23,6 @@ pub mod webhook;
 
 pub use api::Books;
 pub use fault::{Behaviour, Shares, WebhookBehaviour};
-pub use in_process::{HungUp, InProcessSimulator};
+pub use in_process::InProcessSimulator;
+pub use provider_sim::HungUp;
 pub use simulator::{Options, SECRET_KEY, Simulator};

@@ -14,11 +14,5 @@ fn main() -> ExitCode {
     if let Some(code) = earlybird_manuals::generate_if_asked(cli::Arguments::command) {
         return code;
     }
-    match cli::run(cli::Arguments::parse()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("toss-sim: {error:#}");
-            ExitCode::FAILURE
-        }
-    }
+    provider_sim::run_program("toss-sim", cli::serve(cli::Arguments::parse()))
 }

@@ -13,6 +13,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
+use provider_sim::Webhooks;
 use time::OffsetDateTime;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
@@ -26,7 +27,7 @@ use crate::ids::{OrderId, PaymentKey};
 use crate::ledger::{CancelRequest, ConfirmRequest, Ledger, Lives, Session, Window};
 use crate::payment::{CURRENCIES, Method, Payment, RefundStatus, Transaction};
 use crate::time::Clock;
-use crate::webhook::{Event, Webhooks};
+use crate::webhook::Event;
 
 /// Of two refunds of a payment within this time only the first is done, where that is switched on.
 const CONSECUTIVE: Duration = Duration::from_secs(1);
@@ -60,7 +61,7 @@ pub struct Provider {
     /// When a payment was last asked to be refunded.
     cancelled_at: Mutex<foldhash::HashMap<PaymentKey, Instant>>,
     down_until: Mutex<Option<Instant>>,
-    webhooks: Webhooks,
+    webhooks: Webhooks<Event>,
 }
 
 /// What comes of a call: when, and what goes wrong.

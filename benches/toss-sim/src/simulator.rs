@@ -5,14 +5,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::Context as _;
-use tokio::net::TcpListener;
-use tokio::sync::oneshot;
-use tokio::task::JoinHandle;
+use provider_sim::Server;
 
 use crate::api::{Shop, router};
 use crate::fault::Behaviour;
 use crate::ledger::Ledger;
-use crate::net::{Connections, Hangup};
 use crate::provider::Provider;
 use crate::time::now;
 
@@ -47,10 +44,8 @@ impl Default for Options {
 
 /// A simulator that serves. Dropped, it stops at once.
 pub struct Simulator {
-    address: SocketAddr,
     provider: Arc<Provider>,
-    stop: Option<oneshot::Sender<()>>,
-    server: JoinHandle<std::io::Result<()>>,
+    server: Server,
 }
 
 impl Simulator {
@@ -64,31 +59,20 @@ impl Simulator {
             None => (Ledger::in_memory(), std::collections::VecDeque::new()),
             Some(path) => Ledger::in_file(path).with_context(|| path.display().to_string())?,
         };
-        let listener = TcpListener::bind(options.listen)
-            .await
-            .with_context(|| format!("cannot listen on {}", options.listen))?;
-        let address = listener.local_addr()?;
         let provider = Provider::new(ledger, answers, options.behaviour, options.seed, Box::new(now));
         let shop = Shop { provider: Arc::clone(&provider), secret_key: options.secret_key.into() };
-        let (stop, stopped) = oneshot::channel::<()>();
-        let service = router(shop).into_make_service_with_connect_info::<Hangup>();
-        let serving = axum::serve(Connections(listener), service).with_graceful_shutdown(async {
-            // Whether told or dropped.
-            drop(stopped.await);
-        });
-        let server = tokio::spawn(serving.into_future());
-        Ok(Self { address, provider, stop: Some(stop), server })
+        Ok(Self { provider, server: Server::start(options.listen, router(shop)).await? })
     }
 
     #[must_use]
     pub fn address(&self) -> SocketAddr {
-        self.address
+        self.server.address()
     }
 
     /// What the shop puts before `/v1/…`.
     #[must_use]
     pub fn url(&self) -> String {
-        format!("http://{}", self.address)
+        format!("http://{}", self.address())
     }
 
     /// The provider itself, to look at its books and change how it behaves.
@@ -101,15 +85,7 @@ impl Simulator {
     ///
     /// # Errors
     /// The server had failed.
-    pub async fn stop(mut self) -> anyhow::Result<()> {
-        drop(self.stop.take());
-        (&mut self.server).await??;
-        Ok(())
-    }
-}
-
-impl Drop for Simulator {
-    fn drop(&mut self) {
-        self.server.abort();
+    pub async fn stop(self) -> anyhow::Result<()> {
+        self.server.stop().await
     }
 }

@@ -257,6 +257,9 @@ pub(crate) enum Command {
         /// Gives each sales channel and allotment its own line in the CSV
         #[arg(long, requires = "csv")]
         by_channel: bool,
+        /// Prints the sales and refunds of each tax rate as the CSV
+        #[arg(long, requires = "csv", conflicts_with = "by_channel")]
+        by_tax_rate: bool,
     },
     /// Lists payments that differ between the orders and the provider's records, oldest first
     #[command(args_conflicts_with_subcommands = true)]

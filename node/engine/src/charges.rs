@@ -36,7 +36,10 @@ pub(crate) fn portion(amount_minor: i64, part: i64, whole: i64) -> i64 {
 }
 
 /// Divides an amount in proportion to weights. The parts add up to it, whatever is rounded, unless all weights are 0.
-fn spread(amount_minor: i64, weights: impl Iterator<Item = i64> + Clone) -> impl Iterator<Item = i64> {
+pub(crate) fn spread(
+    amount_minor: i64,
+    weights: impl Iterator<Item = i64> + Clone,
+) -> impl Iterator<Item = i64> {
     let total: i64 = weights.clone().sum();
     let (mut before, mut spread_minor) = (0, 0);
     weights.map(move |weight| {

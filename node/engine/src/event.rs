@@ -7,10 +7,11 @@ use self::v2::EntryV2;
 use self::v3::EntryV3;
 use self::v4::EntryV4;
 use crate::{
-    BuyerId, EntryExtension, Form, HoldId, OrderId, RefundId, RequestStamp, Scan, Scanner, SeatIndex,
-    Sequence, Settings, Terms, Timestamp,
+    BuyerId, EntryExtension, Form, HoldId, OrderId, PaymentIntent, RefundId, RequestStamp, Scan, Scanner,
+    SeatIndex, Sequence, Settings, Terms, Timestamp,
 };
 
+mod tagged;
 pub(crate) mod v1;
 pub(crate) mod v2;
 pub(crate) mod v3;
@@ -274,6 +275,8 @@ pub enum Event {
     },
     /// The entry's request succeeded without an effect. From format 10 on.
     RequestRecorded,
+    /// The provider has an object for the payment, which the node confirms next. The order is PAYING on. From format 10 on.
+    IntentCreated(#[serde(with = "tagged")] Box<PaymentIntent>),
 }
 
 /// How it came that a waiter was drawn.
@@ -417,6 +420,7 @@ impl Event {
             Self::ScannerRevoked { .. } => "scanner_revoked",
             Self::Admitted { .. } => "admitted",
             Self::RequestRecorded => "request_recorded",
+            Self::IntentCreated(_) => "intent_created",
         }
     }
 }

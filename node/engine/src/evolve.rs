@@ -58,6 +58,10 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
                     Some(minimum.clone());
             }
         }
+        if let Some(payment) = &extension.payment {
+            let order = state.orders.last_id();
+            state.orders.get_mut(order).extras.get_or_insert_default().payment = Some(payment.clone());
+        }
         if let Some(origin) = &extension.origin {
             answer = box_office::record_origin(state, entry, origin);
         }
@@ -121,6 +125,7 @@ impl Application<'_> {
                 self.payment_begun(*order, *hold, *amount_minor, payment_key, coupon.as_ref(), charges)
             }
             Event::DepositAwaited { order, deadline } => self.deposit_awaited(*order, *deadline),
+            Event::IntentCreated(intent) => self.intent_created(intent),
             Event::DepositCancelled { order, .. } => self.deposit_cancelled(*order),
             Event::SettlementAwaited { order, deadline } => self.settlement_awaited(*order, *deadline),
             Event::PaymentConfirmed { order, receipt } => self.payment_confirmed(*order, receipt),

@@ -14,7 +14,10 @@ use std::collections::BTreeMap;
 use prost::Message;
 use serde::Serialize;
 
-use crate::{Allotment, CouponMinimum, DoorExtensions, HoldOrigin, OrderExtras, OrderOrigin, TicketRules};
+use crate::{
+    Allotment, CouponMinimum, DoorExtensions, HoldOrigin, OrderExtras, OrderOrigin, PaymentFacts, TaxTerms,
+    TicketRules,
+};
 
 /// Fields of a journal entry and of its events.
 #[derive(Clone, PartialEq, Eq, Message, Serialize)]
@@ -45,6 +48,9 @@ pub struct EntryExtension {
     /// The minimum spend of the coupon of the entry's first event, `PaymentBegun`. From format 10 on.
     #[prost(message, optional, boxed, tag = "40")]
     pub coupon_minimum: Option<Box<CouponMinimum>>,
+    /// The route and the tax of the order that the entry's `PaymentBegun` creates. From format 10 on.
+    #[prost(message, optional, boxed, tag = "41")]
+    pub payment: Option<Box<PaymentFacts>>,
 }
 
 /// Fields of a snapshot.
@@ -127,4 +133,7 @@ pub struct TermsExtension {
     /// Whether a buyer may keep only seats that could be bought without those that go back. From format 10 on.
     #[prost(bool, tag = "40")]
     pub remaining_seats_must_qualify: bool,
+    /// None if orders record no tax. From format 10 on.
+    #[prost(message, optional, tag = "41")]
+    pub tax: Option<TaxTerms>,
 }

@@ -1,4 +1,4 @@
-//! The facts of an order that most orders lack: a sales channel, an allotment and exchanges. From format 9 on.
+//! The facts of an order that most orders lack: a sales channel, an allotment, exchanges, a route and tax. From format 9 on.
 //!
 //! The types are protobuf messages, because the extensions of entries and snapshots store them as they are.
 
@@ -6,7 +6,7 @@ use prost::{Enumeration, Message};
 use serde::Serialize;
 use smallvec::SmallVec;
 
-use crate::{RequestStamp, SeatIndex, Timestamp};
+use crate::{LineTax, ProviderRoute, RequestStamp, SeatIndex, Timestamp};
 
 /// How an order was sold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Enumeration)]
@@ -66,6 +66,17 @@ pub struct CouponMinimum {
     pub discounted: Vec<u32>,
 }
 
+/// The route and the tax of an order, as they are fixed when its payment begins.
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
+pub struct PaymentFacts {
+    /// None for the default route, and where no provider is asked.
+    #[prost(message, optional, tag = "1")]
+    pub route: Option<ProviderRoute>,
+    /// In the order of the lines. Empty if no tax is recorded.
+    #[prost(message, repeated, tag = "2")]
+    pub taxes: Vec<LineTax>,
+}
+
 /// All such facts of one order.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct OrderExtras {
@@ -82,6 +93,9 @@ pub struct OrderExtras {
     /// None unless the order's coupon has a minimum spend. From format 10 on.
     #[prost(message, optional, tag = "40")]
     pub coupon_minimum: Option<CouponMinimum>,
+    /// From format 10 on.
+    #[prost(message, optional, boxed, tag = "41")]
+    pub payment: Option<Box<PaymentFacts>>,
 }
 
 impl OrderExtras {

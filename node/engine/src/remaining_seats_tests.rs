@@ -41,6 +41,7 @@ fn buy_with(stage: &mut Stage, coupon: ReservedCoupon, named: &[u32], amount_min
         payment_key: "key".into(),
         coupon: Some(Box::new(coupon)),
         reference: None,
+        route: None,
     });
     stage.must(Action::ConfirmPayment { order: ORDER, receipt: Receipt::default() });
 }
@@ -161,6 +162,7 @@ fn companion_seat_is_bought_only_beside_a_place_that_stays_paid() {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     let mut stage = stage(terms(true));
     stage.buy("ann", &[1]);

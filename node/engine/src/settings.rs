@@ -81,6 +81,7 @@ impl Settings {
             return fault("a waiting room has no id or no phase".to_owned());
         }
         check_allotments(self.allotments(), layout)?;
+        self.tax().map_or(Ok(()), crate::TaxTerms::check)?;
         self.returns.check()?;
         self.refunds.check()
     }
@@ -153,7 +154,11 @@ impl Settings {
     #[must_use]
     pub fn form_of_extension(&self) -> Option<Form> {
         let extension = self.extension.as_ref()?;
-        Some(if extension.remaining_seats_must_qualify { Form::V10 } else { Form::V9 })
+        Some(if extension.remaining_seats_must_qualify || extension.tax.is_some() {
+            Form::V10
+        } else {
+            Form::V9
+        })
     }
 
     /// How long before the start buyers get the codes of their tickets; none for at once.

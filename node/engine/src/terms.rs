@@ -70,6 +70,7 @@ impl TermsInForce {
             && old.ticket_types.iter().all(has_same_rules)
             && old.seat_prices == self.settings.seat_prices
             && old.booking_fee_minor == self.settings.booking_fee_minor
+            && old.tax() == self.settings.tax()
             && old.refunds == self.settings.refunds
             && old.remaining_seats_must_qualify() == self.settings.remaining_seats_must_qualify();
         if known != (last_hold, last_order) && !is_same {

@@ -122,6 +122,7 @@ impl Stage {
             payment_key: "key".into(),
             coupon: None,
             reference: None,
+            route: None,
         });
         self.state.last_order()
     }

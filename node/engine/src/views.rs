@@ -5,8 +5,8 @@ use crate::state::orders::{Order, Refund};
 use crate::state::seats::Claim;
 use crate::state::slots::HoldSlot;
 use crate::{
-    BuyerId, CouponUse, Exchange, HoldId, Layout, OrderId, OrderLines, OrderOrigin, OrderStateName, Receipt,
-    RefundId, RefundReason, RefundState,
+    BuyerId, CouponUse, Exchange, HoldId, Layout, LineTax, OrderId, OrderLines, OrderOrigin, OrderStateName,
+    PaymentRoute, Receipt, RefundId, RefundReason, RefundState,
 };
 use crate::{
     Counts, Rejection, RequestId, SalePause, SeatIndex, SeatStatus, Sequence, Settings, State, Terms,
@@ -47,6 +47,9 @@ pub struct OrderView<'s> {
     pub fees_minor: i64,
     /// Where it stands.
     pub state: OrderStateName,
+    /// The tax of its lines; empty if none was recorded.
+    pub taxes: &'s [LineTax],
+    pub route: PaymentRoute<'s>,
     /// The provider's key for the payment.
     pub payment_key: &'s str,
     /// The shop's own reference, if it gave one.
@@ -294,7 +297,7 @@ impl State {
     pub fn orders_of_payment(&self, order: OrderId) -> impl Iterator<Item = OrderView<'_>> {
         let order = self.order(order).into_iter();
         order.flat_map(|order| {
-            let is_sent = |one: &OrderView<'_>| one.settle_by.is_none();
+            let is_sent = |one: &OrderView<'_>| one.route.provider().is_some();
             self.orders_of_hold(order.hold).filter(move |twin| {
                 let is_same = is_sent(&order) && is_sent(twin) && twin.payment_key == order.payment_key;
                 is_same || twin.order == order.order
@@ -447,6 +450,12 @@ impl State {
             refunded_minor: order.refunded_minor,
             fees_minor: order.fees_minor,
             state: order.state,
+            taxes: order
+                .extras
+                .as_ref()
+                .and_then(|extras| extras.payment.as_ref())
+                .map_or(&[], |payment| &payment.taxes),
+            route: order.route(),
             payment_key: &order.payment_key,
             reference: order.reference.as_deref(),
             origin: order.origin(),

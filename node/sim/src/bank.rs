@@ -27,6 +27,13 @@ const SENDS_MAX: u32 = 60;
 /// Runs until it is dropped.
 pub(crate) async fn run_bank(around: Arc<Surroundings>) {
     let dice = Arc::new(Dice::new(&around.world, "bank"));
+    if let Some(mut events) = around.provider.stripe().map(|stripe| stripe.subscribe()) {
+        while let Some(body) = events.recv().await {
+            if !loses_webhooks(&around.world) || dice.roll(0.5) {
+                tokio::spawn(notify(Arc::clone(&around), Arc::clone(&dice), body));
+            }
+        }
+    }
     let mut known = BTreeMap::new();
     loop {
         sleep(LOOK_EVERY).await;
@@ -91,7 +98,12 @@ async fn notify(around: Arc<Surroundings>, dice: Arc<Dice>, body: String) {
     let (world, transmission) = (&around.world, dice.uuid());
     for _ in 0..SENDS_MAX {
         sleep(Duration::from_millis(dice.between(0..=1_000))).await;
-        let request = Request::post(format!("{WEBHOOK_PATH}?{transmission}"));
+        let request = match around.provider.stripe() {
+            Some(stripe) => Request::post(format!("{WEBHOOK_PATH}stripe"))
+                .header("stripe-signature", stripe.sign_now(&body)),
+            None => Request::post(format!("{WEBHOOK_PATH}toss"))
+                .header("tosspayments-webhook-transmission-id", &transmission),
+        };
         let request = request.body(Body::new(Full::from(body.clone()))).expect("the path is valid");
         let Ok(Ok(response)) =
             timeout(SEND_TIMEOUT, world.connect(dice.index(world.nodes())).oneshot(request)).await

@@ -23,7 +23,7 @@ pub(crate) async fn inject_faults(around: &Surroundings, sale: &Sale, round: &Ro
         sleep(planned.start).await;
         let performance = &sale.performances[planned.performance % sale.performances.len()].name;
         let owner = if planned.strikes_owner { find_owner(around, performance).await } else { None };
-        let (fault, length) = (planned.draw_fault(performance, owner, around.world.nodes()), planned.length);
+        let (fault, length) = (planned.draw_fault(performance, owner, &around.world), planned.length);
         around.world.note("FAULT", format_args!("{fault:?} for {length:?}"));
         let from = around.world.now();
         if let Some(kind) = inject(around, &fault, length).await {

@@ -36,6 +36,7 @@ mod set_up;
 mod settings;
 mod situations;
 mod store_link;
+mod stripe;
 mod supervisor;
 mod told;
 mod watchdog;

@@ -150,6 +150,7 @@ declare_methods! {
         Members.ListMembers(ListMembersRequest) -> ListMembersResponse,
         Members.DeleteMember(DeleteMemberRequest) -> DeleteMemberResponse,
         Orders.SettlePayment(SettlePaymentRequest) -> Order,
+        Orders.CancelPayment(CancelPaymentRequest) -> Order,
         Orders.SettleRefund(SettleRefundRequest) -> Order,
         Orders.GetOrder(GetOrderRequest) -> Order,
         Orders.ListOrders(ListOrdersRequest) -> ListOrdersResponse,
@@ -206,7 +207,11 @@ impl Request {
     pub(crate) fn asks_provider(&self) -> bool {
         let is_of_order = matches!(
             self,
-            Self::PayHold(_) | Self::RefundOrder(_) | Self::CancelDeposit(_) | Self::EndRefund(_)
+            Self::PayHold(_)
+                | Self::RefundOrder(_)
+                | Self::CancelDeposit(_)
+                | Self::EndRefund(_)
+                | Self::CancelPayment(_)
         );
         is_of_order || self.method().starts_with("Payments/")
     }

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use earlybird::api::in_process::InProcessApi;
-use earlybird_core::config::{Config, PaymentsConfig};
+use earlybird_core::config::{Config, Gateway};
 use earlybird_core::deliveries::ReceiverNetwork;
 use earlybird_core::node::{Env, Node};
-use earlybird_core::payments::open_gateway;
 use earlybird_core::payments::webhooks::WebhookOutcome;
+use earlybird_core::payments::{ProviderPool, open_gateway};
 use earlybird_core::runtime::transport::{Transport, TransportError};
 use earlybird_persistence::MemoryDatabase;
 use http::{Request, Response, StatusCode};
@@ -101,12 +101,8 @@ async fn start_node(
         around.outside.clone(),
         around.provider.transport(),
     );
-    let gateway = open_gateway(
-        &config.payments,
-        move |_: &PaymentsConfig, _: &Url| Ok(provider.clone()),
-        store.clone(),
-    )
-    .await?;
+    let gateway =
+        open_gateway(&config.payments, move |_: &ProviderPool| Ok(provider.clone()), store.clone()).await?;
     let receiver = around.network.connect_outside(
         Arc::clone(process),
         around.outside.clone(),
@@ -134,18 +130,16 @@ fn add_webhook_route(api: Transport, node: Arc<Node>) -> Transport {
     Transport::new(tower::service_fn(move |request: Request<Body>| {
         let (api, node) = (api.clone(), Arc::clone(&node));
         async move {
-            if !request.uri().path().starts_with(WEBHOOK_PATH) {
+            let name = request.uri().path().strip_prefix(WEBHOOK_PATH);
+            let Some(provider) =
+                Gateway::PROVIDERS.into_iter().find(|provider| Some(provider.name()) == name)
+            else {
                 return api.oneshot(request).await;
-            }
-            let transmission = request.uri().query().map(str::to_owned);
-            let body = request
-                .into_body()
-                .collect()
-                .await
-                .map_err(|status| TransportError(status.into()))?
-                .to_bytes();
+            };
+            let (head, body) = request.into_parts();
+            let body = body.collect().await.map_err(|status| TransportError(status.into()))?.to_bytes();
             let mut response = Response::new(Body::empty());
-            *response.status_mut() = match node.webhooks.receive_webhook(transmission.as_deref(), &body).await
+            *response.status_mut() = match node.webhooks.receive_webhook(provider, &head.headers, &body).await
             {
                 WebhookOutcome::Taken | WebhookOutcome::Repeated | WebhookOutcome::Ignored => StatusCode::OK,
                 WebhookOutcome::Malformed(_) => StatusCode::BAD_REQUEST,

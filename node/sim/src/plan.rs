@@ -26,6 +26,19 @@ const FAILPOINTS: [&str; 12] = [
     "re",
     "shard-hand",
 ];
+/// The same for a run with Stripe.
+const STRIPE_FAILPOINTS: [&str; 10] = [
+    "lane-committed",
+    "pay-begun",
+    "intent-created",
+    "intent-recorded",
+    "intent-confirmed",
+    "intent-cancelling",
+    "pay-answered",
+    "refund-",
+    "refund-answered",
+    "late-",
+];
 /// The store's calls whose lost answer is rare by chance.
 const RARE_CALLS: [&str; 5] =
     ["append", "append_room_batch", "claim_free", "declare_crashed", "declare_dead"];
@@ -301,13 +314,17 @@ impl PlannedFault {
         self.has_hasty_buyers.then(|| self.start.saturating_sub(lead)..self.start + length)
     }
 
-    /// `owner` is the node to strike, if it is known, and `count` the number of nodes.
-    pub(crate) fn draw_fault(&self, performance: &str, owner: Option<usize>, count: usize) -> Fault {
+    /// `owner` is the node to strike, if it is known.
+    pub(crate) fn draw_fault(&self, performance: &str, owner: Option<usize>, world: &World) -> Fault {
+        let count = world.nodes();
         let rng = &mut StdRng::seed_from_u64(self.seed);
         let node = owner.unwrap_or_else(|| rng.random_range(0..count));
         let nodes = if rng.random_bool(0.5) { 0..count } else { node..node + 1 };
         match self.kind {
             Kind::Crash => Fault::Crash { node },
+            Kind::CrashAtFailpoint if Profile::of_world(world).has_stripe => {
+                Fault::CrashAtFailpoint { failpoint: pick(rng, &STRIPE_FAILPOINTS) }
+            }
             Kind::CrashAtFailpoint => Fault::CrashAtFailpoint { failpoint: pick(rng, &FAILPOINTS) },
             Kind::Freeze => Fault::Freeze { node, stops_clock: rng.random_bool(0.4) },
             Kind::Partition => {

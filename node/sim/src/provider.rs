@@ -1,31 +1,37 @@
-//! The payment provider of a run: toss-sim in this process, with faults that follow from the seed.
+//! The payment provider of a run: toss-sim or stripe-sim in this process, with faults that follow from the seed.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use earlybird_core::runtime::transport::{Transport, TransportError};
-use http::{Request, Response};
+use http::{Request, Response, StatusCode};
+use provider_sim::{Line, call_in_process};
 use rand::Rng as _;
 use rand::seq::IndexedRandom as _;
+use serde_json::json;
 use tonic::body::Body;
 use toss_sim::ledger::Ledger;
+use toss_sim::provider::{Order, Post};
 use toss_sim::{Behaviour, InProcessSimulator, Shares};
 
 use crate::settings::Profile;
 use crate::situations::Situation;
+use crate::stripe::StripeSide;
 use crate::world::World;
 
 /// The shares of calls that each kind of fault may hit. Some runs lack a kind, so that it cannot hide the others.
 const FAULT_SHARES: [f64; 4] = [0.0, 0.0, 0.02, 0.08];
 
-/// The path at which a node takes webhooks. The query is the transmission id.
-pub(crate) const WEBHOOK_PATH: &str = "/webhooks/toss";
+/// A node takes webhooks at this path and the provider's name.
+pub(crate) const WEBHOOK_PATH: &str = "/webhooks/";
 
 #[derive(Clone)]
 pub(crate) struct Provider {
     world: World,
     toss: InProcessSimulator,
+    /// If it is set, `toss` gets no calls.
+    stripe: Option<StripeSide>,
     is_silent: Arc<AtomicBool>,
     /// An answer is outdated by so much when it leaves the provider.
     answer_delay: Duration,
@@ -53,7 +59,8 @@ impl Provider {
         };
         let find_error = draw_share();
         let answer_delay = Duration::from_millis(if rng.random_bool(0.4) { 100 } else { 0 });
-        let provider = Self { world: world.clone(), toss, is_silent: Arc::default(), answer_delay };
+        let stripe = Profile::of_world(world).has_stripe.then(|| StripeSide::start(world));
+        let provider = Self { world: world.clone(), toss, stripe, is_silent: Arc::default(), answer_delay };
         let mut rules = world.rng("provider rules");
         provider.behave(Behaviour {
             partial_refunds_end_cancelled: rules.random_bool(0.3),
@@ -85,17 +92,50 @@ impl Provider {
         self.behave(Behaviour { latency_median_ms: 10.0, ..Behaviour::default() });
     }
 
-    /// `Ledger::lines` has each payment with the amounts that were captured and refunded.
+    /// Each payment with the amounts that were captured and refunded. At Stripe, several may have one key.
+    pub(crate) fn list_payments(&self) -> Vec<Line> {
+        if let Some(stripe) = self.stripe() {
+            return stripe.read(stripe_sim::Account::list_books).payments;
+        }
+        let describe = |line: toss_sim::ledger::Line| Line {
+            order_id: line.order_id.to_string(),
+            payment_key: line.payment_key.to_string(),
+            status: format!("{:?}", line.status),
+            captured_amount: line.captured_amount,
+            refunded_amount: line.refunded_amount,
+        };
+        self.read_ledger(Ledger::lines).into_iter().map(describe).collect()
+    }
+
+    /// Pays back as staff do in the provider's console. The provider may refuse.
+    pub(crate) async fn refund_by_hand(&self, key: &str, amount_minor: i64) {
+        if let Some(stripe) = self.stripe() {
+            stripe.change(|account| {
+                account.find_intent_of(key).map(|intent| account.refund_by_hand(&intent, amount_minor))
+            });
+            return;
+        }
+        let cancel =
+            serde_json::from_value(json!({ "cancelReason": "by hand", "cancelAmount": amount_minor }));
+        let order = Order::Cancel(key.into(), cancel.expect("the provider knows the fields"));
+        self.inner().post(Post { order, scope: None, test_code: None }).await;
+    }
+
+    pub(crate) fn stripe(&self) -> Option<&Arc<stripe_sim::Provider>> {
+        self.stripe.as_ref().map(|stripe| &stripe.provider)
+    }
+
     pub(crate) fn read_ledger<T>(&self, look: impl FnOnce(&Ledger) -> T) -> T {
         self.toss.provider().read(look)
     }
 
-    /// The provider itself, for the actions of banks and of staff in its console.
+    /// toss-sim itself, for the actions of banks and of staff in its console.
     pub(crate) fn inner(&self) -> &Arc<toss_sim::provider::Provider> {
         self.toss.provider()
     }
 
     fn behave(&self, behaviour: Behaviour) {
+        self.stripe.iter().for_each(|stripe| stripe.behave_like(&behaviour));
         self.toss.provider().behave(behaviour).expect("the shares and latencies are in range");
     }
 
@@ -107,16 +147,28 @@ impl Provider {
         let note =
             |outcome: &str| self.world.note("provider", format_args!("{method} {path} {key}: {outcome}"));
         note("arrives");
-        let response = self.toss.call(request).await.map_err(|error| {
+        let response = match &self.stripe {
+            Some(stripe) => call_in_process(&stripe.router, request).await,
+            None => self.toss.call(request).await,
+        };
+        let response = response.map_err(|error| {
             note("hangs up");
             TransportError(error.into())
         })?;
         note(response.status().as_str());
+        if response.status() == StatusCode::TOO_MANY_REQUESTS
+            && self.stripe.is_some()
+            && !Profile::of_world(&self.world).has_faults
+        {
+            self.world.report(format!("rate: the nodes exceed the provider's limit with {method} {path}"));
+        }
         if self.is_silent.load(Ordering::Relaxed) {
             note("the answer is lost");
             if response.status().is_success() && path.ends_with("/confirm") {
                 self.world.count(Situation::CaptureLostAnswer);
-            } else if response.status().is_success() && path.ends_with("/cancel") {
+            } else if response.status().is_success()
+                && path.ends_with(if self.stripe.is_some() { "/refunds" } else { "/cancel" })
+            {
                 self.world.count(Situation::RefundLostAnswer);
             }
             return std::future::pending().await;

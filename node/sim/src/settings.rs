@@ -8,6 +8,8 @@ use crate::process::name_node;
 use crate::world::{LEASE, World};
 
 pub(crate) const NEWEST_FORMAT: u8 = 10;
+/// All seeds from this one on pay through Stripe, and up to a quarter of the others.
+const FIRST_STRIPE_SEED: u64 = 1_000_000;
 const CLUSTER_KEY: &str = "the key of the cluster in the simulation";
 
 /// The choices that clients and checks must know too.
@@ -20,17 +22,19 @@ pub(crate) struct Profile {
     /// Whether a node may refuse a call as `OVERLOADED`.
     pub has_tiny_queues: bool,
     pub has_faults: bool,
+    pub has_stripe: bool,
 }
 
 impl Profile {
     pub(crate) fn of_world(world: &World) -> Self {
         let dice = Dice::new(world, "profile");
+        let format =
+            if dice.roll(0.1) { dice.pick(&[2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9]) } else { NEWEST_FORMAT };
+        let has_stripe =
+            world.seed() >= FIRST_STRIPE_SEED || world.seed() % 4 == 2 && format == NEWEST_FORMAT;
         Self {
-            format: if dice.roll(0.1) {
-                dice.pick(&[2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9])
-            } else {
-                NEWEST_FORMAT
-            },
+            format: if has_stripe { NEWEST_FORMAT } else { format },
+            has_stripe,
             rebalances: dice.roll(0.25),
             passivates: dice.roll(0.5),
             has_tiny_queues: dice.roll(0.2),
@@ -46,7 +50,7 @@ pub(crate) fn draw_config(world: &World, node: usize, is_upgraded: bool) -> anyh
         if dice.roll(0.5) && profile.has_tiny_queues { dice.text(tiny) } else { usual.to_owned() }
     };
     let flush_entries_max = dice.pick(&[1, 3, 1_024]);
-    let overrides = vec![
+    let mut overrides = vec![
         ("node.id", name_node(node)),
         ("cluster.lease", format!("{}ms", LEASE.as_millis())),
         ("cluster.rebalance", if profile.rebalances { "auto" } else { "manual" }.to_owned()),
@@ -87,6 +91,10 @@ pub(crate) fn draw_config(world: &World, node: usize, is_upgraded: bool) -> anyh
         ("jobs.running_max", dice.text(&["1", "2"])),
         ("jobs.chunk_rows", dice.text(&["1", "3", "2000"])),
     ];
+    if profile.has_stripe {
+        overrides.retain(|(key, _)| *key != "payments.gateway" && !key.starts_with("payments.toss."));
+        overrides.extend(crate::stripe::draw_settings(world));
+    }
     let mut config = load(&Sources { file: None, environment: Vec::new(), overrides })?;
     if world.nodes() > 1 || dice.roll(0.5) {
         (config.cluster.address, config.cluster.key) = (address_of(node), Some(CLUSTER_KEY.to_owned()));

@@ -39,6 +39,8 @@ situations! {
     ReturnedLate: "money that was captured after a decline goes back",
     CaptureLostAnswer: "the provider captures a payment while it is silent",
     RefundLostAnswer: "the provider refunds a payment while it is silent",
+    ActionAbandoned: "a payment is declined because its action was not completed",
+    ActionBeatsCancel: "a buyer completes an action just before the node cancels it",
 
     // The buyers.
     RetryGetsFirstAnswer: "a retried payment gets the order of an attempt with an unknown outcome",

@@ -110,6 +110,10 @@ impl World {
         StdRng::seed_from_u64(self.hash(name))
     }
 
+    pub(crate) fn seed(&self) -> u64 {
+        self.0.seed
+    }
+
     pub(crate) fn hash(&self, name: &str) -> u64 {
         let mut hasher = DefaultHasher::new();
         (self.0.seed, name).hash(&mut hasher);

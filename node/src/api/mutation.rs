@@ -70,13 +70,16 @@ impl Api {
         Ok(Response::new(finished?))
     }
 
-    /// Refuses payments on a node without a payment provider.
-    pub(super) fn check_payments_on(&self, checked: &CheckedRequest) -> Result<(), Problem> {
-        if checked.is_payment() && self.node.payments.is_off() {
-            Err(Problem::payments_off())
-        } else {
-            Ok(())
+    /// Gives a payment its provider and account. Refuses it on a node without a payment provider.
+    #[inline]
+    pub(super) fn route_payment(&self, checked: &mut CheckedRequest) -> Result<(), Problem> {
+        if checked.is_payment() {
+            if self.node.payments.is_off() {
+                return Err(Problem::payments_off());
+            }
+            checked.set_route(self.node.payments.choose_route(checked.performance()));
         }
+        Ok(())
     }
 
     /// Finds the shard of a request, which may have to be loaded, and the buyer's grade if it matters. Nothing has been done
@@ -87,7 +90,7 @@ impl Api {
         reservation: &mut Option<Box<PendingReservation>>,
         expires_at: Instant,
     ) -> Result<Arc<Shard>, Problem> {
-        self.check_payments_on(checked)?;
+        self.route_payment(checked)?;
         // Most requests wait for nothing here, and need no timer.
         if let Some(shard) = self.node.directory.active_shard(checked.performance())
             && let GradeLookup::NotNeeded = self.fill_grade(checked, &shard)

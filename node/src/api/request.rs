@@ -7,8 +7,8 @@
 
 use earlybird_engine::best_available::Wish;
 use earlybird_engine::{
-    AccessHold, Action, BuyerId, CategoryIndex, Command, Grade, HoldOrigin, Layout, Rejection, RequestId,
-    RequestStamp, SeatChoice, ZoneIndex,
+    AccessHold, Action, BuyerId, CategoryIndex, Command, Grade, HoldOrigin, Layout, ProviderRoute, Rejection,
+    RequestId, RequestStamp, SeatChoice, ZoneIndex,
 };
 use earlybird_persistence::{CouponId, RefundAccount};
 use tonic::Status;
@@ -81,6 +81,15 @@ impl CheckedRequest {
     #[must_use]
     pub(crate) fn is_payment(&self) -> bool {
         matches!(self.action, Action::BeginPayment { .. })
+    }
+
+    /// Sets the provider and the account of a payment. Until then its route has only the request's `return_url`.
+    #[cold]
+    pub(super) fn set_route(&mut self, chosen: Option<ProviderRoute>) {
+        if let Action::BeginPayment { route, .. } = &mut self.action {
+            let return_url = route.take().map(|given| given.return_url).unwrap_or_default();
+            *route = chosen.map(|chosen| Box::new(ProviderRoute { return_url, ..chosen }));
+        }
     }
 
     /// Checks that the caller may make this request: buyers act for themselves, frontends for any buyer, and requests

@@ -170,6 +170,11 @@ pub(crate) fn wire_ticket_types(settings: &Settings, categories: &[impl AsRef<st
             box_office_only,
             grades,
             waives_booking_fee,
+            tax_rate: settings
+                .tax()
+                .and_then(|tax| tax.rate_by_ticket_type.get(&*ticket_type.name))
+                .cloned()
+                .unwrap_or_default(),
         }
     };
     settings.ticket_types.iter().map(wire).collect()

@@ -6,8 +6,9 @@ mod resolver;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use earlybird_core::config::{PaymentsConfig, WaitingRoomsConfig};
+use earlybird_core::config::WaitingRoomsConfig;
 use earlybird_core::deliveries::ReceiverNetwork;
+use earlybird_core::payments::ProviderPool;
 use earlybird_core::runtime::real_machine::RealMachine;
 use earlybird_core::runtime::transport::{Transport, into_transport};
 use earlybird_core::waiting_rooms::beacon::Beacon;
@@ -27,13 +28,13 @@ const BEACON_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long an idle connection is kept: less than the minute after which servers and load balancers commonly close them.
 const IDLE_MAX: Duration = Duration::from_secs(50);
 
-/// The way to the payment provider at `url`.
+/// The way to a payment provider.
 ///
 /// # Errors
 /// The machine's certificate authorities cannot be read.
-pub fn connect_provider(config: &PaymentsConfig, url: &Url) -> anyhow::Result<Transport> {
-    let connector = configure_tcp(HttpConnector::new(), url, config.toss.connect_timeout)?;
-    Ok(into_transport(configure_pool().pool_max_idle_per_host(config.concurrency_max).build(connector)))
+pub fn connect_provider(pool: &ProviderPool) -> anyhow::Result<Transport> {
+    let connector = configure_tcp(HttpConnector::new(), &pool.url, pool.connect_timeout)?;
+    Ok(into_transport(configure_pool().pool_max_idle_per_host(pool.idle_connections_max).build(connector)))
 }
 
 /// The client of the configured beacon, if there is one. It connects on its first call.

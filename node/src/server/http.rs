@@ -1,5 +1,5 @@
-//! The HTTP port: `/metrics` for Prometheus, `/healthz` and `/readyz` for probes, and `/webhooks/toss` for the payment
-//! provider.
+//! The HTTP port: `/metrics` for Prometheus, `/healthz` and `/readyz` for probes, and `/webhooks/{provider}` for the payment
+//! providers.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

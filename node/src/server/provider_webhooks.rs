@@ -1,4 +1,4 @@
-//! `POST /webhooks/toss`.
+//! `POST /webhooks/toss` and `POST /webhooks/stripe`.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -8,13 +8,11 @@ use axum::body::to_bytes;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::routing::post;
+use earlybird_core::config::Gateway;
 use earlybird_core::payments::webhooks::{WebhookOutcome, Webhooks};
-use earlybird_core::runtime::traces::{self, TraceContext};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
-/// Header with the provider's id of a webhook.
-const TRANSMISSION_ID: &str = "tosspayments-webhook-transmission-id";
 /// Largest webhook: a Payment object has a few kilobytes.
 const BODY_BYTES_MAX: usize = 64 << 10;
 const WITHIN: Duration = Duration::from_secs(10);
@@ -42,12 +40,21 @@ impl Endpoint {
     }
 
     pub(crate) fn router(&self) -> Router {
-        Router::new().route("/webhooks/toss", post(handle_webhook)).with_state(self.clone())
+        let add_route = |router: Router<Self>, provider: Gateway| {
+            let handle =
+                async move |State(endpoint), request| handle_webhook(endpoint, provider, request).await;
+            router.route(&format!("/webhooks/{}", provider.name()), post(handle))
+        };
+        Gateway::PROVIDERS.into_iter().fold(Router::new(), add_route).with_state(self.clone())
     }
 
-    async fn answer_webhook(&self, webhooks: &Webhooks, request: Request) -> (StatusCode, String) {
+    async fn answer_webhook(
+        &self,
+        webhooks: &Webhooks,
+        provider: Gateway,
+        request: Request,
+    ) -> (StatusCode, String) {
         let (head, body) = request.into_parts();
-        let transmission_id = head.headers.get(TRANSMISSION_ID).and_then(|value| value.to_str().ok());
         let body = match to_bytes(body, BODY_BYTES_MAX).await {
             Ok(body) => body,
             Err(error) => {
@@ -58,21 +65,20 @@ impl Endpoint {
         let Ok(_slot) = self.slots.try_acquire() else {
             return refuse_for_now("too many concurrent webhooks");
         };
-        let trace = TraceContext::named(transmission_id.unwrap_or_default());
-        match traces::within(trace, webhooks.receive_webhook(transmission_id, &body)).await {
+        match webhooks.receive_webhook(provider, &head.headers, &body).await {
             WebhookOutcome::Taken | WebhookOutcome::Repeated | WebhookOutcome::Ignored => {
                 (StatusCode::OK, "ok\n".to_owned())
             }
             WebhookOutcome::Malformed(what) => (StatusCode::BAD_REQUEST, format!("{what}\n")),
             WebhookOutcome::Forbidden => (StatusCode::FORBIDDEN, "not from the provider\n".to_owned()),
-            WebhookOutcome::Unavailable => refuse_for_now("the store does not answer"),
+            WebhookOutcome::Unavailable => refuse_for_now("the store or the provider does not answer"),
         }
     }
 }
 
-async fn handle_webhook(State(endpoint): State<Endpoint>, request: Request) -> (StatusCode, String) {
+async fn handle_webhook(endpoint: Endpoint, provider: Gateway, request: Request) -> (StatusCode, String) {
     let Some(webhooks) = endpoint.webhooks.get() else { return refuse_for_now("not ready yet") };
-    let answered = timeout(WITHIN, endpoint.answer_webhook(webhooks, request)).await;
+    let answered = timeout(WITHIN, endpoint.answer_webhook(webhooks, provider, request)).await;
     answered.unwrap_or_else(|_| (StatusCode::REQUEST_TIMEOUT, "too slow\n".to_owned()))
 }
 

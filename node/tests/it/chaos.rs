@@ -38,6 +38,7 @@ mod queue_crowd;
 mod sale;
 pub(crate) mod server;
 mod standing_sellout;
+mod stripe_sale;
 mod takeover;
 mod terms;
 mod traces;

@@ -64,7 +64,7 @@ const LAYERED_CRATES: [(&str, Layers); 4] = [
 ];
 
 /// Crates without circles, and without two types of one name: their folders, from `node/`.
-const CRATES: [&str; 8] = [
+const CRATES: [&str; 9] = [
     "src",
     "core/src",
     "engine/src",
@@ -72,6 +72,7 @@ const CRATES: [&str; 8] = [
     "../cluster/ctl/src",
     "../benches/src",
     "../benches/rush/src",
+    "../benches/stripe-sim/src",
     "../benches/toss-sim/src",
 ];
 

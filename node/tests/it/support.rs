@@ -140,6 +140,22 @@ pub(crate) async fn run(arguments: &[&str]) -> Output {
     timeout(PATIENCE, program(arguments).output()).await.expect("it ends").expect("it starts")
 }
 
+/// The settings of a node that pays through Stripe at this address.
+pub(crate) fn paying_through_stripe(base_url: &str, secret_key: &str) -> [(&'static str, String); 5] {
+    [
+        ("EARLYBIRD_PAYMENTS__GATEWAY", "stripe".to_owned()),
+        ("EARLYBIRD_PAYMENTS__RETRY_AFTER", "20ms".to_owned()),
+        ("EARLYBIRD_PAYMENTS__STRIPE__BASE_URL", base_url.to_owned()),
+        ("EARLYBIRD_PAYMENTS__STRIPE__SECRET_KEY", secret_key.to_owned()),
+        ("EARLYBIRD_PAYMENTS__STRIPE__WEBHOOK_SECRET", stripe_sim::WEBHOOK_SECRET.to_owned()),
+    ]
+}
+
+pub(crate) async fn start_stripe(behaviour: stripe_sim::Behaviour) -> stripe_sim::Simulator {
+    let options = stripe_sim::Options { behaviour, ..Default::default() };
+    stripe_sim::Simulator::start(([127, 0, 0, 1], 0).into(), options).await.expect("it starts")
+}
+
 /// The settings of a node that pays through a simulated provider.
 pub(crate) fn paying_through(provider: &Simulator) -> [(&'static str, String); 3] {
     [

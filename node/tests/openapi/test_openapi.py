@@ -25,7 +25,7 @@ CHECKS = [status_code_conformance, content_type_conformance, response_schema_con
 # The node would send requests to a receiver's random URL. `DrainNode`, which stops a node's work, is a stream.
 PATHS = [path for path in DOCUMENT["paths"] if not path.startswith("/earlybird.v1.Webhooks/")]
 # The node stores these links, and never follows them.
-STORED_LINKS = {"posterUrl", "receiptUrl"}
+STORED_LINKS = {"posterUrl", "receiptUrl", "returnUrl"}
 # These need a member, a difference or a stuck refund, which take a stream or a wait. Only their errors are checked.
 NEVER_SUCCEED = {"GetMember", "CloseDifference", "EndRefund"}
 

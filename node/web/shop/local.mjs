@@ -96,24 +96,31 @@ export const payThrough = provider => ({
   EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY: "test_sk_simulator",
 });
 
+const payThroughStripe = provider => ({
+  EARLYBIRD_PAYMENTS__GATEWAY: "stripe",
+  EARLYBIRD_PAYMENTS__STRIPE__BASE_URL: provider.url,
+  EARLYBIRD_PAYMENTS__STRIPE__SECRET_KEY: "sk_test_simulator",
+  EARLYBIRD_PAYMENTS__STRIPE__WEBHOOK_SECRET: "whsec_simulator",
+});
+
 /** Starts node, provider and shop, with a folder for their files and another one for their programs. Pages of `origin` may call the node, too. */
-export async function openHouse({ folder, programs, port, tossClientKey, origin }) {
-  const provider = await start(join(programs, "toss-sim"), ["--listen", "127.0.0.1:0"], join(folder, "provider.json"), { RUST_LOG: "error" });
+export async function openHouse({ folder, programs, port, tossClientKey, stripe, origin }) {
+  const provider = await start(join(programs, stripe ? "stripe-sim" : "toss-sim"), ["--listen", "127.0.0.1:0"], join(folder, "provider.json"), { RUST_LOG: "error" });
   const args = ["serve", "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`];
   const node = await start(join(programs, "earlybird"), args, join(folder, "node.json"), {
     EARLYBIRD_LOG__LEVEL: "error",
     EARLYBIRD_BROWSERS__LISTEN: "127.0.0.1:0",
     EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([`http://127.0.0.1:${port}`, origin].filter(Boolean)),
     EARLYBIRD_CONSOLE__LISTEN: "127.0.0.1:0",
-    ...payThrough(provider),
+    ...(stripe ? payThroughStripe : payThrough)(provider),
   });
-  const shop = await openShop({ node: `http://${node.grpc}`, browsers: `http://${node.browsers}`, tossClientKey, port });
+  const shop = await openShop({ node: `http://${node.grpc}`, browsers: `http://${node.browsers}`, tossClientKey, stripe, port });
   return {
     url: shop.url,
     node: `http://${node.grpc}`,
     browsers: `http://${node.browsers}`,
     console: `http://${node.console}`,
-    webhooks: `http://${node.http}/webhooks/toss`,
+    webhooks: `http://${node.http}/webhooks/${stripe ? "stripe" : "toss"}`,
     provider: provider.url,
     api: new Earlybird(`http://${node.grpc}`),
     async close() {
@@ -129,7 +136,7 @@ async function main(plans) {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   const programs = process.env.PROGRAMS ?? join(ROOT, "target/quick");
-  const house = await openHouse({ folder, programs, port: Number(process.env.PORT ?? 8000), origin: process.env.ORIGIN });
+  const house = await openHouse({ folder, programs, port: Number(process.env.PORT ?? 8000), origin: process.env.ORIGIN, stripe: process.env.STRIPE ? { methods: "card" } : undefined });
   if (plans.length) await Promise.all(plans.map((plan, index) => sell(house.api, plan, `show-${index + 1}`, "Opening night", drawnConcert)));
   else {
     const arena = join(ROOT, "venues/arena.json");

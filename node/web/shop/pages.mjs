@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { formatAmount, formatMoney } from "../src/money.mjs";
 import { calendar } from "./calendar.mjs";
 import { html } from "./html.mjs";
+import { writeAction, writeMethods } from "./stripe.mjs";
 import { formatTime } from "./words.mjs";
 
 /** Of `Order.State` in the API. */
@@ -200,6 +201,8 @@ const countSeats = (words, { venue }, seats) => (seats.some(seat => venue.seats[
 
 const sum = (name, amount, kind) => html`<p class="sum ${kind}"><span>${name}</span><b>${amount}</b></p>`;
 
+const includedTaxes = (words, show, taxes) => taxes.filter(tax => tax.basisPoints).map(tax => sum(words.includedTax(tax.rate), money(words, show, tax.taxMinor), "small"));
+
 /** The booking fees that the prices include, and the discount of a coupon. */
 function extras(words, show, charges, discount) {
   const fees = charges.reduce((all, { feeMinor }) => all + feeMinor, 0n);
@@ -226,12 +229,12 @@ function refundTerms(words, show) {
     ${policy.closeTime && html`<p>${words.closes(formatTime(policy.closeTime, words, show.venue))}</p>`}</details>`;
 }
 
-export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated, seal, failure, ...show }) {
+export function payment(visit, { hold, coupon, coupons, quote, toss, stripe, isSimulated, seal, failure, ...show }) {
   const { words } = visit;
   const { seconds, nanos } = hold.remaining;
   const payable = money(words, show, quote.payableMinor);
   const { currencyCode } = show.performance;
-  const isPaidLater = !toss && !isSimulated;
+  const isPaidLater = !toss && !stripe && !isSimulated;
   const button = html`<button class="main">${quote.payableMinor ? (isPaidLater ? words.reserve : words.payNow)(payable) : words.free}</button>`;
   const option = chosen => ({ value, title }) => html`<option value="${value}" ${value === chosen && "selected"}>${title}</option>`;
   // These cost something else than their category says. What, the list of charges tells.
@@ -259,6 +262,7 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated
       <p class="clock"><b role="timer" data-remaining="${Number(seconds) * 1000 + nanos / 1e6}"></b> ${words.toPay}</p>
       <form id="pay" method="post" action="/pay/${hold.name}" ${toss && html`data-client="${toss.clientKey}" data-order="${toss.orderId}" data-title="${show.performance.displayName}" data-currency="${currencyCode}"`}>
         <input type="hidden" name="amount" value="${formatAmount(quote.payableMinor, currencyCode)}">
+        <input type="hidden" name="taxFree" value="${formatAmount(quote.taxFreeMinor, currencyCode)}">
         <input type="hidden" name="seal" value="${seal}">
         ${(quote.payableMinor === 0n || isPaidLater) && html`<input type="hidden" name="paymentKey" value="${randomUUID()}">`}
         ${tickets(words, show, quote.charges, choice)}
@@ -269,9 +273,9 @@ export function payment(visit, { hold, coupon, coupons, quote, toss, isSimulated
           : quote.ticketTypes.length > 1 && html`<noscript>${apply}</noscript>`}
         <div class="coupon"><label for="promo">${words.promoCode}</label>
           <input id="promo" name="promo" ${CODE_FIELD}><button formaction="/choice/${hold.name}">${words.useCode}</button></div>
-        <div class="sums" role="status">${extras(words, show, quote.charges, quote.discountMinor)}${sum(words.total, payable)}</div>
+        <div class="sums" role="status">${extras(words, show, quote.charges, quote.discountMinor)}${sum(words.total, payable)}${includedTaxes(words, show, quote.taxes)}</div>
         ${refundTerms(words, show)}
-        ${quote.payableMinor > 0n && (toss ? html`<div id="methods"></div><div id="agreement"></div><p id="problem" class="notice" role="alert" hidden>${words.failed}</p>` : isSimulated ? banks : html`<p>${words.paidLater(currencyCode)}</p>`)}
+        ${quote.payableMinor > 0n && (stripe ? writeMethods(words, stripe, currencyCode) : toss ? html`<div id="methods"></div><div id="agreement"></div><p id="problem" class="notice" role="alert" hidden>${words.failed}</p>` : isSimulated ? banks : html`<p>${words.paidLater(currencyCode)}</p>`)}
         <div class="foot">${button}</div>
       </form>
       <p><a href="/${show.performance.name}">${words.back}</a></p>`,
@@ -295,12 +299,12 @@ export function orders(visit, found, held) {
   });
 }
 
-/** The simulator names a host that does not exist. */
-const hasReceipt = ({ receiptUrl }) => Boolean(receiptUrl) && !receiptUrl.startsWith("https://receipts.example/");
+/** The simulators name hosts that do not exist. */
+const hasReceipt = ({ receiptUrl }) => Boolean(receiptUrl) && !/^https:\/\/receipts\.(example|stripe-sim\.invalid)\//.test(receiptUrl);
 
 const isCancelled = ({ state, declineReason }) => STATES[state] === "DECLINED" && declineReason === "DEPOSIT_CANCELLED";
 
-export function order(visit, { order, lacksSeats, failure, isSimulated, ...show }) {
+export function order(visit, { order, lacksSeats, failure, stripe, isSimulated, ...show }) {
   const { words } = visit;
   const state = STATES[order.state];
   const canReturn = ["PAID", "PARTIALLY_REFUNDED"].includes(state);
@@ -310,21 +314,21 @@ export function order(visit, { order, lacksSeats, failure, isSimulated, ...show 
   };
   const { virtualAccount: account } = order;
   const isPaidLater = state === "PAYING" && order.settleDeadline && !isSimulated;
-  const heading = isPaidLater ? words.payBy(formatTime(order.settleDeadline, words, show.venue)) : words.states[isCancelled(order) ? "CANCELLED" : state];
+  const heading = order.nextAction ? words.confirmAtBank : isPaidLater ? words.payBy(formatTime(order.settleDeadline, words, show.venue)) : words.states[isCancelled(order) ? "CANCELLED" : state];
   return layout(visit, {
     title: heading,
-    isPassing: PASSING.includes(state),
+    isPassing: PASSING.includes(state) && !order.nextAction,
     body: html`
       <h1>${heading}</h1>${title(words, show)}
       ${notice(words, failure)}${lacksSeats && html`<p class="notice" role="alert">${words.tickFirst}</p>`}
-      ${linkTickets(words, order, show.performance, "main")}
+      ${stripe && writeAction(words, stripe, order)}${linkTickets(words, order, show.performance, "main")}
       ${canReturn && order.exchanges.length > 0 && html`<p role="status">${words.exchanged(formatTime(order.exchanges.at(-1).exchangeTime, words, show.venue, "medium"))}</p>`}
       ${canReturn && order.seatsLeft.some(seat => show.venue.seats[seat].standing) && html`<p>${words.entryNote}</p>`}
       ${state === "AWAITING_DEPOSIT" && account && sum(words.account, `${account.bankCode} ${account.accountNumber}`)}
       <form action="/refund/${order.name}">
         ${tickets(words, show, order.charges, mark)}
         ${extras(words, show, order.charges, order.discountMinor)}
-        ${sum(words.total, money(words, show, order.amountMinor))}
+        ${sum(words.total, money(words, show, order.amountMinor))}${includedTaxes(words, show, order.taxes)}
         ${order.refundedMinor > 0n && sum(words.returned, money(words, show, order.refundedMinor), "small")}
         ${canReturn && html`<div class="actions">
           ${countExchangesLeft(order, show.performance) > 0 && html`<a class="button" href="/exchange/${order.name}">${words.exchange}</a>`}<button>${words.next}</button></div>`}

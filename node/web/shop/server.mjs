@@ -17,6 +17,7 @@ import { exchange, showExchange } from "./exchanges.mjs";
 import { readCachedSeats, readOrder, readPerformance, TOSS_CURRENCIES } from "./lookups.mjs";
 import * as pages from "./pages.mjs";
 import { SimulatedBank } from "./simulated-bank.mjs";
+import { cancelPayment, returnFromBank, STRIPE_HOSTS } from "./stripe.mjs";
 import { sendCalendarFile, showTickets } from "./tickets.mjs";
 import { createToken, createUuid, goTo, hash } from "./visit.mjs";
 import { findTurn, sendTimeLeft, showWaitingRoom } from "./waiting-room.mjs";
@@ -29,6 +30,7 @@ export const FILES = {
   "/queue.js": ["text/javascript", here("public/queue.js")],
   "/turn.js": ["text/javascript", here("public/turn.js")],
   "/pay.js": ["text/javascript", here("public/pay.js")],
+  "/stripe.js": ["text/javascript", here("public/stripe.js")],
   "/exchange.js": ["text/javascript", here("public/exchange.js")],
   "/print.js": ["text/javascript", here("public/print.js")],
   ...Object.fromEntries((await readdir(here("public/posters"))).map(name => [`/posters/${name}`, ["image/svg+xml", here(`public/posters/${name}`)]])),
@@ -49,11 +51,17 @@ const PAYMENT_MS_MAX = 3_000;
 const CALL_MS_MAX = 10_000;
 /** What the pages may load. The provider's window needs its own hosts, and styles in its markup. */
 const TOSS = "https://*.tosspayments.com";
-const policy = (shop, withToss) => [
+const policy = (shop, provider) => [
   "default-src 'none'", "base-uri 'none'", "frame-ancestors 'none'", "form-action 'self'",
-  `script-src 'self'${withToss ? ` ${TOSS}` : ""}`, `style-src 'self'${withToss ? " 'unsafe-inline'" : ""}`, `img-src ${["'self'", shop.pictures, withToss && TOSS].filter(Boolean).join(" ")}`,
-  `connect-src 'self' ${withToss ? TOSS : shop.browsers}`, ...(withToss ? [`frame-src ${TOSS}`] : []),
+  `script-src 'self'${provider ? ` ${provider.pages}` : ""}`, `style-src 'self'${provider ? " 'unsafe-inline'" : ""}`, `img-src ${["'self'", shop.pictures, provider?.pages].filter(Boolean).join(" ")}`,
+  `connect-src 'self' ${provider?.api ?? shop.browsers}`, ...(provider ? [`frame-src ${provider.pages}`] : []),
 ].join("; ");
+
+/** The provider's hosts, if the page at this path loads its script. */
+function findProviderHosts({ stripe, tossClientKey }, path) {
+  if (stripe) return stripe.key && /^\/(pay\/|performances\/[^/]+\/orders\/)/.test(path) ? STRIPE_HOSTS : undefined;
+  return tossClientKey && path.startsWith("/pay/") ? { pages: TOSS, api: TOSS } : undefined;
+}
 
 export const ROUTES = [
   ["GET", /^\/$/, listPerformances],
@@ -66,6 +74,8 @@ export const ROUTES = [
   ["POST", /^\/pay\/(performances\/[^/]+\/holds\/\d+)$/, pay],
   ["GET", /^\/paid\/(performances\/[^/]+\/holds\/\d+)$/, pay],
   ["POST", /^\/choice\/(performances\/[^/]+\/holds\/\d+)$/, choose],
+  ["GET", /^\/returned\/(performances\/[^/]+\/holds\/\d+)$/, returnFromBank],
+  ["POST", /^\/cancel-payment\/(performances\/[^/]+\/orders\/\d+)$/, cancelPayment],
   ["GET", /^\/orders$/, listOrders],
   ["GET", /^\/(performances\/[^/]+\/orders\/\d+)$/, showOrder],
   ["GET", /^\/tickets\/(performances\/[^/]+\/orders\/\d+)$/, showTickets],
@@ -80,22 +90,22 @@ export const ROUTES = [
 
 /**
  * Serves the shop. `node` and `browsers` are the addresses of the node's ports for programs and for browsers, `token` is for a node that
- * asks for one, and `tossClientKey` opens the provider's own window.
+ * asks for one, and `tossClientKey` opens the provider's own window. `stripe` is set if the node pays through Stripe.
  * `url` is where buyers reach the shop: the node has to know it among `browsers.origins`. Pages may show pictures from `pictures`, hosts
  * with a space between them. Times are those of `timeZone` where a venue has no time zone of its own.
  */
-export async function openShop({ node, browsers, token, tossClientKey, pictures = "", timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, host = "127.0.0.1", port, url = `http://127.0.0.1:${port}` }) {
+export async function openShop({ node, browsers, token, tossClientKey, stripe, pictures = "", timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, host = "127.0.0.1", port, url = `http://127.0.0.1:${port}` }) {
   const api = new Earlybird(node, { token, timeoutMs: CALL_MS_MAX });
   // A shop that takes real money must not give seats for simulated money.
-  const bank = tossClientKey ? null : new SimulatedBank(api.orders);
-  const shop = { api, bank, browsers, tossClientKey, pictures, timeZone, url, seats: new Map() };
+  const bank = tossClientKey || stripe ? null : new SimulatedBank(api.orders);
+  const shop = { api, bank, browsers, tossClientKey, stripe, pictures, timeZone, url, seats: new Map() };
   const server = createServer((request, response) => {
     // What is no path is no page, and must not end the shop.
     const url = new URL(shop.url + (request.url.startsWith("/") ? request.url : "/none"));
     answer(shop, request, url)
       .catch(error => fail(shop, request, url, error))
       .then(async ({ status = 200, type = "text/html; charset=utf-8", headers, body = "" }) => {
-        const rules = { "content-security-policy": policy(shop, shop.tossClientKey && url.pathname.startsWith("/pay/")), "x-content-type-options": "nosniff", "referrer-policy": "same-origin" };
+        const rules = { "content-security-policy": policy(shop, findProviderHosts(shop, url.pathname)), "x-content-type-options": "nosniff", "referrer-policy": "same-origin" };
         const text = String(body);
         const isPacked = text.length >= PACKED_FROM && /\bgzip\b/.test(request.headers["accept-encoding"]);
         const encoding = { vary: "accept-encoding", ...(isPacked && { "content-encoding": "gzip" }) };
@@ -283,8 +293,8 @@ async function showPayment(visit, name) {
   });
   quote.ticketTypes = quote.ticketTypes.filter(({ boxOfficeOnly, grades }) => !boxOfficeOnly && (!grades.length || grades.includes(grade)));
   const isTossCurrency = TOSS_CURRENCIES.includes(show.performance.currencyCode);
-  const toss = shop.tossClientKey && isTossCurrency && { clientKey: shop.tossClientKey, orderId: `${show.performance.paymentOrderIdPrefix}${name.split("/").at(-1)}` };
-  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, isSimulated: !shop.tossClientKey, seal: seal(name), coupons: await listCoupons(shop, buyer, show.performance), failure }) };
+  const toss = !shop.stripe && shop.tossClientKey && isTossCurrency && { clientKey: shop.tossClientKey, orderId: `${show.performance.paymentOrderIdPrefix}${name.split("/").at(-1)}` };
+  return { body: pages.payment({ words }, { ...show, hold, coupon, quote, toss, stripe: shop.stripe, isSimulated: !shop.tossClientKey, seal: seal(name), coupons: await listCoupons(shop, buyer, show.performance), failure }) };
 }
 
 /** Why the provider's window has sent a buyer back. */
@@ -354,8 +364,8 @@ async function pay(visit, hold) {
   const amountMinor = parseAmount(form.get("amount") ?? "0", currencyCode);
   if (amountMinor === null) return payPage(hold, choice, { failure: "AMOUNT_MISMATCH" });
   const accessCode = choice.tickets.length ? (await findAccess(visit, performance)).code : "";
-  const request = { hold, buyerId: buyer, amountMinor, paymentKey, accessCode, ...choice };
-  const begin = TOSS_CURRENCIES.includes(currencyCode) ? shop.api.orders.payHold : shop.api.orders.beginPayment;
+  const request = { hold, buyerId: buyer, amountMinor, paymentKey, accessCode, ...choice, ...(shop.stripe && { returnUrl: `${shop.url}/returned/${hold}` }) };
+  const begin = shop.stripe || TOSS_CURRENCIES.includes(currencyCode) ? shop.api.orders.payHold : shop.api.orders.beginPayment;
   try {
     // A page that is sent twice pays once.
     const begun = await begin({ ...request, requestId: createUuid(buyer + hold + paymentKey) }, { timeoutMs: PAYMENT_MS_MAX });
@@ -382,7 +392,7 @@ async function listOrders({ shop, words, buyer, visited }) {
 }
 
 async function showOrder(visit, name) {
-  return { body: pages.order(visit, { ...(await readOrder(visit, name)), failure: visit.form.get("failure"), isSimulated: !visit.shop.tossClientKey }) };
+  return { body: pages.order(visit, { ...(await readOrder(visit, name)), failure: visit.form.get("failure"), stripe: visit.shop.stripe, isSimulated: !visit.shop.tossClientKey }) };
 }
 
 async function quoteRefund(visit, name) {

@@ -5,6 +5,7 @@ import { createHash } from "node:crypto";
 /**
  * @typedef {typeof import("./words.mjs").WORDS["en"] & { timeZone: string }} Words
  * @typedef {{ block: string, row: string, number: string, category: string, standing: boolean, isCompanion: boolean }} Seat
+ * @typedef {{ key?: string, methods: string }} StripeSettings Without a publishable key, the node pays through stripe-sim.
  * @typedef {{ api: import("@earlybird/sdk").Earlybird, url: string, browsers: string, seats: Map<string, Promise<Seat[]>>,
  *   bank: import("./simulated-bank.mjs").SimulatedBank | null }} Shop
  * @typedef {{ shop: Shop, buyer: string, words: Words, form: URLSearchParams, codes: Map<string, string> }} Visit

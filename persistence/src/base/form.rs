@@ -85,7 +85,8 @@ macro_rules! additions {
             "first_answers",
             "code_reservations",
             "crashes",
-            "promotions"
+            "promotions",
+            "provider_rates"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

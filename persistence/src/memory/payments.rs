@@ -20,6 +20,8 @@ pub(super) struct PaymentTables {
     /// By transmission id.
     webhooks: BTreeMap<Box<str>, WebhookRow>,
     organiser_accounts: BTreeSet<String>,
+    /// Until when each queue is reserved.
+    provider_rates: BTreeMap<String, u64>,
     deposit_accounts: BTreeMap<(PerformanceId, OrderId), DepositAccountRow>,
     refund_accounts: BTreeMap<(PerformanceId, OrderId), RefundAccount>,
 }
@@ -75,6 +77,21 @@ impl PaymentStore for MemoryStore {
         self.write("put_organiser_account", |tables, _| {
             tables.payments.organiser_accounts.insert(organiser.to_owned());
             Ok(())
+        })
+        .await
+    }
+
+    async fn reserve_provider_time(
+        &self,
+        queue: &str,
+        span_ms: u64,
+        wait_ms_max: u64,
+    ) -> Result<u64, StoreError> {
+        self.write("reserve_provider_time", |tables, now| {
+            let free_at = tables.payments.provider_rates.entry(queue.to_owned()).or_default();
+            let wait_ms = free_at.saturating_sub(now.0).min(wait_ms_max);
+            *free_at = now.0 + wait_ms + span_ms;
+            Ok(wait_ms)
         })
         .await
     }

@@ -54,6 +54,31 @@ pub struct OrderDetails {
     /// Its exchanges, the oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub exchanges: Vec<ExchangeDetails>,
+    /// The tax of its lines; empty if none was recorded.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub taxes: Vec<TaxDetails>,
+    /// The payment provider's name in the settings; empty for the default route, and where no provider is asked.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub provider: Box<str>,
+    /// The organiser whose account at that provider is used; empty for the house's.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub provider_account: Box<str>,
+    /// That provider's id of the payment; empty until there is one.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub payment_intent: Box<str>,
+}
+
+/// The tax of one line of an order, or of its booking fee, in minor units of the currency.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct TaxDetails {
+    /// The position of the line's seat among the order's seats.
+    pub line: u32,
+    /// The name of the rate.
+    pub rate: Box<str>,
+    pub basis_points: u32,
+    /// The amount including the tax.
+    pub gross_minor: i64,
+    pub tax_minor: i64,
 }
 
 /// What a seat is sold for, in minor units of the currency.
@@ -126,6 +151,9 @@ pub struct RefundDetails {
     pub began_at_ms: u64,
     /// When the provider's answer was noted, likewise.
     pub settled_at_ms: Option<u64>,
+    /// The tax that it returns.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub taxes: Vec<TaxDetails>,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks by reference")]

@@ -13,7 +13,7 @@ use async_trait::async_trait;
 
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, HoldId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
-use crate::orders::details::{OrderDetails, RefundDetails};
+use crate::orders::details::{OrderDetails, RefundDetails, TaxDetails};
 
 /// The latest state of an order.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -64,6 +64,7 @@ pub struct OrderSummary {
     /// All of its seats as they were sold, before any exchange or refund.
     pub seats: Vec<Seat>,
     pub refunds: Vec<RefundDetails>,
+    pub taxes: Vec<TaxDetails>,
 }
 
 /// Which orders to list. Without a field, orders of every value of it.

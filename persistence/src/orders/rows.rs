@@ -68,13 +68,13 @@ pub(crate) fn order_summary(
     (performance, order, buyer, amount_minor, currency, seats, details): OrderSummaryColumns,
 ) -> Result<((PerformanceId, OrderId), OrderSummary), StoreError> {
     let order = OrderId(unsigned(order, &performance)?);
-    let OrderDetails { charges, refunds, .. } = self::details(&details, &performance)?;
+    let OrderDetails { charges, refunds, taxes, .. } = self::details(&details, &performance)?;
     let mut seats = self::seats(&seats, &performance)?;
     for (seat, charge) in seats.iter_mut().zip(charges) {
         *seat = charge.exchanged.map_or(*seat, |exchanged| Seat(exchanged.sold_seat));
     }
     let summary =
-        OrderSummary { buyer: buyer.into(), amount_minor, currency: currency.into(), seats, refunds };
+        OrderSummary { buyer: buyer.into(), amount_minor, currency: currency.into(), seats, refunds, taxes };
     Ok(((performance.into(), order), summary))
 }
 

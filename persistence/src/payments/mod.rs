@@ -110,6 +110,18 @@ pub trait PaymentStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`].
     async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError>;
 
+    /// Reserves the next free `span_ms` of a queue of calls to the provider, and returns in how many milliseconds it begins. That is never
+    /// more than `wait_ms_max`, so a clock that was set back stops no payment.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]: the time may be reserved all the same.
+    async fn reserve_provider_time(
+        &self,
+        queue: &str,
+        span_ms: u64,
+        wait_ms_max: u64,
+    ) -> Result<u64, StoreError>;
+
     /// Keeps the account of an order, in place of an earlier one.
     ///
     /// # Errors

@@ -89,6 +89,20 @@ macro_rules! payment_queries {
             query.execute(connection).await.map_err(store_error).map(drop)
         }
 
+        pub(crate) async fn reserve_provider_time(
+            connection: &mut $connection,
+            queue: &str,
+            span_ms: u64,
+            wait_ms_max: u64,
+        ) -> Result<u64, StoreError> {
+            let text = include_str!(concat!("../../sql/", $dialect, "/reserve_provider_time.sql"));
+            let query =
+                sqlx::query_scalar(text).bind(queue).bind(saturating(span_ms)).bind(saturating(wait_ms_max));
+            // Reading all rows ends the statement, and with it SQLite's transaction.
+            let waits: Vec<i64> = query.fetch_all(connection).await.map_err(store_error)?;
+            Ok(waits.first().map_or(0, |&wait_ms| u64::try_from(wait_ms).unwrap_or(0)))
+        }
+
         pub(crate) async fn organiser_accounts(
             connection: &mut $connection,
             first: &str,

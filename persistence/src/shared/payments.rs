@@ -34,6 +34,20 @@ for_both_stores!(
             on!(self.workers, |connection| queries::put_organiser_account(connection, organiser))
         }
 
+        async fn reserve_provider_time(
+            &self,
+            queue: &str,
+            span_ms: u64,
+            wait_ms_max: u64,
+        ) -> Result<u64, StoreError> {
+            on!(self.workers, |connection| queries::reserve_provider_time(
+                connection,
+                queue,
+                span_ms,
+                wait_ms_max
+            ))
+        }
+
         async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError> {
             on!(self.readers, |connection| queries::organiser_accounts(connection, first, limit))
         }

@@ -241,6 +241,7 @@ conformance! {
         payments::{
             a_webhook_is_taken_once,
             organisers_with_accounts_are_listed_by_name,
+            provider_time_is_reserved_in_turn,
             two_webhooks_of_an_order_wait_at_most,
             webhooks_that_were_looked_at_are_forgotten,
             an_account_is_found_by_its_order_and_its_reference,

@@ -2,14 +2,22 @@
 
 use earlybird_persistence::{
     AppendBatch, ChargeDetails, ExchangeDetails, ExchangedSeat, HoldId, OrderCursor, OrderDetails,
-    OrderFilter, OrderId, OrderRow, OrderSummary, RefundDetails, Seat, Sequence, UnixMillis,
+    OrderFilter, OrderId, OrderRow, OrderSummary, RefundDetails, Seat, Sequence, TaxDetails, UnixMillis,
 };
 
 use crate::support::{Fixture, assert_invalid, order};
 
 /// Everything that can be said, with texts that want escaping.
 fn full_details() -> OrderDetails {
+    let taxes = vec![TaxDetails {
+        line: 1,
+        rate: "부가세 \"10%\"".into(),
+        basis_points: 1_000,
+        gross_minor: 11,
+        tax_minor: 1,
+    }];
     let refund = RefundDetails {
+        taxes: taxes.clone(),
         refund: 3,
         seats: vec![0, 7],
         amount_minor: i64::MAX,
@@ -31,6 +39,10 @@ fn full_details() -> OrderDetails {
         exchanged: None,
     };
     OrderDetails {
+        taxes,
+        provider: "stripe".into(),
+        provider_account: "blue".into(),
+        payment_intent: "pi_1".into(),
         coupon: Some("c-1".into()),
         discount_minor: 100,
         fees_minor: 5,
@@ -334,7 +346,7 @@ pub(crate) async fn summaries_are_read_by_performance_and_order(fixture: &Fixtur
         let OrderRow { buyer, amount_minor, currency, seats, details, .. } =
             stored(fixture, performance, id).await.unwrap();
         let (currency, refunds) = (currency.into(), details.refunds);
-        let summary = OrderSummary { buyer, amount_minor, currency, seats, refunds };
+        let summary = OrderSummary { buyer, amount_minor, currency, seats, refunds, taxes: details.taxes };
         expected.push(((performance.into(), OrderId(id)), summary));
     }
     assert_eq!(Vec::from_iter(fixture.store.order_summaries(&asked.into()).await.unwrap()), expected);

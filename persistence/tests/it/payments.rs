@@ -55,6 +55,19 @@ pub(crate) async fn organisers_with_accounts_are_listed_by_name(fixture: &Fixtur
     assert_eq!(store.organiser_accounts("white", 1).await.unwrap(), [""; 0]);
 }
 
+pub(crate) async fn provider_time_is_reserved_in_turn(fixture: &Fixture) {
+    const HOUR_MS: u64 = 3_600_000;
+    let reserve = async |queue, wait_ms_max| {
+        fixture.store.reserve_provider_time(queue, HOUR_MS, wait_ms_max).await.unwrap()
+    };
+    assert_eq!(reserve("stripe/create", 9 * HOUR_MS).await, 0);
+    for hours in [1, 2] {
+        assert_eq!(reserve("stripe/create", 9 * HOUR_MS).await.div_ceil(HOUR_MS), hours);
+    }
+    assert_eq!(reserve("stripe/read", 9 * HOUR_MS).await, 0, "another queue");
+    assert!(reserve("stripe/create", 10).await <= 10, "the clock may have been set back");
+}
+
 pub(crate) async fn a_damaged_webhook_hides_no_other(fixture: &Fixture) {
     for (name, at) in [("t-1", 10), ("t-2", 20)] {
         assert!(fixture.store.take_webhook(&webhook(name, at)).await.unwrap());

@@ -46,6 +46,7 @@ export * from "./generated/earlybird/v1/orders_pb.js";
 export * from "./generated/earlybird/v1/payments_pb.js";
 export * from "./generated/earlybird/v1/seating_pb.js";
 export * from "./generated/earlybird/v1/shows_pb.js";
+export * from "./generated/earlybird/v1/tax_pb.js";
 export * from "./generated/earlybird/v1/tickets_pb.js";
 export * from "./generated/earlybird/v1/waiting_rooms_pb.js";
 export * from "./generated/earlybird/v1/waitlist_pb.js";

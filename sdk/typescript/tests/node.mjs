@@ -41,10 +41,14 @@ async function start(program, args, folder, env) {
 }
 
 /** `settings` are environment variables of the node. `options` are those of `client`. */
-export async function openNode({ settings = {}, options = {}, payments = true } = {}) {
+export async function openNode({ settings = {}, options = {}, payments = true, provider: name = "toss" } = {}) {
   const folder = await mkdtemp(join(tmpdir(), "earlybird-sdk-"));
-  const provider = payments && (await start("toss-sim", ["--listen", "127.0.0.1:0", "--median", "20ms"], folder, { RUST_LOG: "error" }));
-  const gateway = provider && { EARLYBIRD_PAYMENTS__GATEWAY: "toss", EARLYBIRD_PAYMENTS__TOSS__BASE_URL: provider.url, EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY: "test_sk_simulator" };
+  const provider = payments && (await start(`${name}-sim`, ["--listen", "127.0.0.1:0", "--median", "20ms"], folder, { RUST_LOG: "error" }));
+  const gateway = provider && {
+    EARLYBIRD_PAYMENTS__GATEWAY: name,
+    [`EARLYBIRD_PAYMENTS__${name.toUpperCase()}__BASE_URL`]: provider.url,
+    [`EARLYBIRD_PAYMENTS__${name.toUpperCase()}__SECRET_KEY`]: name === "toss" ? "test_sk_simulator" : "sk_test_simulator",
+  };
   const serve = address => {
     const args = ["serve", "--grpc-listen", address, "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`];
     return start("earlybird", args, folder, { EARLYBIRD_LOG__LEVEL: "error", EARLYBIRD_WEBHOOKS__PRIVATE_ADDRESSES: "true", ...gateway, ...settings });

@@ -38,7 +38,7 @@ pub(crate) struct Reader<'a> {
     /// How long the server may be away.
     pub(crate) patience: Duration,
     /// Where the provider's simulator is, if its books are to be compared.
-    pub(crate) toss_sim: Option<&'a str>,
+    pub(crate) simulator: Option<&'a str>,
     /// Orders that were there before the run.
     pub(crate) before: &'a HashSet<OrderId>,
 }
@@ -72,7 +72,7 @@ impl Reader<'_> {
 
     /// Last: no order is under way any more.
     async fn read_others(&self) -> anyhow::Result<Option<OtherLedgers>> {
-        match self.toss_sim {
+        match self.simulator {
             Some(url) => others::read(self.wire, self.names, self.patience, url).await.map(Some),
             None => Ok(None),
         }

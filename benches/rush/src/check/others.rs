@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use earlybird_proto::v1::AuditPerformanceRequest;
-use toss_sim::Books;
-use toss_sim::ledger::Line;
+use provider_sim::{Books, Line};
 
 use super::ledgers::{LedgerSum, OtherLedgers, PaymentView};
 use crate::command::Names;

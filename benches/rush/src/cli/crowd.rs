@@ -24,6 +24,9 @@ struct CrowdFlags {
     /// Sale time after which a sale that is not sold out ends.
     #[arg(long, value_name = "DURATION", default_value = "90m", value_parser = super::duration)]
     until: Duration,
+    /// Payments per second that the provider accepts, such as 25 for Stripe; further payments queue [default: no limit]
+    #[arg(long, value_name = "NUMBER")]
+    payment_rate: Option<u32>,
     /// Random seed; the draw and timing still differ between runs.
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -34,8 +37,8 @@ struct CrowdFlags {
 
 impl CrowdFlags {
     fn to_options(&self) -> anyhow::Result<CrowdOptions> {
-        let options =
-            CrowdOptions { buyers: self.buyers, compress: self.compress, until: self.until, seed: self.seed };
+        let Self { buyers, compress, until, payment_rate, seed, .. } = *self;
+        let options = CrowdOptions { buyers, compress, until, payment_rate, seed };
         options.validate()?;
         Ok(options)
     }

@@ -160,7 +160,7 @@ struct Output {
     /// Do not sell the seats that remain when the traffic curve ends.
     #[arg(long)]
     no_settle: bool,
-    /// Time limit for selling the remaining seats [default: long enough for holds and offers to expire twice].
+    /// Time limit for selling the remaining seats [default: long enough after the last sale for holds and offers to expire twice].
     #[arg(long, value_parser = super::duration)]
     settle: Option<Duration>,
     /// Compare the replies with the server's final state; this is the default.
@@ -182,6 +182,9 @@ struct Output {
     /// agree. Needs an administrator's token if the server requires authentication.
     #[arg(long, value_name = "URL")]
     toss_sim: Option<String>,
+    /// As --toss-sim, for a node that pays through stripe-sim, such as http://127.0.0.1:8091. Buyers then pay with its tokens.
+    #[arg(long, value_name = "URL", conflicts_with = "toss_sim")]
+    stripe_sim: Option<String>,
     /// Hide the progress bar.
     #[arg(long, short)]
     quiet: bool,
@@ -235,6 +238,7 @@ impl OnsaleFlags {
             settle_max: output.settle,
             check: !output.no_check,
             toss_sim: output.toss_sim.clone(),
+            stripe_sim: output.stripe_sim.clone(),
         })
     }
 }

@@ -37,12 +37,14 @@ pub struct CrowdOptions {
     pub compress: Option<f64>,
     /// The sale time after which a run ends at the latest.
     pub until: Duration,
+    /// The payments per second that the provider accepts; none for no limit.
+    pub payment_rate: Option<u32>,
     pub seed: u64,
 }
 
 impl CrowdOptions {
     pub fn new(buyers: u32) -> Self {
-        Self { buyers, compress: None, until: Duration::from_secs(90 * 60), seed: 1 }
+        Self { buyers, compress: None, until: Duration::from_secs(90 * 60), payment_rate: None, seed: 1 }
     }
 
     /// # Errors
@@ -51,6 +53,7 @@ impl CrowdOptions {
         ensure!((1..=BUYERS_MAX).contains(&self.buyers.into()), "--buyers: must be from 1 to {BUYERS_MAX}");
         let is_in_range = |compress| (1.0..=COMPRESS_MAX).contains(&compress);
         ensure!(self.compress.is_none_or(is_in_range), "--compress: must be from 1 to {COMPRESS_MAX}");
+        ensure!(self.payment_rate != Some(0), "--payment-rate: must be at least 1");
         ensure!((60..=86_400).contains(&self.until.as_secs()), "--until: must be from 1m to 24h");
         Ok(())
     }
@@ -86,8 +89,8 @@ pub fn compare<'a>(
         let seats = view.capacity();
         let compress = options.choose_compression(terms, seats)?;
         let people = people::generate(options.buyers, &view, terms.party_max(), options.seed);
-        let script =
-            Script { people: &people, terms, compress, until: options.until, seed: options.seed, say };
+        let CrowdOptions { until, payment_rate, seed, .. } = options;
+        let script = Script { people: &people, terms, compress, until, payment_rate, seed, say };
         say(&format!("With a waiting room, {compress} times faster than in life:"));
         let with_room =
             sell(dialer, script, view.clone(), true).await.context("the sale with a room failed")?;
@@ -98,7 +101,8 @@ pub fn compare<'a>(
             seats,
             buyers: options.buyers,
             compress,
-            seed: options.seed,
+            payment_rate,
+            seed,
             with_room,
             without_room,
         })

@@ -11,6 +11,8 @@ pub struct Comparison {
     pub seats: u32,
     pub buyers: u32,
     pub compress: f64,
+    /// The provider's limit, in payments per second.
+    pub payment_rate: Option<u32>,
     pub seed: u64,
     pub with_room: CrowdOutcome,
     pub without_room: CrowdOutcome,
@@ -27,6 +29,10 @@ impl Comparison {
 pub struct CrowdOutcome {
     /// Buyers who came to the seat map. Without a room, these are all but the no-shows.
     pub admitted: u32,
+    /// Payments that began in the busiest ten seconds, per second.
+    pub payments_per_second_peak: f64,
+    /// The longest wait of a payment for the provider's rate.
+    pub payment_wait_max_s: f64,
     /// Requests for a hold that the node decided.
     pub hold_requests: u32,
     pub holds: u32,

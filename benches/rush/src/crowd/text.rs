@@ -7,6 +7,8 @@ use comfy_table::{CellAlignment, Table};
 
 use super::outcome::{Comparison, CrowdOutcome};
 
+const STRIPE_PAYMENTS_PER_SECOND: f64 = 25.0;
+
 impl Display for Comparison {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let Self { seats, buyers, compress, with_room, without_room, .. } = self;
@@ -29,6 +31,13 @@ impl Display for Comparison {
             for (reason, count) in &outcome.errors {
                 writeln!(f, "WARNING: {count} requests of the sale {which} failed with {reason}.")?;
             }
+        }
+        let peak = with_room.payments_per_second_peak.max(without_room.payments_per_second_peak);
+        if self.payment_rate.is_none() && peak > STRIPE_PAYMENTS_PER_SECOND {
+            writeln!(
+                f,
+                "Stripe accepts fewer payments than this peak. If you use it, run again with --payment-rate {STRIPE_PAYMENTS_PER_SECOND}."
+            )?;
         }
         if self.faults().is_empty() {
             let refused = with_room.unadmitted_refused;
@@ -55,6 +64,10 @@ impl Comparison {
         add("Holds that succeed", |sale| format!("{:.1}%", sale.success_percent()));
         add("Admitted buyers who find nothing", |sale| format!("{:.1}%", sale.found_nothing_percent()));
         add("Seats sold", |sale| sale.seats_sold.to_string());
+        add("Payments a second, at the peak", |sale| format!("{:.1}", sale.payments_per_second_peak));
+        if self.payment_rate.is_some() {
+            add("Longest wait for the provider", |sale| format!("{:.0} s", sale.payment_wait_max_s));
+        }
         add("95% sold after", |sale| format_minutes(sale.sold_95_percent_s));
         add("99.5% sold after", |sale| format_minutes(sale.sold_out_s));
         add("90% of buyers without seats know it after", |sale| format_minutes(sale.hopeless_told_s));

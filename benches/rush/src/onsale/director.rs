@@ -75,11 +75,13 @@ impl<'a> Director<'a> {
         let before = orders_now(&wire, &shared.names, shared.options.patience)
             .await
             .context("orders cannot be listed")?;
-        ensure!(
-            before.is_empty() || shared.options.toss_sim.is_none(),
-            "--toss-sim: {} has orders of before, and the journal adds up all of them",
-            shared.names.performance()
-        );
+        if let Some((flag, _)) = shared.options.find_simulator() {
+            ensure!(
+                before.is_empty(),
+                "{flag}: {} has orders of before, and the journal adds up all of them",
+                shared.names.performance()
+            );
+        }
         let map = seat_map_now(&wire, &shared.names, shared.options.patience).await?;
         let taken_before =
             (0..).map(Seat).zip(&*map.states).filter(|(_, state)| **state != SeatState::Free as u8);
@@ -161,7 +163,8 @@ impl<'a> Director<'a> {
             return;
         }
         self.shared.settling.store(true, Ordering::Relaxed);
-        let deadline = tokio::time::Instant::now() + settle_max(&self.shared.options, &self.shared.facts);
+        let limit = settle_max(&self.shared.options, &self.shared.facts);
+        let (mut deadline, mut sold_max) = (tokio::time::Instant::now() + limit, 0);
         let mut ticks = tokio::time::interval(TICK);
         while tokio::time::Instant::now() < deadline && !self.lanes.is_empty() {
             ticks.tick().await;
@@ -169,7 +172,12 @@ impl<'a> Director<'a> {
             if self.ticks.is_multiple_of(ASK_WAITERS_TICKS) {
                 self.ask_waiters();
             }
-            match choose_round(self.shared.view.counts()) {
+            let counts = self.shared.view.counts();
+            // A provider with a rate limit may need minutes for the payments that wait.
+            if counts.sold > sold_max && self.shared.options.settle_max.is_none() {
+                (deadline, sold_max) = (tokio::time::Instant::now() + limit, counts.sold);
+            }
+            match choose_round(counts) {
                 Round::SoldOut if self.stays_sold_out().await => return,
                 // Every other tick: what was asked for in the last one shows on the map by then.
                 Round::Sell(count) if self.ticks.is_multiple_of(2) => self.sell_some(count),
@@ -285,7 +293,7 @@ impl<'a> Director<'a> {
             names: &shared.names,
             clock: shared.clock,
             patience: shared.options.patience,
-            toss_sim: shared.options.toss_sim.as_deref(),
+            simulator: shared.options.find_simulator().map(|(_, url)| url),
             before: &self.before,
         };
         match reader.read(ledger).await {
@@ -405,7 +413,8 @@ fn make_shared(
     let shared = Shared {
         appeal: Appeal::new(&facts.prices, dearest_first, options.seed),
         names: Names::new(facts.performance.name.clone(), run, members, facts.grade.clone())
-            .with_ticket_type(facts.tariff.ticket_type.clone()),
+            .with_ticket_type(facts.tariff.ticket_type.clone())
+            .with_tokens(options.stripe_sim.is_some()),
         curve: Curve::new(
             requests,
             options.compressed(options.duration),

@@ -102,6 +102,9 @@ pub struct OnsaleOptions {
     /// Where the simulator of the payment provider is, if its books are to be compared as well. Needs the role `admin`, to
     /// have the journal added up.
     pub toss_sim: Option<String>,
+    /// The same for a node that pays through `stripe-sim`. Buyers then pay with its tokens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stripe_sim: Option<String>,
 }
 
 impl OnsaleOptions {
@@ -146,7 +149,14 @@ impl OnsaleOptions {
             settle_max: None,
             check: true,
             toss_sim: None,
+            stripe_sim: None,
         }
+    }
+
+    /// The flag and the URL of the simulator whose books are to be compared.
+    pub(crate) fn find_simulator(&self) -> Option<(&'static str, &str)> {
+        let toss = self.toss_sim.as_deref().map(|url| ("--toss-sim", url));
+        toss.or(self.stripe_sim.as_deref().map(|url| ("--stripe-sim", url)))
     }
 
     /// `duration` as it is run.
@@ -205,10 +215,12 @@ impl OnsaleOptions {
         ensure!((1..=1_024).contains(&self.sessions), "--sessions: 1 to 1024 are accepted");
         ensure!(self.send_tick <= Duration::from_secs(1), "--send-tick: at most 1s is accepted");
         ensure!(self.price_minor >= 0, "--price: 0 or more is accepted");
-        ensure!(
-            self.mode != Mode::OwnPayments || self.toss_sim.is_none(),
-            "--toss-sim: with --mode own-payments no money moves through it, so its books have nothing to compare"
-        );
+        if let Some((flag, _)) = self.find_simulator() {
+            ensure!(
+                self.mode != Mode::OwnPayments,
+                "{flag}: with --mode own-payments no money moves through it, so its books have nothing to compare"
+            );
+        }
         self.validate_sizes()
     }
 

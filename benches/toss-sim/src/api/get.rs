@@ -4,6 +4,7 @@ use axum::extract::rejection::QueryRejection;
 use axum::extract::{ConnectInfo, Path, Query, State};
 use axum::response::{IntoResponse as _, Response};
 use http::HeaderMap;
+use provider_sim::Hangup;
 use serde::Deserialize;
 
 use super::{Shop, auth, show_outcome};
@@ -11,7 +12,6 @@ use crate::answer::{Answer, Outcome};
 use crate::code::ErrorCode;
 use crate::ids::{OrderId, PaymentKey, TransactionKey};
 use crate::ledger::Window;
-use crate::net::Hangup;
 use crate::time::queried;
 
 /// Transactions of a page when the shop does not say.

@@ -6,22 +6,17 @@ mod post;
 mod sim;
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::Router;
-use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
+use provider_sim::Hangup;
 
 use crate::answer::{Answer, Outcome};
 use crate::code::ErrorCode;
-use crate::net::Hangup;
 use crate::provider::Provider;
 
 pub use sim::Books;
-
-/// How long a caller is kept waiting that gets no answer; then its connection is reset.
-const SILENCE_MAX: Duration = Duration::from_secs(120);
 
 /// What the handlers share.
 #[derive(Clone)]
@@ -46,11 +41,8 @@ pub(crate) fn router(shop: Shop) -> Router {
 /// Lets the caller see what it is to see.
 async fn show_outcome(outcome: Outcome, hangup: &Hangup) -> Response {
     match outcome {
-        Outcome::Answer(answer) => return answer.into_response(),
-        Outcome::Silence => tokio::time::sleep(SILENCE_MAX).await,
-        Outcome::Reset => {}
+        Outcome::Answer(answer) => answer.into_response(),
+        Outcome::Silence => hangup.hang_up(true).await,
+        Outcome::Reset => hangup.hang_up(false).await,
     }
-    hangup.pull();
-    // Nothing of it reaches the caller: writing it resets the connection.
-    StatusCode::INTERNAL_SERVER_ERROR.into_response()
 }

@@ -4,6 +4,7 @@ use axum::extract::{ConnectInfo, Path, State};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use http::{HeaderMap, Uri};
+use provider_sim::Hangup;
 use serde::de::DeserializeOwned;
 
 use super::{Shop, auth, show_outcome};
@@ -13,7 +14,6 @@ use crate::code::ErrorCode;
 use crate::idempotency::Scope;
 use crate::ids::PaymentKey;
 use crate::ledger::ConfirmRequest;
-use crate::net::Hangup;
 use crate::provider::{Order, Post};
 
 /// Asks for an error.

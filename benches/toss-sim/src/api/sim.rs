@@ -8,6 +8,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use http::StatusCode;
+use provider_sim::merge_settings;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -66,29 +67,11 @@ async fn behaviour(State(shop): State<Shop>) -> Json<Behaviour> {
 async fn behave(State(shop): State<Shop>, body: Result<Json<Value>, JsonRejection>) -> Response {
     let changed = body
         .map_err(|rejection| rejection.to_string())
-        .and_then(|Json(changes)| merged(&shop.provider.behaviour(), changes))
+        .and_then(|Json(changes)| merge_settings(&shop.provider.behaviour(), changes))
         .and_then(|behaviour| shop.provider.behave(behaviour.clone()).map(|()| behaviour));
     match changed {
         Ok(behaviour) => Json(behaviour).into_response(),
         Err(error) => (StatusCode::BAD_REQUEST, format!("{error}\n")).into_response(),
-    }
-}
-
-/// Settings with some of them changed.
-fn merged(behaviour: &Behaviour, changes: Value) -> Result<Behaviour, String> {
-    let mut settings = serde_json::to_value(behaviour).map_err(|error| error.to_string())?;
-    merge_settings(&mut settings, changes);
-    serde_json::from_value(settings).map_err(|error| error.to_string())
-}
-
-fn merge_settings(settings: &mut Value, changes: Value) {
-    match (settings, changes) {
-        (Value::Object(settings), Value::Object(changes)) => {
-            for (name, change) in changes {
-                merge_settings(settings.entry(name).or_insert(Value::Null), change);
-            }
-        }
-        (settings, changes) => *settings = changes,
     }
 }
 
@@ -152,11 +135,11 @@ mod tests {
     #[test]
     fn settings_that_are_not_named_stay() {
         let before = Behaviour { latency_median_ms: 50.0, ..Behaviour::default() };
-        let after = merged(&before, json!({"shares": {"decline": 0.5}})).expect("settings");
+        let after = merge_settings(&before, json!({"shares": {"decline": 0.5}})).expect("settings");
         assert_eq!((after.latency_median_ms, after.shares.decline), (50.0, 0.5));
-        assert!(merged(&before, json!({"shares": {"declined": 0.5}})).is_err(), "a wrong name");
-        let after = merged(&before, json!({"webhooks": {"url": "http://shop/"}})).expect("settings");
-        let after = merged(&after, json!({"webhooks": {"url": null}})).expect("settings");
+        assert!(merge_settings(&before, json!({"shares": {"declined": 0.5}})).is_err(), "a wrong name");
+        let after = merge_settings(&before, json!({"webhooks": {"url": "http://shop/"}})).expect("settings");
+        let after = merge_settings(&after, json!({"webhooks": {"url": null}})).expect("settings");
         assert_eq!(after, before);
     }
 }

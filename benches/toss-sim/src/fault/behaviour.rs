@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use provider_sim::{Shares, WebhookBehaviour, check_range};
 use serde::{Deserialize, Serialize};
 
 use crate::ledger::Lives;
@@ -49,44 +50,6 @@ pub struct Behaviour {
     pub webhooks: WebhookBehaviour,
 }
 
-/// Shares of the calls that go wrong.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Shares {
-    /// Declined (confirmations only).
-    pub decline: f64,
-    /// No answer, nothing done.
-    pub silent: f64,
-    /// No answer, done.
-    pub silent_done: f64,
-    /// Connection reset, nothing done.
-    pub reset: f64,
-    /// Connection reset, done.
-    pub reset_done: f64,
-    /// An error, nothing done.
-    pub error: f64,
-    /// An error, although the call was carried out.
-    pub error_done: f64,
-}
-
-/// How webhooks are sent.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct WebhookBehaviour {
-    /// Where to; none sends none.
-    pub url: Option<String>,
-    /// How often each is sent.
-    pub copies: u32,
-    /// Each copy waits up to so long, so that they come out of order.
-    pub delay_ms_max: u64,
-    /// Share of the webhooks that are never sent.
-    pub lose: f64,
-    /// How often one that was not received is sent again.
-    pub retries_max: u32,
-    /// Pause before it is sent again, doubled each time.
-    pub retry_after_ms: u64,
-}
-
 impl Default for Behaviour {
     /// Prompt and faultless.
     fn default() -> Self {
@@ -112,55 +75,16 @@ impl Default for Behaviour {
     }
 }
 
-impl Default for WebhookBehaviour {
-    fn default() -> Self {
-        Self { url: None, copies: 1, delay_ms_max: 0, lose: 0.0, retries_max: 7, retry_after_ms: 200 }
-    }
-}
-
-impl Shares {
-    pub(super) fn sum(&self) -> f64 {
-        self.decline
-            + self.silent
-            + self.silent_done
-            + self.reset
-            + self.reset_done
-            + self.error
-            + self.error_done
-    }
-}
-
 impl Behaviour {
     /// Checks it.
     ///
     /// # Errors
     /// What is wrong, naming the setting.
     pub fn check(&self) -> Result<(), String> {
-        let shares = &self.shares;
-        for (name, share) in [
-            ("shares.decline", shares.decline),
-            ("shares.silent", shares.silent),
-            ("shares.silent_done", shares.silent_done),
-            ("shares.reset", shares.reset),
-            ("shares.reset_done", shares.reset_done),
-            ("shares.error", shares.error),
-            ("shares.error_done", shares.error_done),
-            ("shares", shares.sum()),
-            ("find_error", self.find_error),
-            ("webhooks.lose", self.webhooks.lose),
-        ] {
-            if !(0.0..=1.0).contains(&share) {
-                return Err(format!("{name}: must be from 0 to 1, not {share}"));
-            }
-        }
-        for (name, value, max) in [
-            ("latency_median_ms", self.latency_median_ms, 600_000.0),
-            ("latency_sigma", self.latency_sigma, 3.0),
-        ] {
-            if !(0.0..=max).contains(&value) {
-                return Err(format!("{name}: must be from 0 to {max}, not {value}"));
-            }
-        }
+        self.shares.check()?;
+        check_range("find_error", self.find_error, 1.0)?;
+        check_range("latency_median_ms", self.latency_median_ms, 600_000.0)?;
+        check_range("latency_sigma", self.latency_sigma, 3.0)?;
         self.check_times()?;
         self.webhooks.check()
     }
@@ -193,26 +117,6 @@ impl Behaviour {
             expired_accounts_keep_status: self.expired_accounts_keep_status,
             partial_refunds_end_cancelled: self.partial_refunds_end_cancelled,
         }
-    }
-}
-
-impl WebhookBehaviour {
-    fn check(&self) -> Result<(), String> {
-        if let Some(text) = &self.url {
-            let url = url::Url::parse(text).map_err(|error| format!("webhooks.url: {error}"))?;
-            if url.scheme() != "http" {
-                return Err("webhooks.url: must begin with http://".to_owned());
-            }
-        }
-        for (name, value, range) in
-            [("copies", self.copies, 1..=1_000), ("retries_max", self.retries_max, 0..=16)]
-        {
-            if !range.contains(&value) {
-                let (min, max) = (range.start(), range.end());
-                return Err(format!("webhooks.{name}: must be from {min} to {max}, not {value}"));
-            }
-        }
-        Ok(())
     }
 }
 

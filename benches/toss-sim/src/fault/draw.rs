@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
+use provider_sim::{ChanceFault, draw_latency};
 use rand::rngs::SmallRng;
 use rand::{Rng as _, SeedableRng as _};
-use rand_distr::{Distribution as _, LogNormal};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::{Behaviour, Fault, Operation, Shares};
@@ -42,14 +42,7 @@ impl Luck {
 
     /// How long the call takes.
     pub fn latency(&mut self, behaviour: &Behaviour) -> Duration {
-        let median_ms = behaviour.latency_median_ms;
-        if median_ms == 0.0 {
-            return Duration::ZERO;
-        }
-        // Checked settings make a distribution.
-        let latency_ms = LogNormal::new(median_ms.ln(), behaviour.latency_sigma)
-            .map_or(median_ms, |distribution| distribution.sample(&mut self.0));
-        Duration::from_secs_f64(latency_ms / 1_000.0)
+        draw_latency(behaviour.latency_median_ms, behaviour.latency_sigma, &mut self.0)
     }
 
     /// What goes wrong, if anything does.
@@ -60,28 +53,22 @@ impl Luck {
             Operation::Find => Shares { error: behaviour.find_error, ..Shares::default() },
         };
         let (decline, error) = (self.one_of(&DECLINES), self.one_of(&ERRORS));
-        let mut drawn: f64 = self.0.random();
+        let drawn: f64 = self.0.random();
         let error_done = match (operation, behaviour.late_refund_ms_max) {
             (Operation::Cancel, late_ms_max @ 1..) => {
                 Fault::ErrorLate(error, Duration::from_millis(self.0.random_range(0..=late_ms_max)))
             }
             _ => Fault::ErrorDone(error),
         };
-        for (share, fault) in [
-            (shares.decline, Fault::Error(decline)),
-            (shares.silent, Fault::Silent),
-            (shares.silent_done, Fault::SilentDone),
-            (shares.reset, Fault::Reset),
-            (shares.reset_done, Fault::ResetDone),
-            (shares.error, Fault::Error(error)),
-            (shares.error_done, error_done),
-        ] {
-            if drawn < share {
-                return Some(fault);
-            }
-            drawn -= share;
-        }
-        None
+        Some(match shares.find_fault(drawn)? {
+            ChanceFault::Decline => Fault::Error(decline),
+            ChanceFault::Silent => Fault::Silent,
+            ChanceFault::SilentDone => Fault::SilentDone,
+            ChanceFault::Reset => Fault::Reset,
+            ChanceFault::ResetDone => Fault::ResetDone,
+            ChanceFault::Error => Fault::Error(error),
+            ChanceFault::ErrorDone => error_done,
+        })
     }
 
     fn one_of(&mut self, codes: &[ErrorCode]) -> ErrorCode {

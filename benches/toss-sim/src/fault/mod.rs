@@ -12,8 +12,9 @@ use std::time::Duration;
 use foldhash::HashMap;
 use parking_lot::Mutex;
 
-pub use behaviour::{Behaviour, Shares, WebhookBehaviour};
+pub use behaviour::Behaviour;
 pub use draw::Luck;
+pub use provider_sim::{Shares, WebhookBehaviour};
 
 use crate::code::ErrorCode;
 use crate::ids::PaymentKey;

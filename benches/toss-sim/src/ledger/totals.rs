@@ -1,31 +1,11 @@
 //! The books in short, for whoever compares them with others.
 
+pub use provider_sim::Totals;
 use serde::{Deserialize, Serialize};
 
 use super::Ledger;
 use crate::ids::{OrderId, PaymentKey};
 use crate::payment::{Payment, Status};
-
-/// Sums over payments. Amounts are in minor units, such as won or cents, of whichever currency each payment has.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Totals {
-    /// Payments that were ever opened.
-    pub payments: u64,
-    /// Those whose money was captured, whether or not it went back.
-    pub captured: u64,
-    /// Those that were declined.
-    pub aborted: u64,
-    /// Those that nobody has confirmed, yet or in time.
-    pub unconfirmed: u64,
-    /// Those that wait for a deposit.
-    pub waiting_for_deposit: u64,
-    /// What was captured.
-    pub captured_amount: i64,
-    /// What of that went back.
-    pub refunded_amount: i64,
-    /// What of it is left.
-    pub balance_amount: i64,
-}
 
 /// A payment in short.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,19 +19,17 @@ pub struct Line {
     pub refunded_amount: i64,
 }
 
-impl Totals {
-    fn add(&mut self, payment: &Payment) {
-        self.payments += 1;
-        self.captured += u64::from(payment.is_captured());
-        self.captured_amount += payment.captured_amount();
-        self.refunded_amount += payment.refunded_amount();
-        self.balance_amount = self.captured_amount - self.refunded_amount;
-        match payment.status {
-            Status::Aborted => self.aborted += 1,
-            Status::Ready | Status::InProgress | Status::Expired => self.unconfirmed += 1,
-            Status::WaitingForDeposit => self.waiting_for_deposit += 1,
-            Status::Done | Status::Canceled | Status::PartialCanceled => {}
-        }
+fn add_payment(totals: &mut Totals, payment: &Payment) {
+    totals.payments += 1;
+    totals.captured += u64::from(payment.is_captured());
+    totals.captured_amount += payment.captured_amount();
+    totals.refunded_amount += payment.refunded_amount();
+    totals.balance_amount = totals.captured_amount - totals.refunded_amount;
+    match payment.status {
+        Status::Aborted => totals.aborted += 1,
+        Status::Ready | Status::InProgress | Status::Expired => totals.unconfirmed += 1,
+        Status::WaitingForDeposit => totals.waiting_for_deposit += 1,
+        Status::Done | Status::Canceled | Status::PartialCanceled => {}
     }
 }
 
@@ -59,7 +37,7 @@ impl Ledger {
     #[must_use]
     pub fn totals(&self) -> Totals {
         let mut totals = Totals::default();
-        self.payments.values().for_each(|payment| totals.add(payment));
+        self.payments.values().for_each(|payment| add_payment(&mut totals, payment));
         totals
     }
 

@@ -153,11 +153,15 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
             audit::audit(on, manner.output, target::expand(on, &targets).await?).await
         }
         Command::Calls { limit } => look::calls(on, manner.output, limit).await,
-        Command::Report { target, period, quick, csv, minor_units, by_channel } => {
+        Command::Report { target, period, quick, csv, minor_units, by_channel, by_tax_rate } => {
             let scope =
                 report::ReportScope { performances: target::expand(on, target.as_slice()).await?, period };
             let units = if minor_units { Units::Minor } else { Units::Major };
-            let csv = csv.then_some(if by_channel { CsvLines::ByChannel } else { CsvLines::ByCategory });
+            let csv = csv.then_some(match (by_channel, by_tax_rate) {
+                (true, _) => CsvLines::ByChannel,
+                (_, true) => CsvLines::ByTaxRate,
+                _ => CsvLines::ByCategory,
+            });
             report::report(on, manner.output, scope, quick, csv, units).await
         }
         Command::Differences { action: None, all } => differences::list(on, manner.output, all).await,

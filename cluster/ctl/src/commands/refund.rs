@@ -124,6 +124,7 @@ async fn read_quote(
             amount_minor: refund.amount_minor,
             currency_code: order.currency_code.clone(),
             refund_account_required: waiting.is_some(),
+            taxes: refund.taxes.clone(),
         });
     }
     let RefundOrderRequest { name, buyer_id, seats, fee_minor, .. } = request.clone();

@@ -43,7 +43,11 @@ pub(crate) async fn report(
     spinner.finish_and_clear();
     let report = Report::from(answer?).in_units(units);
     if let Some(lines) = csv {
-        let csv = if lines == CsvLines::ByChannel { report.csv_by_channel() } else { report.csv() };
+        let csv = match lines {
+            CsvLines::ByCategory => report.csv(),
+            CsvLines::ByChannel => report.csv_by_channel(),
+            CsvLines::ByTaxRate => report.csv_by_tax_rate(),
+        };
         let csv = if stdout().is_terminal() { escape_lines(&csv) } else { csv };
         if lines == CsvLines::ByCategory && report.has_several_channels() {
             eprintln!(
@@ -75,6 +79,7 @@ async fn read_report(
 
 fn add_report(sum: &mut v1::Report, part: v1::Report) {
     sum.lines.extend(part.lines);
+    sum.taxes.extend(part.taxes);
     sum.damaged_orders.extend(part.damaged_orders);
     if let Some(part) = part.journals {
         let sum = sum.journals.get_or_insert_default();

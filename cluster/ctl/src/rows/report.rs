@@ -4,25 +4,22 @@ use std::collections::{BTreeMap, HashMap};
 
 use earlybird_proto::v1;
 use earlybird_tables::{escape_controls, quote_csv_text};
-use earlybird_text::money::format_amount;
 use serde::Serialize;
 
+use super::report_taxes::{TaxLine, has_no_recorded_tax, write_tax_csv};
+use super::units::Units;
 use crate::names::{short, short_channel};
 use crate::output::{Row, Shown, table};
 
-/// How tables and CSV show amounts. JSON always has minor units.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Units {
-    #[default]
-    Major,
-    Minor,
-}
+const CSV_HEADINGS: &str = "performance,category,currency,seats sold,seats returned,price,booking fees,discounts,refunds,refund fees,kept";
 
 /// The sales that one line of a CSV file adds up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::enum_variant_names, reason = "they are named as the flags")]
 pub(crate) enum CsvLines {
     ByCategory,
     ByChannel,
+    ByTaxRate,
 }
 
 /// A report, and with what it was compared.
@@ -34,6 +31,9 @@ pub(crate) struct Report {
     channels: Vec<ChannelLine>,
     /// The sum of the lines for each currency.
     totals: Vec<Line>,
+    /// The same sales, with a line for each performance and tax rate.
+    #[serde(skip_serializing_if = "has_no_recorded_tax")]
+    taxes: Vec<TaxLine>,
     /// None if it was not compared with the journals.
     #[serde(skip_serializing_if = "Option::is_none")]
     journals: Option<Journals>,
@@ -136,6 +136,7 @@ impl From<v1::Report> for Report {
             lines,
             channels,
             totals,
+            taxes: report.taxes.into_iter().map(Into::into).collect(),
             journals,
             provider,
             damaged_orders: report.damaged_orders,
@@ -175,6 +176,7 @@ impl Report {
     pub(crate) fn in_units(mut self, units: Units) -> Self {
         let channels = self.channels.iter_mut().map(|part| &mut part.line);
         self.lines.iter_mut().chain(channels).chain(&mut self.totals).for_each(|line| line.units = units);
+        self.taxes.iter_mut().for_each(|line| line.units = units);
         Self { units, ..self }
     }
 
@@ -189,16 +191,20 @@ impl Report {
 
     /// The lines for a spreadsheet, with the names of their cells in the first.
     pub(crate) fn csv(&self) -> String {
-        self.write_csv("", self.lines.iter().map(|line| (line, String::new())))
+        self.units.write_csv(CSV_HEADINGS, self.lines.iter().map(Row::cells))
     }
 
     /// As [`Self::csv`], with two more columns at the end.
     pub(crate) fn csv_by_channel(&self) -> String {
-        let lines = self
-            .channels
-            .iter()
-            .map(|part| (&part.line, format!(",{},{}", part.channel, quote_csv_text(&part.allotment))));
-        self.write_csv(",channel,allotment", lines)
+        let list_cells = |part: &ChannelLine| {
+            [part.line.cells(), vec![part.channel.to_owned(), quote_csv_text(&part.allotment)]].concat()
+        };
+        self.units
+            .write_csv(&format!("{CSV_HEADINGS},channel,allotment"), self.channels.iter().map(list_cells))
+    }
+
+    pub(crate) fn csv_by_tax_rate(&self) -> String {
+        write_tax_csv(&self.taxes, self.units)
     }
 
     /// Whether anything was sold otherwise than online in the public sale.
@@ -223,29 +229,6 @@ impl Report {
             },
         );
         self.channels.iter().cloned().chain(totals).collect()
-    }
-
-    /// Each line comes with the text of its further cells.
-    fn write_csv<'a>(&self, more_headings: &str, lines: impl Iterator<Item = (&'a Line, String)>) -> String {
-        let mut text = format!(
-            "performance,category,currency,seats sold,seats returned,price,booking fees,discounts,refunds,refund fees,kept{more_headings}\n",
-        );
-        // Excel needs the byte order mark to read UTF-8. Minor units are for programs, which need the exact names.
-        let is_for_people = self.units == Units::Major;
-        if is_for_people {
-            text.insert(0, '\u{feff}');
-        }
-        for (line, more_cells) in lines {
-            let quoted = |text: &str| {
-                if is_for_people { quote_csv_text(&escape_controls(text)) } else { quote_csv_text(text) }
-            };
-            let mut cells = vec![quoted(&short(&line.performance)), quoted(&line.category)];
-            cells.extend(line.cells().into_iter().skip(2));
-            text += &cells.join(",");
-            text += &more_cells;
-            text += "\n";
-        }
-        text
     }
 
     /// With what it was compared, and whether that agrees: a line for each.
@@ -302,10 +285,12 @@ impl Row for Line {
         cells.extend([self.seats_sold, self.seats_returned].map(|count| count.to_string()));
         let received = [self.price_minor, self.fee_minor, self.discount_minor];
         let returned = [self.refunded_minor, self.refund_fee_minor, self.kept_minor];
-        cells.extend(received.into_iter().chain(returned).map(|amount| match self.units {
-            Units::Major => format_amount(amount, &self.currency_code),
-            Units::Minor => amount.to_string(),
-        }));
+        cells.extend(
+            received
+                .into_iter()
+                .chain(returned)
+                .map(|amount| self.units.write_amount(amount, &self.currency_code)),
+        );
         cells
     }
 }
@@ -344,6 +329,7 @@ impl Shown for Report {
         } else {
             table(&rows, "nothing was sold or given back")
         }];
+        text.extend((!has_no_recorded_tax(&self.taxes)).then(|| format!("\n{}", table(&self.taxes, ""))));
         text.extend(self.verdict());
         text.join("\n")
     }

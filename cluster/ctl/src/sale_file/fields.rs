@@ -26,7 +26,8 @@ const SET_BY_SERVER: [&str; 11] = [
 ];
 
 /// Fields that a file must state, by message. The API cannot tell a missing number from 0.
-const REQUIRED: [(&str, &str); 3] = [("Price", "amount_minor"), ("PlanPoint", "x"), ("PlanPoint", "y")];
+const REQUIRED: [(&str, &str); 4] =
+    [("Price", "amount_minor"), ("TaxRate", "basis_points"), ("PlanPoint", "x"), ("PlanPoint", "y")];
 
 /// The only time that a file can remove, by `"none"`.
 const DRAW_TIME: &str = "earlybird.v1.WaitingRoom.draw_time";
@@ -264,6 +265,7 @@ fn describe_accepted(kind: &Kind, path: &str) -> String {
         _ if path.ends_with("_minor") => {
             "a whole number of minor units, such as 90000 won or 2550 for 25.50 dollars,"
         }
+        _ if path.contains("tax_rates") => "a whole number of basis points, such as 1900 for 19%,",
         Kind::Uint32 | Kind::Uint64 => "a whole number of 0 or more",
         _ => "a whole number",
     };

@@ -143,6 +143,8 @@ fn order_record<'s>(view: &OrderView<'s>, charges: &'s [SeatCharge]) -> OrderRec
         reference: view.reference,
         origin: view.origin,
         exchanges: view.exchanges,
+        taxes: view.taxes,
+        route: view.route.provider().filter(|route| !route.provider.is_empty()),
         coupon: view.coupon,
         decline_reason: view.decline_reason,
         deposit_deadline: view.deposit_deadline,

@@ -85,6 +85,7 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
                     payment_key,
                     coupon,
                     reference,
+                    route: None,
                 };
             }
             let settle_within = Millis(random.random_range(0..2_000));

@@ -312,6 +312,7 @@ fn details() -> OrderDetails {
         exchanged: None,
     };
     let refund = RefundDetails {
+        taxes: Vec::new(),
         refund: 1,
         seats: vec![1],
         amount_minor: 100,

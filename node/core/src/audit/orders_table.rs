@@ -9,12 +9,12 @@ use earlybird_persistence::{
 };
 
 use super::findings::Findings;
-use super::ledger::{Ledger, OrderRecord, RefundProgress, RefundRecord};
+use super::ledger::{Ledger, OrderRecord, RefundProgress, RefundRecord, is_tax_of};
 use super::replay::Replay;
 use super::report::{AuditError, PAGE_ROWS};
 use super::rule::Rule;
 use crate::catalog::PerformanceInfo;
-use crate::sale::shard::{refund_reason_name, stored_channel};
+use crate::sale::shard::{refund_reason_name, stored_channel, tax_details};
 
 /// Compares all rows of a performance.
 pub(super) async fn compare_orders(
@@ -144,6 +144,12 @@ impl<'l> OrdersTable<'l> {
             && details.captured_late == record.captured_late
             && self.has_charges(record, details)
             && has_origin(record, details)
+            && has_route(record, details)
+            && details.taxes == tax_details(record.taxes)
+            && refunds
+                .iter()
+                .zip(&details.refunds)
+                .all(|(refund, row)| returns_right_tax(record, refund, row))
             && self.has_exchanges(record, details)
             && details.refunds.len() == refunds.len()
             && refunds.iter().zip(&details.refunds).all(|(record, refund)| is_refund(record, refund))
@@ -202,6 +208,32 @@ fn has_origin(record: &OrderRecord<'_>, details: &OrderDetails) -> bool {
     details.channel.as_deref() == stored_channel(origin.channel())
         && *details.allotment == origin.allotment
         && *details.note == origin.note
+}
+
+fn has_route(record: &OrderRecord<'_>, details: &OrderDetails) -> bool {
+    let route = record.route.cloned().unwrap_or_default();
+    *details.provider == route.provider
+        && *details.provider_account == route.account
+        && *details.payment_intent == route.intent.unwrap_or_default().id
+}
+
+/// Whether the row of a refund returns the tax of its lines, less the tax in the fee that is kept.
+fn returns_right_tax(order: &OrderRecord<'_>, refund: &RefundRecord<'_>, row: &RefundDetails) -> bool {
+    let is_returned =
+        |line: u32| order.seats.get(line as usize).is_some_and(|seat| refund.seats.contains(seat));
+    let has_failed = refund.outcome == RefundProgress::Failed;
+    let sold: Vec<_> = order.taxes.iter().filter(|tax| is_returned(tax.line) && !has_failed).collect();
+    let mut kept_minor = 0;
+    let are_parts_right = sold.iter().zip(&row.taxes).all(|(sold, back)| {
+        let kept = i128::from(sold.gross_minor) - i128::from(back.gross_minor);
+        kept_minor += kept;
+        (sold.line, &*sold.rate, sold.basis_points) == (back.line, &*back.rate, back.basis_points)
+            && (0..=sold.gross_minor).contains(&back.gross_minor)
+            && is_tax_of(kept, sold.basis_points, i128::from(sold.tax_minor) - i128::from(back.tax_minor))
+    });
+    sold.len() == row.taxes.len()
+        && are_parts_right
+        && (sold.is_empty() || kept_minor == i128::from(refund.fee_minor))
 }
 
 fn is_charge(record: &SeatCharge, charge: &ChargeDetails) -> bool {

@@ -265,6 +265,7 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::SettlementAwaited { .. }
         | Event::RequestsForgotten
         | Event::RequestRecorded
+        | Event::IntentCreated(_)
         | Event::OrdersForgotten { .. } => {
             return None;
         }

@@ -159,6 +159,7 @@ impl HistorySearch {
             Event::PerformanceCancelled => return Some(Owner::default()),
             Event::RequestsForgotten
             | Event::RequestRecorded
+            | Event::IntentCreated(_)
             | Event::OrdersForgotten { .. }
             | Event::SalePaused { .. }
             | Event::SaleResumed

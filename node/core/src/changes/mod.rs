@@ -25,6 +25,7 @@ mod reader;
 mod recent;
 mod scan;
 mod stall;
+mod taxes;
 
 use std::sync::Arc;
 
@@ -38,6 +39,7 @@ pub(crate) use reader::ChangeBatch;
 pub use reader::ChangeReader;
 pub use scan::{label_scan, wire_scan};
 pub(crate) use stall::measure_stalls;
+pub use taxes::{sum_taxes, sum_taxes_of_line};
 
 use crate::catalog::Catalog;
 use crate::runtime::machine::Machine;

@@ -1,4 +1,4 @@
-//! Adds the buyer, seats and amount to `PAID` and `REFUNDED` changes, and the buyer and seat labels to `EXCHANGED` and the changes of the door.
+//! Adds the buyer, seats, amount and tax to `PAID` and `REFUNDED` changes, and the buyer and seat labels to `EXCHANGED` and the changes of the door.
 //!
 //! Their events name only an order and a refund, and a reader's cursor may lie after the earlier events of that order. So the fields come from
 //! the `orders` table, which is written in the same transaction as the event. They never change there, except that an erasure replaces the buyer.
@@ -13,6 +13,7 @@ use earlybird_proto::v1::change::Type;
 
 use super::change::{ChangeRow, EncodedChange};
 use super::scan::label_scan;
+use super::taxes::sum_taxes;
 use super::{ChangeFilter, Changes};
 use crate::catalog::StoredVenue;
 
@@ -129,9 +130,11 @@ fn copy_order_fields(change: &mut Change, order: &OrderSummary, venue: Option<&S
         };
         change.seats.clone_from(&refund.seats);
         change.amount_minor = refund.amount_minor;
+        change.taxes = sum_taxes(&refund.taxes);
     } else if change.r#type() == Type::Paid {
         change.seats = order.seats.iter().map(|seat| seat.0).collect();
         change.amount_minor = order.amount_minor;
+        change.taxes = sum_taxes(&order.taxes);
     }
     change.buyer_id = order.buyer.to_string();
     if !has_order_fields(change.r#type()) {

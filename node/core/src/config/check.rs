@@ -44,13 +44,7 @@ impl Checks {
     }
 
     /// `value` must be from `min_ms` to `max_ms`.
-    pub(super) fn require_duration_ms(
-        &mut self,
-        key: &'static str,
-        value: Duration,
-        min_ms: u64,
-        max_ms: u64,
-    ) {
+    pub(super) fn require_duration_ms(&mut self, key: &str, value: Duration, min_ms: u64, max_ms: u64) {
         let (min, max) = (Duration::from_millis(min_ms), Duration::from_millis(max_ms));
         if !(min..=max).contains(&value) {
             let [value, min, max] = [value, min, max].map(humantime::format_duration);

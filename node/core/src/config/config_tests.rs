@@ -70,6 +70,11 @@ fn the_example_names_every_key_with_its_default() {
     config.traces.otlp_headers = Some("x".into());
     config.payments.toss.secret_key_file = Some("x".into());
     config.payments.toss.organiser_key_files = [("blue-square".to_owned(), "x".into())].into();
+    config.payments.organiser_gateways = [("blue-square".to_owned(), Gateway::Stripe)].into();
+    config.payments.stripe.secret_key_file = Some("x".into());
+    config.payments.stripe.webhook_secret_file = Some("x".into());
+    config.payments.stripe.organiser_key_files = config.payments.toss.organiser_key_files.clone();
+    config.payments.stripe.organiser_webhook_secret_files = config.payments.toss.organiser_key_files.clone();
     assert_eq!(keys(&EXAMPLE.replace("\n# ", "\n")), keys(&config.to_toml().unwrap()));
 }
 
@@ -380,5 +385,28 @@ fn public_url_of_the_browser_port_has_no_path() {
         let file = file(&format!("[browsers]\npublic_url = \"{wrong}\""));
         let faults = load(&sources(&file, &[])).unwrap_err().faults;
         assert!(faults[0].to_string().starts_with("browsers.public_url: "), "{wrong}");
+    }
+}
+
+#[test]
+fn wrong_settings_of_stripe_are_named() {
+    for (settings, key) in [
+        ("", "payments.stripe.secret_key_file: is needed"),
+        ("payment_methods = []", "payments.stripe.payment_methods: must name"),
+        (
+            "payment_methods = [\"sepa_debit\"]",
+            "payments.stripe.payment_methods: \"sepa_debit\" is not supported",
+        ),
+        ("payment_methods = [\"Apple Pay\"]", "payments.stripe.payment_methods: \"Apple Pay\" is not one of"),
+        ("action_timeout = \"2h\"", "payments.stripe.action_timeout"),
+        ("payments_per_second_max = 0", "payments.stripe.payments_per_second_max"),
+        (
+            "organiser_webhook_secret_files.blue = \"x\"",
+            "payments.stripe.organiser_webhook_secret_files.blue",
+        ),
+    ] {
+        let file = file(&format!("[payments]\ngateway = \"stripe\"\n[payments.stripe]\n{settings}"));
+        let faults = load(&sources(&file, &[])).unwrap_err().faults;
+        assert!(faults.iter().any(|fault| fault.to_string().starts_with(key)), "{settings}: {faults:?}");
     }
 }

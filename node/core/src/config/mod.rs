@@ -25,9 +25,11 @@ mod log;
 mod names;
 mod node;
 mod payments;
+mod provider;
 mod secret_file;
 mod shard;
 mod store;
+mod stripe;
 mod text_file;
 mod tls;
 mod traces;
@@ -54,10 +56,12 @@ pub use log::{LogConfig, LogFormat};
 pub use names::NameList;
 pub use node::NodeConfig;
 pub use payments::{Gateway, PaymentsConfig, TossConfig};
+pub use provider::ProviderSettings;
 pub(crate) use secret_file::read_exact_secret;
 pub use secret_file::read_secret;
 pub use shard::ShardConfig;
 pub(crate) use store::mask_url;
+pub use stripe::StripeConfig;
 pub use text_file::read_text_file;
 pub use tls::{ClientAuth, TlsConfig};
 pub use traces::{OtlpProtocol, TracesConfig};
@@ -108,8 +112,13 @@ impl Config {
     pub fn to_toml(&self) -> Result<String, toml::ser::Error> {
         let mut shown = self.clone();
         shown.store.url = self.masked_store_url();
-        let (cluster, toss, traces) = (&mut shown.cluster, &mut shown.payments.toss, &mut shown.traces);
-        for url in [&mut cluster.address, &mut toss.base_url, &mut traces.otlp_endpoint] {
+        let (cluster, payments, traces) = (&mut shown.cluster, &mut shown.payments, &mut shown.traces);
+        for url in [
+            &mut cluster.address,
+            &mut payments.toss.base_url,
+            &mut payments.stripe.base_url,
+            &mut traces.otlp_endpoint,
+        ] {
             if !url.is_empty() {
                 *url = mask_url(url);
             }

@@ -1,16 +1,15 @@
-//! `[payments]` and `[payments.toss]`: the payment provider.
+//! `[payments]` and `[payments.toss]`: the payment providers.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use earlybird_proto::names::is_organiser;
 use secrecy::{ExposeSecret as _, SecretString};
 use serde::{Deserialize, Serialize};
-use url::Url;
 
 use super::check::Checks;
-use super::secret_file::read_secret;
+use super::provider::ProviderSettings;
+use super::stripe::StripeConfig;
 use super::value::{duration, secret};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -23,7 +22,11 @@ pub struct PaymentsConfig {
     #[serde(with = "duration")]
     pub reconcile_every: Duration,
     pub cancellation_refunds_per_second_max: usize,
+    /// The provider for new payments of organisers who have a key of both.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub organiser_gateways: BTreeMap<String, Gateway>,
     pub toss: TossConfig,
+    pub stripe: StripeConfig,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,7 +34,26 @@ pub struct PaymentsConfig {
 pub enum Gateway {
     Off,
     Toss,
+    Stripe,
 }
+
+impl Gateway {
+    pub const PROVIDERS: [Self; 2] = [Self::Toss, Self::Stripe];
+    /// The provider of orders without a stored route.
+    pub const OF_DEFAULT_ROUTE: Self = Self::Toss;
+
+    /// The name in settings, in orders, and in the path of its webhooks.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Off => "off",
+            Self::Toss => "toss",
+            Self::Stripe => "stripe",
+        }
+    }
+}
+
+const TOSS_URL: &str = "https://api.tosspayments.com";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -58,7 +80,9 @@ impl Default for PaymentsConfig {
             retry_after: Duration::from_millis(200),
             reconcile_every: Duration::from_secs(3_600),
             cancellation_refunds_per_second_max: 50,
+            organiser_gateways: BTreeMap::new(),
             toss: TossConfig::default(),
+            stripe: StripeConfig::default(),
         }
     }
 }
@@ -66,7 +90,7 @@ impl Default for PaymentsConfig {
 impl Default for TossConfig {
     fn default() -> Self {
         Self {
-            base_url: "https://api.tosspayments.com".to_owned(),
+            base_url: TOSS_URL.to_owned(),
             secret_key_file: None,
             secret_key: None,
             connect_timeout: Duration::from_secs(3),
@@ -99,56 +123,53 @@ impl PaymentsConfig {
         checks.require_duration_s("payments.reconcile_every", self.reconcile_every, 60, 7 * 86_400);
         let per_second = self.cancellation_refunds_per_second_max;
         checks.require_number("payments.cancellation_refunds_per_second_max", per_second, 1, 10_000);
-        self.toss.check(self.gateway == Gateway::Toss, checks);
+        let is_on = self.gateway != Gateway::Off;
+        self.toss.settings().check(self.gateway == Gateway::Toss, is_on, TOSS_URL, checks);
+        self.stripe.check(self.gateway == Gateway::Stripe, is_on, checks);
+        for (organiser, gateway) in &self.organiser_gateways {
+            if !self.has_organiser_key(*gateway, organiser) {
+                let what = "must name a provider whose organiser_key_files has this organiser";
+                checks.add_fault(format!("payments.organiser_gateways.{organiser}"), what);
+            }
+        }
+        for organiser in self.toss.organiser_key_files.keys() {
+            if self.has_organiser_key(Gateway::Stripe, organiser)
+                && !self.organiser_gateways.contains_key(organiser)
+            {
+                let what =
+                    "is needed, because the organiser has keys of both providers: \"toss\" or \"stripe\"";
+                checks.add_fault(format!("payments.organiser_gateways.{organiser}"), what);
+            }
+        }
+    }
+
+    pub(crate) fn has_organiser_key(&self, gateway: Gateway, organiser: &str) -> bool {
+        match gateway {
+            Gateway::Off => false,
+            Gateway::Toss => self.toss.organiser_key_files.contains_key(organiser),
+            Gateway::Stripe => self.stripe.organiser_key_files.contains_key(organiser),
+        }
+    }
+
+    /// The provider of an organiser's own account for new payments; none if they go to the house's.
+    pub(crate) fn find_organiser_gateway(&self, organiser: &str) -> Option<Gateway> {
+        let with_key =
+            || Gateway::PROVIDERS.into_iter().find(|gateway| self.has_organiser_key(*gateway, organiser));
+        self.organiser_gateways.get(organiser).copied().or_else(with_key)
     }
 }
 
 impl TossConfig {
-    fn check(&self, is_used: bool, checks: &mut Checks) {
-        // A provider that is never given the time to answer would leave all orders without an outcome.
-        checks.require_duration_ms("payments.toss.connect_timeout", self.connect_timeout, 100, 60_000);
-        checks.require_duration_ms("payments.toss.read_timeout", self.read_timeout, 100, 120_000);
-        if Url::parse(&self.base_url).is_err() {
-            checks.add_fault("payments.toss.base_url", "is not a URL such as https://api.tosspayments.com");
-        }
-        for organiser in self.organiser_key_files.keys().filter(|name| !is_organiser(name)) {
-            checks.add_fault(
-                format!("payments.toss.organiser_key_files.{organiser}"),
-                "is not an organiser id: 1 to 18 of a-z, 0-9 and - are accepted, with a letter first and no two hyphens in a row",
-            );
-        }
-        if is_used {
-            self.check_accounts(checks);
-        }
-        match (&self.secret_key_file, &self.secret_key) {
-            (Some(_), Some(_)) => {
-                checks.add_fault("payments.toss.secret_key", "is given twice: secret_key_file is also set");
-            }
-            (None, None) if is_used => checks.add_fault(
-                "payments.toss.secret_key_file",
-                "is needed when payments.gateway is \"toss\", or payments.toss.secret_key",
-            ),
-            _ => {}
-        }
-    }
-
-    /// No two accounts may have one key: what is listed of both would count twice. A file that cannot be read here is named when the node
-    /// starts, since a configuration may be checked on another machine.
-    fn check_accounts(&self, checks: &mut Checks) {
-        let house = match &self.secret_key_file {
-            Some(file) => read_secret(file).ok(),
-            None => self.secret_key.clone(),
-        };
-        let mut keys: Vec<SecretString> = house.into_iter().collect();
-        for (organiser, file) in &self.organiser_key_files {
-            let Ok(key) = read_secret(file) else { continue };
-            if keys.iter().any(|other| other.expose_secret() == key.expose_secret()) {
-                checks.add_fault(
-                    format!("payments.toss.organiser_key_files.{organiser}"),
-                    "is the key of another account here, whose payments would count twice",
-                );
-            }
-            keys.push(key);
+    #[must_use]
+    pub fn settings(&self) -> ProviderSettings<'_> {
+        ProviderSettings {
+            name: "toss",
+            base_url: &self.base_url,
+            secret_key_file: self.secret_key_file.as_deref(),
+            secret_key: self.secret_key.as_ref(),
+            connect_timeout: self.connect_timeout,
+            read_timeout: self.read_timeout,
+            organiser_key_files: &self.organiser_key_files,
         }
     }
 }

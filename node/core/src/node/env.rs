@@ -6,7 +6,7 @@ use earlybird_persistence::Store;
 
 use crate::cluster::Peers;
 use crate::deliveries::ReceiverNetwork;
-use crate::payments::PaymentGateway;
+use crate::payments::ProviderAccounts;
 use crate::runtime::machine::Machine;
 use crate::waiting_rooms::beacon::Beacon;
 
@@ -16,7 +16,7 @@ pub struct Env {
     /// Gives the node its uptime, randomness, threads and failpoints.
     pub machine: Arc<dyn Machine>,
     pub peers: Arc<dyn Peers>,
-    pub gateway: Arc<dyn PaymentGateway>,
+    pub gateway: ProviderAccounts,
     pub receivers: Arc<dyn ReceiverNetwork>,
     /// Decides the draws of waiting rooms; without one they are local.
     pub beacon: Option<Beacon>,

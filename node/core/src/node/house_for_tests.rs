@@ -204,6 +204,7 @@ pub fn pay(number: u8, buyer: &str, hold: HoldId, key: &str) -> Command {
             payment_key,
             coupon: None,
             reference: None,
+            route: None,
         },
     )
 }

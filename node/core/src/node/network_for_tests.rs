@@ -7,8 +7,8 @@ use tonic::transport::Endpoint;
 use url::Url;
 
 use crate::cluster::Peers;
-use crate::config::PaymentsConfig;
 use crate::deliveries::ReceiverNetwork;
+use crate::payments::ProviderPool;
 use crate::runtime::transport::{Transport, TransportError, into_transport};
 
 pub(crate) struct PlainNetwork;
@@ -31,11 +31,15 @@ impl Peers for PlainNetwork {
 
 #[async_trait]
 impl ReceiverNetwork for PlainNetwork {
-    async fn connect(&self, url: &Url, _: bool) -> anyhow::Result<Transport> {
-        connect_provider(&PaymentsConfig::default(), url)
+    async fn connect(&self, _: &Url, _: bool) -> anyhow::Result<Transport> {
+        Ok(connect_plain())
     }
 }
 
-pub(crate) fn connect_provider(_: &PaymentsConfig, _: &Url) -> anyhow::Result<Transport> {
-    Ok(into_transport(Client::builder(TokioExecutor::new()).build_http()))
+pub(crate) fn connect_provider(_: &ProviderPool) -> anyhow::Result<Transport> {
+    Ok(connect_plain())
+}
+
+fn connect_plain() -> Transport {
+    into_transport(Client::builder(TokioExecutor::new()).build_http())
 }

@@ -48,6 +48,7 @@ async fn what_was_acknowledged_is_there_after_a_restart() {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     assert_eq!(
         shard.submit_and_wait(command(2, payment), None).await,
@@ -79,6 +80,7 @@ async fn a_payment_under_way_is_taken_up_after_a_restart() {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     node.drain().await;
@@ -266,6 +268,7 @@ async fn orders_of_a_performance_that_another_node_owns_are_left_to_it() {
         payment_key: "sim.done-REJECT_CARD_PAYMENT.1".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let settled = old.payments.settle_payment(&shard, OrderId(1)).await;

@@ -17,6 +17,8 @@ impl Bill {
     pub(super) fn cancel_whole(&self, reason: &str, idempotency_key: String) -> Cancellation {
         Cancellation {
             payment: self.charge.payment.clone(),
+            route: self.charge.route.clone(),
+            can_wait: false,
             amount_minor: None,
             tax_free_minor: 0,
             if_balance_minor: None,
@@ -35,9 +37,10 @@ pub(super) fn read_bill(
     order: OrderId,
     wanted: OrderStateName,
 ) -> Option<Bill> {
-    let view = state.order(order).filter(|view| view.state == wanted && view.settle_by.is_none())?;
+    let view = state.order(order).filter(|view| view.state == wanted)?;
     let charge = Charge {
         payment: payment_name_of(performance, &view),
+        route: view.route.provider()?.clone(),
         amount_minor: view.amount_minor,
         currency: state.settings().currency.to_string(),
         idempotency_key: String::new(),

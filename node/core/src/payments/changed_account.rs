@@ -9,7 +9,7 @@
 //!                                                          └─ CloseDifference ──────► declined
 //! ```
 
-use earlybird_engine::OrderId;
+use earlybird_engine::{OrderId, ProviderRoute};
 use earlybird_persistence::{
     self as store, OrderCursor, OrderFilter, OrderRow, PerformanceId, StoreError, UnixMillis,
 };
@@ -18,12 +18,18 @@ use earlybird_proto::names::{organiser_of, organiser_prefix};
 use super::bill::Bill;
 use super::compare::Difference;
 use super::deposit::NO_DEADLINE;
+use super::provider::accounts::has_intents;
+use super::provider_answer::ChargeAnswer;
 use super::reference::payment_name;
+use super::tasks::TaskGuard;
 use super::{PaymentName, Payments};
+use crate::config::Gateway;
 use crate::runtime::time::to_store;
 
 /// The `provider_code` of such a difference. It is ours, not the provider's.
 const ANOTHER_ACCOUNT: &str = "ANOTHER_MERCHANT_ACCOUNT";
+/// The decline reason of an order whose payment the provider does not have.
+pub(super) const NOT_FOUND: &str = "NOT_FOUND_PAYMENT";
 /// States of orders whose money was captured, as their rows name them.
 pub(super) const CAPTURED_STATES: [&str; 4] = ["PAID", "PARTIALLY_REFUNDED", "REFUNDING", "REFUNDED"];
 /// How far each search for a captured payment goes.
@@ -31,16 +37,44 @@ const PAGES_MAX: usize = 10;
 const PAGE_ORDERS: usize = 100;
 
 impl Payments {
+    /// Keeps a payment open whose account this node has no key for. Returns none when it is no longer this node's task.
+    pub(super) async fn wait_for_account(
+        &self,
+        performance: &PerformanceId,
+        bill: &Bill,
+        guard: &TaskGuard,
+    ) -> Option<ChargeAnswer> {
+        let mut backoff = self.provider_backoff();
+        loop {
+            if !self.is_off()
+                && let Some(answer) = self.decline_if_given_up(performance, bill).await
+            {
+                return Some(answer);
+            }
+            self.pause_task(guard, &mut backoff).await?;
+        }
+    }
+
+    /// Lists a payment that the node cannot see as a difference, and declines it once somebody has closed that.
+    pub(super) async fn decline_if_given_up(
+        &self,
+        performance: &PerformanceId,
+        bill: &Bill,
+    ) -> Option<ChargeAnswer> {
+        self.believes_not_found(performance, bill).await.then(|| ChargeAnswer::Declined(NOT_FOUND.to_owned()))
+    }
+
     /// Whether "not found" says that nothing of this charge was captured. False while the store or the provider does not answer.
     pub(super) async fn believes_not_found(&self, performance: &PerformanceId, bill: &Bill) -> bool {
         let Ok(account) = self.store.deposit_account(performance, store::OrderId(bill.order.0)).await else {
             return false;
         };
-        // A payment with a virtual account needs no neighbour: with the right key the provider would have found it.
-        if account.is_none() {
+        // A payment with a virtual account or an intent needs no neighbour: with the right key the provider would have found it.
+        let route = &bill.charge.route;
+        if account.is_none() && !has_intents(route) && !self.accounts.lacks_account(route) {
             let Ok(neighbour) = self.find_captured_neighbour(performance, bill).await else { return false };
             let Some(neighbour) = neighbour else { return true };
-            match self.find_record(&neighbour).await {
+            match self.find_record(&neighbour, &ProviderRoute::default()).await {
                 Ok(None) => {}
                 found => return found.is_ok(),
             }
@@ -86,7 +120,7 @@ impl Payments {
     /// The organiser whose own merchant account a performance is paid into; none for the house's.
     fn find_account_owner<'p>(&self, performance: &'p PerformanceId) -> Option<&'p str> {
         let organiser = organiser_of(performance.as_str());
-        organiser.filter(|organiser| self.config.toss.organiser_key_files.contains_key(*organiser))
+        organiser.filter(|organiser| self.config.has_organiser_key(Gateway::OF_DEFAULT_ROUTE, organiser))
     }
 
     /// A payment that was captured into the account that this order was to be paid into: the last one before it, else the next one.
@@ -113,7 +147,9 @@ impl Payments {
         let later = OrderFilter { oldest_first: true, ..earlier.clone() };
         let is_neighbour = |row: &OrderRow| {
             let is_captured_by_provider = row.amount_minor > 0 && row.details.settle_by_ms.is_none();
-            is_captured_by_provider && self.find_account_owner(&row.performance) == organiser
+            is_captured_by_provider
+                && row.details.provider.is_empty()
+                && self.find_account_owner(&row.performance) == organiser
         };
         for filter in [earlier, of_performance, later] {
             let mut after = place.clone();

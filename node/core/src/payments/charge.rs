@@ -16,6 +16,9 @@ use tokio::time::Instant;
 
 use super::attempt_number::AttemptNumber;
 use super::bill::Bill;
+use super::changed_account::NOT_FOUND;
+use super::provider::accounts::classify_refusal;
+use super::provider::gateway::RefusalKind;
 use super::provider_answer::{ChargeAnswer, ProviderAnswer};
 use super::reference::confirm_key;
 use super::tasks::TaskGuard;
@@ -24,9 +27,6 @@ use super::{Confirmation, GatewayError, Payments};
 /// When the provider has answered "not found" for so long, the buyer brought a payment key that does not exist, and the order
 /// is declined. Longer than any call takes, so that no charge of ours is still on its way to the provider.
 const NOT_FOUND_MAX: Duration = Duration::from_secs(60);
-
-/// Final refusals that name no cause. The payment's record is read first, because it may show another order or amount.
-const VAGUE_REFUSALS: [&str; 2] = ["INVALID_REQUEST", "FORBIDDEN_REQUEST"];
 
 impl Payments {
     /// Charges an order until the provider's answer is definite. Returns none when the payment is no longer this node's task.
@@ -53,14 +53,21 @@ impl Payments {
             bill.charge.idempotency_key = confirm_key(&bill.charge.payment, bill.order, attempt.get());
             // 2. Send the charge. Most payments end here.
             let is_first = !asks_first && attempt.is_first();
-            let sent =
-                self.call_within_share(&bill.charge.payment, self.gateway.confirm_charge(&bill.charge)).await;
+            let sent = self
+                .call_within_share(
+                    &bill.charge.payment,
+                    &bill.charge.route,
+                    self.accounts.confirm_charge(&bill.charge),
+                )
+                .await;
             let (is_answered, declined) = match sent {
                 Ok(Confirmation::Captured(receipt)) => return Some(ChargeAnswer::Captured(receipt)),
                 Ok(Confirmation::AwaitingDeposit(deposit)) => {
                     return Some(ChargeAnswer::AwaitingDeposit(deposit));
                 }
-                Err(GatewayError::Declined(reason)) if is_first && !VAGUE_REFUSALS.contains(&&*reason) => {
+                Err(GatewayError::Declined(reason))
+                    if is_first && classify_refusal(&bill.charge.route, &reason) != RefusalKind::Vague =>
+                {
                     return Some(ChargeAnswer::Declined(reason));
                 }
                 // An earlier attempt may have captured the money, and the provider has no session of the buyer since then.
@@ -77,7 +84,7 @@ impl Payments {
                 (Ok(ProviderAnswer::Open), Some(reason)) => return Some(ChargeAnswer::Declined(reason)),
                 (Ok(ProviderAnswer::NotFound), Some(reason)) => Some(reason),
                 (Ok(ProviderAnswer::NotFound), None) if is_answered => {
-                    (not_found_since.elapsed() >= NOT_FOUND_MAX).then(|| "NOT_FOUND_PAYMENT".to_owned())
+                    (not_found_since.elapsed() >= NOT_FOUND_MAX).then(|| NOT_FOUND.to_owned())
                 }
                 _ => {
                     not_found_since = Instant::now();

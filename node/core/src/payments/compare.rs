@@ -10,13 +10,14 @@
 //! | paid, refunded | nothing captured | `ORDER_WITHOUT_CAPTURE` |
 //! | paid, refunded | another amount captured | `AMOUNT` |
 //! | paid, refunded | more refunded than here, or less | `REFUND_UNKNOWN_TO_US`, `REFUND_UNKNOWN_TO_PROVIDER` |
-//! | any | the bank transfer of a refund failed | `BANK_REFUND_FAILED` |
+//! | any | a refund failed after it was accepted | `BANK_REFUND_FAILED` |
+//! | any | a dispute is open, or is lost and not booked | `DISPUTED` |
 //!
 //! Everything else agrees. The node repairs the first four by itself.
 
 use std::fmt;
 
-use earlybird_engine::OrderStateName;
+use earlybird_engine::{OrderStateName, ProviderRoute};
 
 use super::reference::REVERSION_MARK;
 use super::{BankRefund, PaymentName, PaymentRecord, PaymentState};
@@ -25,6 +26,7 @@ use super::{BankRefund, PaymentName, PaymentRecord, PaymentState};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct OrderFacts {
     pub(super) payment: PaymentName,
+    pub(super) route: ProviderRoute,
     pub(super) state: OrderStateName,
     pub(super) amount_minor: i64,
     pub(super) refunded_minor: i64,
@@ -88,6 +90,8 @@ pub enum DifferenceKind {
     NotCompared,
     /// The provider accepted the refund of a deposit, and the bank transfer failed later. The buyer must name another account.
     BankRefundFailed,
+    /// The buyer disputes the payment, or has won the dispute and the order does not show that.
+    Disputed,
 }
 
 impl Difference {
@@ -103,9 +107,13 @@ impl Difference {
 
     /// The difference if the record shows a failed bank transfer. `expected_minor` is the balance according to the order.
     pub(super) fn of_failed_bank_refund(record: &PaymentRecord, expected_minor: i64) -> Option<Self> {
-        let BankRefund::Failed(status) = &record.bank_refund else { return None };
         // The provider does not document whether a failed transfer returns to the balance.
         let is_in_balance = record.balance_minor > expected_minor;
+        let status = match &record.bank_refund {
+            BankRefund::Failed(status) => status,
+            BankRefund::Returned(reason) if is_in_balance => reason,
+            _ => return None,
+        };
         let failed = record.cancels.last().filter(|_| !is_in_balance);
         Some(Self {
             kind: DifferenceKind::BankRefundFailed,
@@ -117,7 +125,7 @@ impl Difference {
 }
 
 impl DifferenceKind {
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::Unsettled,
         Self::CapturedLate,
         Self::CapturedOtherwise,
@@ -130,6 +138,7 @@ impl DifferenceKind {
         Self::RefundRefused,
         Self::NotCompared,
         Self::BankRefundFailed,
+        Self::Disputed,
     ];
 
     /// The name in reports and metrics.
@@ -148,6 +157,7 @@ impl DifferenceKind {
             Self::RefundRefused => "REFUND_REFUSED",
             Self::NotCompared => "NOT_COMPARED",
             Self::BankRefundFailed => "BANK_REFUND_FAILED",
+            Self::Disputed => "DISPUTED",
         }
     }
 
@@ -185,7 +195,11 @@ impl OrderFacts {
     /// Compares the order with the provider's record, which is none when the provider has no such payment.
     pub(super) fn compare_with_record(&self, record: Option<&PaymentRecord>) -> Comparison {
         let record = record.filter(|record| record.payment == self.payment);
-        match self.compare_books(record) {
+        let comparison = self.compare_books(record);
+        if let Some(disputed) = record.and_then(|record| self.find_dispute(record, &comparison)) {
+            return Comparison::Differ(disputed);
+        }
+        match comparison {
             // A payment has one difference. A failed transfer explains missing refunds, but hides no other kind.
             Comparison::Differ(other) if other.kind != DifferenceKind::RefundUnknownToProvider => {
                 Comparison::Differ(other)
@@ -194,6 +208,20 @@ impl OrderFacts {
                 .and_then(|record| Difference::of_failed_bank_refund(record, self.balance_minor()))
                 .map_or(comparison, Comparison::Differ),
         }
+    }
+
+    /// A dispute explains every difference that the node cannot repair. A lost one is over once the books agree.
+    fn find_dispute(&self, record: &PaymentRecord, books: &Comparison) -> Option<Difference> {
+        let dispute = record.dispute.as_ref().filter(|dispute| match books {
+            Comparison::Agree => dispute.open_minor > 0,
+            Comparison::Differ(other) => !other.kind.is_repairable(),
+        })?;
+        Some(Difference {
+            kind: DifferenceKind::Disputed,
+            ours_minor: self.balance_minor(),
+            theirs_minor: record.balance_minor.saturating_sub(dispute.open_minor),
+            provider_code: dispute.status.as_str().into(),
+        })
     }
 
     fn compare_books(&self, record: Option<&PaymentRecord>) -> Comparison {
@@ -299,6 +327,7 @@ mod tests {
 
     fn facts(state: OrderStateName, refunded_minor: i64) -> OrderFacts {
         OrderFacts {
+            route: Default::default(),
             payment: PaymentName { order_reference: "order-1".into(), payment_key: "key".into() },
             state,
             amount_minor: 1_000,
@@ -314,6 +343,7 @@ mod tests {
 
     fn record(state: PaymentState, balance_minor: i64) -> PaymentRecord {
         PaymentRecord {
+            dispute: None,
             payment: facts(OrderStateName::Paid, 0).payment,
             state,
             amount_minor: 1_000,

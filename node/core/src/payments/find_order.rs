@@ -5,7 +5,7 @@ use earlybird_persistence::{self as store, OrderRow, PerformanceId, StoreError};
 
 use super::changed_account::CAPTURED_STATES;
 use super::compare::OrderFacts;
-use super::reference::{hold_of, order_reference, payment_name};
+use super::reference::{hold_of, order_reference, payment_name, read_route};
 use super::{PaymentName, Payments, paid_outside};
 use crate::sale::shard::{read_order_state, refund_reason_name};
 
@@ -70,6 +70,7 @@ fn read_facts(row: &OrderRow) -> OrderFacts {
     let last_late = refund_for(RefundReason::LateCapture);
     OrderFacts {
         payment: payment_name(row),
+        route: read_route(row),
         state: read_order_state(row),
         amount_minor: row.amount_minor,
         refunded_minor: row.refunded_minor,

@@ -8,7 +8,7 @@ use super::bill::Bill;
 use super::compare::OrderFacts;
 use super::find_order::read_all_facts;
 use super::journal::OutOfReach;
-use super::reference::payment_name;
+use super::reference::{payment_name, read_route};
 use super::{Charge, Payments};
 
 impl Payments {
@@ -26,6 +26,7 @@ impl Payments {
             let (amount_minor, currency) = (row.amount_minor, row.currency.to_string());
             let charge = Charge {
                 payment: payment_name(&row),
+                route: read_route(&row),
                 amount_minor,
                 currency,
                 idempotency_key: String::new(),

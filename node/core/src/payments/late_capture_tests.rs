@@ -70,6 +70,7 @@ async fn declined_and_captured(
         payment_key: payment_key.into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     let expires_at = Instant::now() + Duration::from_secs(20);
     let begun = match coupon {

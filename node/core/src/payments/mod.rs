@@ -14,23 +14,24 @@
 //! |---|---|
 //! | many orders beside the provider's books, and reports | `reconciliation/` |
 //! | messages from the provider | `webhooks/` |
-//! | requests | this file, `pay_with_coupon.rs`, `refunds/refund_to_account.rs`, `refunds/performance_cancellation.rs` |
+//! | requests | this file, `buyer_action.rs`, `pay_with_coupon.rs`, `refunds/refund_to_account.rs`, `refunds/performance_cancellation.rs` |
 //! | how tasks and reviews start each other | `runner.rs` |
 //! | money that the provider has no part in | `outside.rs` |
 //! | a payment or refund from beginning to end | `settlement.rs` |
 //! | the comparison of one order | `review.rs` |
-//! | the steps of a settlement | `charge.rs`, `changed_account.rs`, `deposit.rs`, `refunds/` |
+//! | the steps of a settlement | `charge.rs`, `intent.rs`, `changed_account.rs`, `deposit.rs`, `refunds/` |
 //! | money that does not fit its order | `late_capture.rs`, `wrong_amount.rs`, `repeated_key.rs`, `forgotten_orders.rs` |
 //! | stored differences | `differences.rs` |
 //! | calls to the provider, the shard and the store | `provider_calls.rs`, `attempt_number.rs`, `journal.rs`, `find_order.rs` |
 //! | the kinds of difference | `compare.rs` |
-//! | the gateway trait, Toss and merchant accounts | `provider/` |
+//! | the providers and their accounts | `provider/` |
 //!
 //! Invariants: the provider is called only after the order is durable, and an actor never waits for it. A node runs one
 //! settlement of an order at a time; further callers wait for the same one.
 
 mod attempt_number;
 mod bill;
+mod buyer_action;
 mod changed_account;
 mod charge;
 mod compare;
@@ -38,6 +39,7 @@ mod deposit;
 mod differences;
 mod find_order;
 mod forgotten_orders;
+mod intent;
 mod journal;
 mod late_capture;
 mod outcome;
@@ -64,23 +66,28 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, RefundId, Rejection};
+use earlybird_engine::{OrderId, ProviderRoute, RefundId, Rejection};
 use earlybird_persistence::{BillingStore, PerformanceId};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 pub use compare::{Difference, DifferenceKind};
 pub use deposit::read_deposit_deadline;
+pub use provider::accounts::ProviderAccounts;
 pub use provider::gateway::{
-    BankRefund, CancelRecord, CancelState, Cancellation, Charge, Confirmation, Deposit, Direction,
+    BankRefund, CancelRecord, CancelState, Cancellation, Charge, Confirmation, Deposit, Direction, Dispute,
     GatewayError, PaymentGateway, PaymentName, PaymentRecord, PaymentState, Transaction, TransactionPage,
     UnreadableTransaction, Window,
 };
-pub use provider::merchant_accounts::MerchantAccounts;
-pub use provider::no_gateway::OffGateway;
+pub use provider::http::{ConnectProvider, ProviderPool};
+pub use provider::intents::NextAction;
 pub use provider::open::check_gateway_keys;
 pub use provider::open::open_gateway;
-pub use provider::toss::{ConnectProvider, TossGateway};
+pub use provider::stripe::STRIPE_VERSION;
+#[cfg(any(test, fuzzing))]
+pub use provider::stripe::fuzz;
+pub use provider::toss::TossGateway;
+pub use provider::toss::merchant_accounts::MerchantAccounts;
 pub use reference::{order_reference, order_reference_prefix};
 
 use crate::config::{Gateway, PaymentsConfig};
@@ -105,6 +112,8 @@ pub enum PaymentOutcome {
     },
     /// The buyer has an account to pay into, which may take days.
     AwaitingDeposit,
+    /// The buyer has to complete an action: see [`Payments::find_action`].
+    AwaitingAction,
     /// Not definite yet; the node goes on asking the provider.
     Unknown,
     /// A database failover has lost the order. Another buyer's order may have its number.
@@ -128,7 +137,7 @@ pub enum RefundOutcome {
 }
 
 pub struct Payments {
-    gateway: Arc<dyn PaymentGateway>,
+    accounts: ProviderAccounts,
     config: PaymentsConfig,
     permits: Semaphore,
     /// Half as many for the payments of each organiser.
@@ -151,14 +160,14 @@ pub struct Payments {
 impl Payments {
     #[must_use]
     pub fn new(
-        gateway: Arc<dyn PaymentGateway>,
+        accounts: ProviderAccounts,
         config: PaymentsConfig,
         store: Arc<dyn BillingStore>,
         clock: Arc<Clock>,
         coupons: Arc<Coupons>,
     ) -> Arc<Self> {
         Arc::new(Self {
-            gateway,
+            accounts,
             permits: Semaphore::new(config.concurrency_max.max(1)),
             organiser_permits: PerOrganiser::default(),
             tasks: Arc::new(RunningTasks::new(DueBacklog::new(config.concurrency_max))),
@@ -186,13 +195,24 @@ impl Payments {
     /// settlement goes on.
     pub async fn settle_payment(self: &Arc<Self>, shard: &Arc<Shard>, order: OrderId) -> PaymentOutcome {
         let task = Task::Payment(shard.performance().id.clone(), order);
-        self.wait_for_task(task.clone()).await;
+        self.wait_for_payment(shard, order).await;
         let began_at = shard.read_state(|state| task.find_start(state));
         let Some(shard) = self.current_shard(shard).await else { return PaymentOutcome::Unknown };
         if shard.read_state(|state| task.is_lost(began_at, state)) {
             return PaymentOutcome::Lost;
         }
-        outcome::payment_outcome(&shard, order)
+        match outcome::payment_outcome(&shard, order) {
+            PaymentOutcome::Unknown if self.find_action(&shard, order).is_some() => {
+                PaymentOutcome::AwaitingAction
+            }
+            settled => settled,
+        }
+    }
+
+    /// The route of a new payment in a performance; none for the default route.
+    #[must_use]
+    pub fn choose_route(&self, performance: &str) -> Option<ProviderRoute> {
+        self.accounts.choose_route(performance)
     }
 
     /// Settles a refund and returns its outcome. The refund must be durable. A caller may give up waiting: the settlement
@@ -231,11 +251,11 @@ impl Payments {
         let refund = shard.read_state(|state| {
             let view = state.order(order).ok_or(Rejection::OrderNotFound)?;
             // Where the provider has no part in it, whoever pays it back ends it.
-            let refund = state.pending_refund_of(order).filter(|_| view.settle_by.is_none());
+            let refund = state.pending_refund_of(order).filter(|_| view.route.provider().is_some());
             refund.ok_or(Rejection::OrderState(view.state))
         })?;
         let task = Task::Refund(shard.performance().id.clone(), refund);
-        self.tasks.end_refund(&task, format!("{ENDED_BY_HAND}: {reason}"));
+        self.tasks.end_task(&task, format!("{ENDED_BY_HAND}: {reason}"));
         self.wait_for_task(task).await;
         Ok(())
     }
@@ -246,7 +266,7 @@ impl Payments {
         while stage.changed().await.is_ok() {}
     }
 
-    /// Has all payments of a performance that wait for deposits check whether it was cancelled, or starts sooner.
+    /// Has all payments of a performance that wait for deposits or actions check whether it was cancelled, or starts sooner.
     pub fn wake_deposits(&self, performance: &PerformanceId) {
         self.tasks.wake_parked_payments(performance);
     }
@@ -300,7 +320,7 @@ impl Payments {
 
     /// Whether the provider keeps books that orders can be compared with.
     pub(crate) fn has_books(&self) -> bool {
-        self.config.gateway == Gateway::Toss
+        !self.is_off()
     }
 
     /// The open shard of a performance. The one that a caller has may have been restarted during the settlement.

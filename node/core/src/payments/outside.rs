@@ -137,7 +137,8 @@ impl Payments {
 /// Which refunds the service still has to settle, as the end of a sentence; empty if none.
 pub(super) fn describe_awaited_refunds(state: &State) -> String {
     let orders = state.pending_refunds().filter_map(|refund| state.order(refund.order));
-    let mut awaited = orders.filter(|order| order.settle_by.is_some()).map(|order| order.order.to_string());
+    let mut awaited =
+        orders.filter(|order| order.route.provider().is_none()).map(|order| order.order.to_string());
     let named: Vec<String> = awaited.by_ref().take(AWAITED_NAMED_MAX).collect();
     if named.is_empty() {
         return String::new();
@@ -156,7 +157,7 @@ fn read_owed(performance: &PerformanceId, state: &State, refund: RefundId) -> Op
 
 /// The payment of an order that the service settles, if all of it is back.
 fn read_paid_back(performance: &PerformanceId, state: &State, order: OrderId) -> Option<PaymentName> {
-    let order = state.order(order).filter(|order| order.settle_by.is_some())?;
+    let order = state.order(order).filter(|order| order.route.provider().is_none())?;
     let is_back = order.state == OrderStateName::Refunded;
     is_back.then(|| name_payment(performance, order.order, order.hold))
 }

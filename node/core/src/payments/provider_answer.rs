@@ -70,6 +70,7 @@ mod tests {
 
     fn charge() -> Charge {
         Charge {
+            route: Default::default(),
             payment: PaymentName { order_reference: "order-1".into(), payment_key: "key".into() },
             amount_minor: 1_000,
             currency: "KRW".into(),
@@ -79,6 +80,7 @@ mod tests {
 
     fn record(state: PaymentState) -> PaymentRecord {
         PaymentRecord {
+            dispute: None,
             payment: charge().payment,
             state,
             amount_minor: 1_000,

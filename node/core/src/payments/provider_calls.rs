@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, OrderStateName, RefundState, State};
+use earlybird_engine::{OrderId, OrderStateName, ProviderRoute, RefundState, State};
 use earlybird_proto::names::organiser_of;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use super::bill::is_unclaimed_for_good;
+use super::provider::accounts::has_intents;
 use super::provider_answer::{ProviderAnswer, interpret_record};
 use super::tasks::{Task, TaskGuard};
 use super::{Cancellation, Charge, GatewayError, PaymentName, PaymentRecord, Payments};
@@ -43,7 +44,7 @@ impl Payments {
 
     /// Reads the provider's record of a charge.
     pub(super) async fn ask_about_charge(&self, charge: &Charge) -> Result<ProviderAnswer, GatewayError> {
-        let record = self.find_record(&charge.payment).await?;
+        let record = self.find_record(&charge.payment, &charge.route).await?;
         record.map_or(Ok(ProviderAnswer::NotFound), |record| interpret_record(charge, record))
     }
 
@@ -51,13 +52,19 @@ impl Payments {
     pub(super) async fn find_record(
         &self,
         payment: &PaymentName,
+        route: &ProviderRoute,
     ) -> Result<Option<PaymentRecord>, GatewayError> {
-        self.call_within_share(payment, self.gateway.find_payment(payment)).await
+        self.call_within_share(payment, route, self.accounts.find_payment(payment, route)).await
     }
 
     /// Has the provider refund a payment, or close its virtual account.
     pub(super) async fn send_cancellation(&self, cancellation: &Cancellation) -> Result<(), GatewayError> {
-        self.call_within_share(&cancellation.payment, self.gateway.cancel_payment(cancellation)).await
+        self.call_within_share(
+            &cancellation.payment,
+            &cancellation.route,
+            self.accounts.cancel_payment(cancellation),
+        )
+        .await
     }
 
     /// Runs a call about a payment within its organiser's share: half of `concurrency_max`. Reviews call the provider directly, since a
@@ -65,8 +72,12 @@ impl Payments {
     pub(super) async fn call_within_share<T>(
         &self,
         payment: &PaymentName,
+        route: &ProviderRoute,
         call: impl Future<Output = Result<T, GatewayError>>,
     ) -> Result<T, GatewayError> {
+        if has_intents(route) {
+            return self.watch_provider(call).await;
+        }
         let Some(organiser) = organiser_of(&payment.order_reference) else {
             return self.call_provider(call).await;
         };
@@ -84,8 +95,18 @@ impl Payments {
         // The semaphore is never closed; without a permit the call is merely not counted.
         let _permit = self.permits.acquire().await.ok();
         let started = Instant::now();
-        let outcome = call.await;
+        let outcome = self.watch_provider(call).await;
         metrics::histogram!("earlybird_provider_seconds").record(started.elapsed());
+        outcome
+    }
+
+    /// Runs a call without a permit. An account with intents limits and measures its own calls: those that wait for its rate must not
+    /// keep the permits of other accounts.
+    pub(super) async fn watch_provider<T>(
+        &self,
+        call: impl Future<Output = Result<T, GatewayError>>,
+    ) -> Result<T, GatewayError> {
+        let outcome = call.await;
         self.health.record_call(&outcome);
         outcome
     }

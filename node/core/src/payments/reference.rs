@@ -1,6 +1,8 @@
 //! The ids that this server gives to payments, refunds and attempts at the provider.
 
-use earlybird_engine::{HoldId, OrderId, OrderView, RefundId, Sequence, Timestamp};
+use earlybird_engine::{
+    HoldId, OrderId, OrderView, PaymentIntent, ProviderRoute, RefundId, Sequence, Timestamp,
+};
 use earlybird_persistence::{OrderRow, PerformanceId};
 
 use super::PaymentName;
@@ -35,6 +37,18 @@ pub(super) fn payment_name_of(performance: &PerformanceId, order: &OrderView<'_>
 /// The provider's name for the payment of an order's row.
 pub(super) fn payment_name(row: &OrderRow) -> PaymentName {
     name_payment(&row.performance, HoldId(row.hold.0), row.payment_key.as_deref())
+}
+
+/// The route in an order's row, as far as reading and refunding its payment need it.
+pub(super) fn read_route(row: &OrderRow) -> ProviderRoute {
+    let details = &row.details;
+    let intent = PaymentIntent { order: row.order.0, id: details.payment_intent.to_string(), deadline_ms: 0 };
+    ProviderRoute {
+        provider: details.provider.to_string(),
+        account: details.provider_account.to_string(),
+        return_url: String::new(),
+        intent: Some(intent).filter(|intent| !intent.id.is_empty()),
+    }
 }
 
 pub(super) fn name_payment(performance: &PerformanceId, hold: HoldId, key: Option<&str>) -> PaymentName {

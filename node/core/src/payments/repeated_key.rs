@@ -6,6 +6,12 @@ use earlybird_engine::{OrderId, OrderStateName};
 use super::PaymentRecord;
 use super::compare::OrderFacts;
 
+/// The order whose route leads to the payment: one that was not declined, else the newest with an intent, else the newest.
+pub(super) fn find_routed(orders: &[(OrderId, OrderFacts)]) -> Option<&OrderFacts> {
+    let rank = |facts: &&OrderFacts| (facts.state != OrderStateName::Declined, facts.route.intent.is_some());
+    orders.iter().map(|(_, facts)| facts).max_by_key(rank)
+}
+
 /// The order to compare with the provider's record: the one that was paid; else the one that is being paid; else the newest
 /// declined one that costs what was captured; else the newest.
 pub(super) fn find_owner(
@@ -39,6 +45,7 @@ mod tests {
     fn check(orders: &[(OrderStateName, i64)], expected: u64) {
         let payment = PaymentName { order_reference: "order-1".into(), payment_key: "key".into() };
         let facts = |&(state, amount_minor): &(OrderStateName, i64)| OrderFacts {
+            route: Default::default(),
             payment: payment.clone(),
             state,
             amount_minor,
@@ -51,6 +58,7 @@ mod tests {
             refusal: Box::default(),
         };
         let record = PaymentRecord {
+            dispute: None,
             payment: payment.clone(),
             state: PaymentState::Captured,
             amount_minor: 150,

@@ -22,6 +22,7 @@ async fn begin(shard: &Shard, buyer: &str, seat: u32, payment_key: &str) -> (Hol
         payment_key: payment_key.into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     match shard.submit_and_wait(command(request + 1, payment), None).await {
         Ok(Answer::PaymentBegun { order, .. }) => (id, order),

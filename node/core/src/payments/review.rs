@@ -83,8 +83,8 @@ impl Payments {
             has_unbooked_refund: false,
             is_forgotten,
         };
-        let Some((_, any)) = orders.first() else { return Ok(without_payment) };
-        let record = self.call_provider(self.gateway.find_payment(&any.payment)).await?;
+        let Some(routed) = repeated_key::find_routed(&orders) else { return Ok(without_payment) };
+        let record = self.call_provider(self.accounts.find_payment(&routed.payment, &routed.route)).await?;
         let Some((order, facts)) = repeated_key::find_owner(orders, record.as_ref()) else {
             return Ok(without_payment);
         };
@@ -168,6 +168,7 @@ fn read_order_facts(
 ) -> Option<Vec<(OrderId, OrderFacts)>> {
     let facts = |view: OrderView<'_>| OrderFacts {
         payment: payment_name_of(performance, &view),
+        route: view.route.provider().cloned().unwrap_or_default(),
         state: view.state,
         amount_minor: view.amount_minor,
         refunded_minor: view.refunded_minor,
@@ -179,7 +180,8 @@ fn read_order_facts(
         refusal: last_refusal(state, &view),
     };
     let named = state.order(order)?;
-    let is_sent = |view: &OrderView<'_>| view.settle_by.is_none() && view.payment_key == named.payment_key;
+    let is_sent =
+        |view: &OrderView<'_>| view.route.provider().is_some() && view.payment_key == named.payment_key;
     let sent = state.orders_of_hold(named.hold).filter(is_sent);
     Some(sent.map(|view| (view.order, facts(view))).collect())
 }

@@ -1,12 +1,13 @@
 //! Settles one payment or one refund: reads it from the journal, has the provider carry it out, and writes the outcome to the
 //! journal.
 
-use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundState, State};
+use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundState, State, sum_tax_free_minor};
 use earlybird_persistence::{HoldId, HoldToken, PerformanceId};
 
 use super::bill::{Bill, read_bill};
 use super::deposit::DEPOSIT_CANCELLED;
 use super::journal::JournalOutcome;
+use super::provider::accounts::has_intents;
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer};
 use super::reference::{REVERSION_MARK, payment_name_of, refund_mark};
 use super::refunds::refund::{DEPOSIT_REVERTED, RefundAnswer, Repayment};
@@ -53,6 +54,10 @@ impl Payments {
         let first = if is_returned {
             // An earlier order with this payment key is being refunded. The provider's record may still say "captured".
             ChargeAnswer::Declined("PAYMENT_RETURNED".to_owned())
+        } else if has_intents(&bill.charge.route) {
+            self.charge_by_intent(performance, &mut bill, guard).await?
+        } else if self.accounts.lacks_account(&bill.charge.route) {
+            self.wait_for_account(performance, &bill, guard).await?
         } else {
             self.charge_until_definite(&mut bill, asks_first, guard).await?
         };
@@ -210,9 +215,7 @@ impl Payments {
 
 fn read_repayment(performance: &PerformanceId, state: &State, refund: RefundId) -> Option<Repayment> {
     let order = state.order(state.refund(refund)?.order)?;
-    if order.settle_by.is_some() {
-        return None;
-    }
+    order.route.provider()?;
     read_pending_refund(performance, state, refund)
 }
 
@@ -228,10 +231,16 @@ pub(super) fn read_pending_refund(
         order.refunded_minor.saturating_sub(paid_outside::sum_in_state(state, view.order));
     let balance_before_minor = order.amount_minor.saturating_sub(by_provider_minor);
     let balance_after_minor = balance_before_minor.saturating_sub(view.amount_minor);
+    let is_asked_for = state.refund_without_asker(view.order) != Some(refund);
+    // A refund without seats returns a late capture as a whole.
+    let taxes = if view.seats.is_empty() { order.taxes.to_vec() } else { order.taxes_of_refund(&view) };
+    let exact_tax_free_minor = (!taxes.is_empty()).then(|| sum_tax_free_minor(&taxes));
     let cancellation = Cancellation {
         payment: payment_name_of(performance, &order),
+        route: order.route.provider().cloned().unwrap_or_default(),
+        can_wait: !is_asked_for,
         amount_minor: Some(view.amount_minor),
-        tax_free_minor: 0,
+        tax_free_minor: exact_tax_free_minor.unwrap_or(0),
         if_balance_minor: (balance_after_minor > 0).then_some(balance_before_minor),
         currency: state.settings().currency.to_string(),
         reason: refund_mark(refund, view.began_at),
@@ -246,7 +255,8 @@ pub(super) fn read_pending_refund(
         changed_by: order.last_sequence,
         cancellation,
         needs_account: order.deposit_deadline.is_some(),
-        is_asked_for: state.refund_without_asker(view.order) != Some(refund),
+        is_asked_for,
+        exact_tax_free_minor,
         reason: view.reason,
         balance_after_minor,
     })

@@ -12,6 +12,7 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until, timeout_at};
 use tokio_util::sync::CancellationToken;
 
+use super::NextAction;
 use crate::sale::{CountedDue, DueBacklog, DueSettlement};
 
 /// The least time between two questions to the provider about one order that webhooks lead to. Anybody can send them.
@@ -66,7 +67,7 @@ impl Task {
 pub(super) enum TaskStage {
     /// The provider is being called.
     Working,
-    /// The buyer is to pay into an account, within hours or days. Callers do not wait for that.
+    /// The buyer is to pay into an account, or to complete an action. Callers do not wait for that.
     Parked,
 }
 
@@ -81,12 +82,14 @@ struct RunningTask {
     lost: CancellationToken,
     /// Whether the task is to run once more after its end.
     runs_again: bool,
+    /// The action that the payment waited for when the provider was last asked.
+    action: Option<NextAction>,
 }
 
 pub(super) struct RunningTasks {
     pub(super) backlog: Arc<DueBacklog>,
     running: Mutex<BTreeMap<Task, RunningTask>>,
-    /// Refunds that a person has ended, and why.
+    /// Refunds and payments that a person has ended, and why.
     ended: Mutex<BTreeMap<Task, String>>,
 }
 
@@ -133,6 +136,7 @@ impl RunningTasks {
             began_at: None,
             lost: lost.clone(),
             runs_again: false,
+            action: None,
         };
         running.insert(task.clone(), entered);
         let tasks = Arc::clone(self);
@@ -174,13 +178,17 @@ impl RunningTasks {
         found.is_some()
     }
 
-    /// Has a refund end as refused as soon as it is certain that no money is on its way.
-    pub(super) fn end_refund(&self, task: &Task, reason: String) {
+    pub(super) fn read_action(&self, task: &Task) -> Option<NextAction> {
+        self.running.lock().get(task)?.action.clone()
+    }
+
+    /// Has a refund or a payment end as refused as soon as it is certain that no money is on its way.
+    pub(super) fn end_task(&self, task: &Task, reason: String) {
         self.ended.lock().insert(task.clone(), reason);
         self.wake_task(task);
     }
 
-    /// Ends the pause of every payment of a performance that waits for a deposit.
+    /// Ends the pause of every payment of a performance that waits for a deposit or an action.
     pub(super) fn wake_parked_payments(&self, performance: &PerformanceId) {
         for (task, running) in self.running.lock().iter() {
             let is_of = matches!(task, Task::Payment(of, _) if of == performance);
@@ -232,6 +240,12 @@ impl TaskGuard {
             && let Some(running) = self.tasks.running.lock().get_mut(&self.task)
         {
             running.since = Instant::now();
+        }
+    }
+
+    pub(super) fn show_action(&self, action: Option<NextAction>) {
+        if let Some(running) = self.tasks.running.lock().get_mut(&self.task) {
+            running.action = action;
         }
     }
 

@@ -19,6 +19,7 @@ async fn a_wrong_amount_that_was_refused_for_a_day_goes_back_later() {
     let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let key = "sim.cancel-PROVIDER_ERROR-5.1";
     let charge = Charge {
+        route: Default::default(),
         payment: PaymentName {
             order_reference: order_reference(&shard.performance().id, id),
             payment_key: key.into(),
@@ -27,7 +28,7 @@ async fn a_wrong_amount_that_was_refused_for_a_day_goes_back_later() {
         currency: "KRW".into(),
         idempotency_key: "by hand".into(),
     };
-    node.payments.gateway.confirm_charge(&charge).await.expect("it is captured");
+    node.payments.accounts.confirm_charge(&charge).await.expect("it is captured");
     let payment = Action::BeginPayment {
         buyer: BuyerId::from("ann"),
         hold: id,
@@ -36,6 +37,7 @@ async fn a_wrong_amount_that_was_refused_for_a_day_goes_back_later() {
         payment_key: key.into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let state = || shard.read_state(|state| state.order(OrderId(1)).map(|order| order.state));

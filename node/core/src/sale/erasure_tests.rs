@@ -85,6 +85,7 @@ async fn a_buyer_is_erased_and_the_sale_goes_on() {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(3, payment), None).await.expect("the payment begins");
     assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
@@ -251,6 +252,7 @@ async fn a_buyer_keeps_the_name_where_a_performance_has_no_start_time() {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(3, payment), None).await.expect("the payment begins");
     assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);

@@ -8,8 +8,8 @@ use crate::charges::apply_coupon;
 use crate::event::Events;
 use crate::state::holds::Hold;
 use crate::{
-    Action, Answer, BuyerId, CouponMinimum, Event, Form, HoldId, LimitKind, OrderStateName, Receipt,
-    Rejection, SeatCharge, State, Ticket, Timestamp,
+    Action, Answer, BuyerId, CouponMinimum, Event, Form, HoldId, LimitKind, OrderStateName, PaymentFacts,
+    ProviderRoute, Receipt, Rejection, SeatCharge, State, Ticket, Timestamp,
 };
 
 /// What the caller sends along with the hold.
@@ -98,6 +98,21 @@ pub(super) fn find_coupon_minimum(
     CouponMinimum::of_payment(&state.layout, coupon, seats, charges).map(Box::new)
 }
 
+/// The route and the tax of the order that these events begin; none if it has the default route and no tax.
+pub(super) fn find_facts(
+    state: &State,
+    route: Option<&ProviderRoute>,
+    events: &[Event],
+) -> Option<Box<PaymentFacts>> {
+    let taxes = events.iter().find_map(|event| match event {
+        Event::PaymentBegun { hold, charges, .. } => {
+            Some(state.terms_in_force.settings_of(*hold).compute_taxes(charges))
+        }
+        _ => None,
+    })?;
+    (route.is_some() || !taxes.is_empty()).then(|| Box::new(PaymentFacts { route: route.cloned(), taxes }))
+}
+
 /// What the payment is for each seat, and in all. Prices and discounts are the server's; a client's amount is only compared.
 fn charge(state: &State, hold: &Hold, payment: &Payment<'_>) -> Result<(Box<[SeatCharge]>, i64), Rejection> {
     let mut charges = state.price_tickets(hold.id, &hold.seats, payment.tickets)?;
@@ -134,6 +149,7 @@ mod tests {
             payment_key: "key".into(),
             coupon: None,
             reference: None,
+            route: None,
         }
     }
 
@@ -147,6 +163,7 @@ mod tests {
             payment_key: "key".into(),
             coupon,
             reference: None,
+            route: None,
         }
     }
 
@@ -328,6 +345,7 @@ mod tests {
                 payment_key,
                 coupon,
                 reference: None,
+                route: None,
             }
         };
         let unknown = Rejection::TicketTypeUnknown { seat: SeatIndex(1), ticket_type: "dog".into() };

@@ -160,6 +160,7 @@ mod tests {
             payment_key: "key".into(),
             coupon: Some(coupon("c", 100).into()),
             reference: None,
+            route: None,
         });
         stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
     }
@@ -193,6 +194,7 @@ mod tests {
             payment_key: "key".into(),
             coupon: Some(coupon("c", discount_minor).into()),
             reference: None,
+            route: None,
         });
         stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
         stage

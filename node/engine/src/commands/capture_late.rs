@@ -321,6 +321,7 @@ mod tests {
             payment_key: payment_key.into(),
             coupon: None,
             reference: None,
+            route: None,
         }
     }
 
@@ -338,6 +339,7 @@ mod tests {
                 payment_key: "key".into(),
                 coupon: Some(coupon("c-1", 50).into()),
                 reference: None,
+                route: None,
             });
             stage.must(Action::DeclinePayment { order: OrderId(1), reason: "no cover".into() });
             stage.must(Action::CaptureLate {

@@ -91,6 +91,7 @@ mod tests {
                 payment_key: "key".into(),
                 coupon: None,
                 reference: None,
+                route: None,
             });
         }
     }

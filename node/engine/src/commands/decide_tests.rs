@@ -40,7 +40,16 @@ fn a_forgotten_payment_is_answered_with_its_order() {
         request(
             1,
             7,
-            Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference: None },
+            Action::BeginPayment {
+                buyer,
+                hold,
+                tickets,
+                amount_minor,
+                payment_key,
+                coupon,
+                reference: None,
+                route: None,
+            },
         )
     };
     let answer = send(&mut stage, &pay("ann", "key"));

@@ -130,6 +130,7 @@ mod tests {
             payment_key: "key".into(),
             coupon: None,
             reference: None,
+            route: None,
         });
         stage.must(Action::DeclinePayment { order, reason: "no cover".into() });
         if is_released {

@@ -30,6 +30,7 @@ mod join_waitlist;
 mod leave_waitlist;
 mod over_time;
 mod pause_sale;
+mod record_intent;
 mod refund_account;
 mod reissue_ticket;
 mod release_allotment;
@@ -63,7 +64,7 @@ use crate::event::Events;
 use crate::stamp::SentStamp;
 use crate::{
     Answer, BuyerId, CategoryIndex, Chance, Entry, EntryExtension, Event, Form, Grade, HoldId, Millis,
-    OrderId, Receipt, RefundId, ReservedCoupon,
+    OrderId, PaymentIntent, ProviderRoute, Receipt, RefundId, ReservedCoupon,
 };
 use crate::{
     Rejection, RequestId, RequestStamp, ScannerId, SeatIndex, Seats, Sequence, State, Terms, TicketChoice,
@@ -226,6 +227,13 @@ fn write_extension(
         },
         door_extensions: None,
         coupon_minimum: begin_payment::find_coupon_minimum(state, action, events),
+        payment: match action {
+            Action::BeginPayment { route, .. } => begin_payment::find_facts(state, route.as_deref(), events),
+            Action::BeginOutsidePayment { .. } | Action::SellHold(_) | Action::IssueComplimentary(_) => {
+                begin_payment::find_facts(state, None, events)
+            }
+            _ => None,
+        },
     };
     (extension != EntryExtension::default()).then(|| Box::new(extension))
 }
@@ -256,7 +264,19 @@ fn decide_events(
         Action::ExpireHold { hold } => expire_hold::decide(state, now, chance, *hold),
         Action::RenewOffer { .. } if sale_end::is_over(state, true_time, &[]) => Err(Rejection::NotDue),
         Action::RenewOffer { hold } => renew_offer::decide(state, now, *hold),
-        Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference } => {
+        Action::BeginPayment {
+            buyer,
+            hold,
+            tickets,
+            amount_minor,
+            payment_key,
+            coupon,
+            reference,
+            route,
+        } => {
+            if route.is_some() {
+                state.require_form(Form::V10)?;
+            }
             let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
             let (chooser, tickets) = (crate::Chooser::Buyer(tickets.grade.as_ref()), &*tickets.tickets);
             let payment =
@@ -287,6 +307,7 @@ fn decide_events(
         Action::SellHold(sale) => sell_hold::decide(state, now, sale),
         Action::IssueComplimentary(gift) => issue_complimentary::decide(state, now, gift),
         Action::ExchangeSeats(swap) => exchange_seats::decide(state, now, true_time, chance, swap),
+        Action::RecordIntent(intent) => record_intent::decide(state, intent),
         Action::AwaitDeposit { order, deadline } => await_deposit::decide(state, now, *order, *deadline),
         Action::CancelDeposit { buyer, order, note } => {
             cancel_deposit::decide(state, buyer.as_ref(), *order, note)
@@ -421,6 +442,8 @@ pub enum Action {
         coupon: Option<Box<ReservedCoupon>>,
         /// The shop's own reference for the order. Needs format 9.
         reference: Option<Box<str>>,
+        /// None for the default route. Needs format 10.
+        route: Option<Box<ProviderRoute>>,
     },
     /// The same, where no provider is asked: the caller says what becomes of the money.
     BeginOutsidePayment {
@@ -442,6 +465,8 @@ pub enum Action {
     IssueComplimentary(Box<Complimentary>),
     /// Replace seats of a paid order with free seats. Needs format 9.
     ExchangeSeats(Box<SeatSwap>),
+    /// The provider has created its object for a payment. Needs format 10.
+    RecordIntent(Box<PaymentIntent>),
     /// The provider has opened a virtual account for the order and waits for its deposit.
     AwaitDeposit {
         order: OrderId,
@@ -588,6 +613,7 @@ impl Action {
             | Action::DeclinePayment { .. }
             | Action::CompleteRefund { .. }
             | Action::FailRefund { .. }
+            | Action::RecordIntent(_)
             | Action::AwaitDeposit { .. }
             | Action::CaptureLate { .. }
             | Action::RevertDeposit { .. }

@@ -77,6 +77,7 @@ mod tests {
             payment_key: "key".into(),
             coupon: None,
             reference: None,
+            route: None,
         });
         stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
         assert_eq!(stage.state.order(OrderId(1)).map(|order| order.state), Some(OrderStateName::Paid));

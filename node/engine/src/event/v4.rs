@@ -181,7 +181,8 @@ macro_rules! convert_events {
                     $(Event::$same { $($field),* } => Self::$same { $($field),* },)*
                     Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } | Event::AllotmentReleased { .. } | Event::SeatsExchanged { .. }
                     | Event::TicketReissued { .. } | Event::Scanned { .. } | Event::ScanAmended { .. } | Event::ScanUndone { .. }
-                    | Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } | Event::Admitted { .. } | Event::RequestRecorded => {
+                    | Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } | Event::Admitted { .. } | Event::RequestRecorded
+                    | Event::IntentCreated(_) => {
                         unreachable!("that is not decided in form 4")
                     }
                     Event::TermsChanged { terms } => {

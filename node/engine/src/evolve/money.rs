@@ -7,8 +7,8 @@ use crate::state::orders::{Order, Refund};
 use crate::state::seats::Claim;
 use crate::state::slots::BuyerSlot;
 use crate::{
-    Answer, CouponUse, Form, HoldId, OrderId, OrderStateName, Receipt, RefundId, RefundReason, RefundState,
-    SeatCharge, SeatIndex, Seats, State, Timestamp,
+    Answer, CouponUse, Form, HoldId, OrderId, OrderStateName, PaymentIntent, Receipt, RefundId, RefundReason,
+    RefundState, SeatCharge, SeatIndex, Seats, State, Timestamp,
 };
 
 impl Application<'_> {
@@ -59,6 +59,16 @@ impl Application<'_> {
         };
         self.state.orders.push(id, order);
         Answer::PaymentBegun { order: id, amount_minor }
+    }
+
+    /// The order stays PAYING until the intent has succeeded or is cancelled.
+    pub(super) fn intent_created(&mut self, intent: &PaymentIntent) -> Answer {
+        let payment =
+            self.change_order(intent.order_id()).extras.as_mut().and_then(|extras| extras.payment.as_mut());
+        let route =
+            payment.and_then(|payment| payment.route.as_mut()).expect("an intent comes after its route");
+        route.intent = Some(intent.clone());
+        Answer::Done
     }
 
     /// The order stays PAYING until the buyer has paid into the account.

@@ -4,7 +4,9 @@ use crate::state::holds::Hold;
 use crate::state::orders::{NOT_SETTLED, Order, Orders};
 use crate::state::slots::{BuyerSlot, HoldSlot};
 use crate::state::track_records::TrackRecord;
-use crate::{Entry, Event, Form, Millis, OrderStateName, State, Timestamp};
+use crate::{
+    ACTION_NOT_COMPLETED, Entry, Event, Form, Millis, OrderStateName, PaymentIntent, State, Timestamp,
+};
 
 /// What was looked up for the first event of an entry, so that applying the event need not look again.
 #[derive(Clone, Copy, Default)]
@@ -63,20 +65,22 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) -> Found {
 }
 
 /// For how long the buyer could have paid a hold that this entry ends. The time of a payment does not count, nor that in which the store took
-/// nothing, or holds waited. The exception is a payment that ends as `NOT_SETTLED`: all of its time counts.
+/// nothing, or holds waited. The exception is a payment that ends as `NOT_SETTLED` or `ACTION_NOT_COMPLETED`: all of its time counts.
 fn time_to_pay(orders: &Orders, hold: &Hold, entry: &Entry, hold_time: Timestamp) -> Millis {
     let end_by = |deadline| entry.store_away_since.into_iter().fold(hold_time.min(deadline), Ord::min);
     // Most holds end without an order.
     if hold.paying.is_none() && orders.of_hold(hold.id).next().is_none() {
         return end_by(hold.deadline).since(hold.created_at);
     }
-    let is_unsettled = |order: &Order| match (order.state, entry.events.first()) {
-        (OrderStateName::Paying, Some(Event::PaymentDeclined { reason, .. })) => &**reason == NOT_SETTLED,
-        _ => order.decline_reason.as_deref() == Some(NOT_SETTLED),
+    let ends_as = |order: &Order, wanted: &str| match (order.state, entry.events.first()) {
+        (OrderStateName::Paying, Some(Event::PaymentDeclined { reason, .. })) => &**reason == wanted,
+        _ => order.decline_reason.as_deref() == Some(wanted),
     };
     // Entries of form 4 count no payment that the business settles, and those of form 5 count all of them.
     let settle_by = |order: &Order| {
-        order.settle_by.filter(|_| entry.form == Form::V5 || (entry.form > Form::V5 && is_unsettled(order)))
+        let is_counted = entry.form == Form::V5 || (entry.form > Form::V5 && ends_as(order, NOT_SETTLED));
+        let abandoned = order.intent().filter(|_| ends_as(order, ACTION_NOT_COMPLETED));
+        order.settle_by.filter(|_| is_counted).or(abandoned.map(PaymentIntent::deadline))
     };
     let unsettled = hold.paying.and_then(|order| orders.find(order.into())).and_then(settle_by);
     let end = end_by(unsettled.into_iter().fold(hold.deadline, Ord::max));

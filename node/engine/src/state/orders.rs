@@ -11,9 +11,11 @@ use super::key_index::KeyIndex;
 use super::paged_list::PagedList;
 use super::shareable::Shareable;
 use super::slots::{BuyerSlot, OrderSlot};
+use crate::payment_route::DEFAULT_ROUTE;
 use crate::{
-    CouponUse, Exchange, HoldId, OrderExtras, OrderId, OrderOrigin, OrderStateName, Receipt, RefundId,
-    RefundReason, SeatCharge, SeatIndex, Seats, Sequence, Timestamp,
+    CouponUse, Exchange, HoldId, OrderExtras, OrderId, OrderOrigin, OrderStateName, PaymentIntent,
+    PaymentRoute, ProviderRoute, Receipt, RefundId, RefundReason, SalesChannel, SeatCharge, SeatIndex, Seats,
+    Sequence, Timestamp,
 };
 
 /// Why an order was declined whose caller has not said in time what became of the money.
@@ -134,6 +136,24 @@ pub(crate) struct Orders {
 impl Order {
     pub(crate) fn origin(&self) -> Option<&OrderOrigin> {
         self.extras.as_ref()?.origin.as_ref()
+    }
+
+    pub(crate) fn route(&self) -> PaymentRoute<'_> {
+        match self.settle_by {
+            None => PaymentRoute::Provider(self.stored_route().unwrap_or(&DEFAULT_ROUTE)),
+            Some(_) if self.origin().is_some_and(|origin| origin.channel() != SalesChannel::Online) => {
+                PaymentRoute::Counter
+            }
+            Some(_) => PaymentRoute::OwnService,
+        }
+    }
+
+    pub(crate) fn stored_route(&self) -> Option<&ProviderRoute> {
+        self.extras.as_ref()?.payment.as_ref()?.route.as_ref()
+    }
+
+    pub(crate) fn intent(&self) -> Option<&PaymentIntent> {
+        self.stored_route()?.intent.as_ref()
     }
 
     pub(crate) fn exchanges(&self) -> &[Exchange] {

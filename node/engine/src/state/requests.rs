@@ -363,6 +363,7 @@ mod tests {
             payment_key: payment_key.into(),
             coupon: None,
             reference: None,
+            route: None,
         };
         assert!(!is_replayed(&mut stage, 1, pay("key")));
         churn(&mut stage, "ben", 100..110);

@@ -334,7 +334,16 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
                     settle_within,
                 };
             }
-            Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference: None }
+            Action::BeginPayment {
+                buyer,
+                hold,
+                tickets,
+                amount_minor,
+                payment_key,
+                coupon,
+                reference: None,
+                route: None,
+            }
         }
         53..57 => Action::ConfirmPayment {
             order: some_order(random, model, OrderStateName::Paying),

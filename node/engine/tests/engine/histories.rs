@@ -280,6 +280,7 @@ impl World {
                 payment_key: "key".into(),
                 coupon: None,
                 reference: None,
+                route: None,
             },
         ];
         for action in uses {

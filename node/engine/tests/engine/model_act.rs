@@ -102,6 +102,7 @@ impl Model {
             | Action::UndoCheckIn { .. }
             | Action::CreateScanner(_)
             | Action::RevokeScanner { .. } => unreachable!("door_tests.rs has their model"),
+            Action::RecordIntent(_) => unreachable!("the histories have no routes"),
             // The model remembers few. These commands have tests of their own.
             Action::ForgetRequests | Action::ForgetOrders { .. } => Err(Rejection::NotDue),
             Action::PauseSale { .. } | Action::ChangeTerms { .. } | Action::DeletePerformance

@@ -25,6 +25,7 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
         let is_calm = first_fault.is_none_or(|fault| attempt.ended < fault.from) && !profile.rebalances;
         let is_slow = attempt.ended.ms - attempt.sent.ms > ANSWERS_WITHIN_MS
             && !call.request.asks_provider()
+            && !(profile.has_stripe && call.request.method() == "Orders/GetOrder")
             && attempt.position.is_none();
         let is_wrong = match failure.reason {
             Reason::StoreCorrupt | Reason::PaymentsOff => true,

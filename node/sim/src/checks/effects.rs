@@ -191,7 +191,8 @@ fn find_difference(
         Event::PaymentBegun { order: number, .. } => {
             is_order(number.0)
                 && (!matches!(*call.request, Request::PayHold(_))
-                    || order.is_some_and(|order| order.state() != State::Paying))
+                    || order
+                        .is_some_and(|order| order.state() != State::Paying || order.next_action.is_some()))
         }
         Event::RefundBegun { order: number, refund, .. }
         | Event::RefundAccountGiven { order: number, refund } => {

@@ -78,6 +78,9 @@ fn find_situation(event: &Event) -> Option<Situation> {
         Event::LateSold { .. } => Situation::SoldLate,
         Event::RefundBegun { reason: RefundReason::LateCapture, .. } => Situation::ReturnedLate,
         Event::Offered { draw: Some(_), .. } => Situation::WaiterDrawn,
+        Event::PaymentDeclined { reason, .. } if &**reason == "ACTION_NOT_COMPLETED" => {
+            Situation::ActionAbandoned
+        }
         Event::OrdersForgotten { .. } => Situation::OrdersForgotten,
         Event::Held { buyer, .. } if is_alias(&buyer.0) => Situation::BuyerErased,
         _ => return None,
@@ -376,6 +379,11 @@ impl Decision<'_> {
                         to_time(order.wire.deposit_deadline) <= Some(at) || state.terms.starts_at() <= at
                     }
                     "PAYMENT_OF_ANOTHER_AMOUNT" => order.wire.payment_key.starts_with("sim.JPY."),
+                    "ACTION_NOT_COMPLETED" => {
+                        let gives_up = |call: &&Call| matches!(&*call.request, Request::CancelPayment(sent) if sent.name == order.wire.name);
+                        order.action_deadline.is_some_and(|deadline| deadline <= at)
+                            || self.evidence.calls.iter().any(gives_up)
+                    }
                     _ => !reason.is_empty(),
                 };
                 require!(

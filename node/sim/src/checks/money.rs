@@ -23,8 +23,13 @@ struct PaymentSides {
 pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec<String> {
     let (mut payments, mut violations) = (BTreeMap::<&str, PaymentSides>::new(), Vec::new());
     for line in &records.ledger {
-        payments.entry(line.payment_key.as_str()).or_default().provider_minor =
-            (line.captured_amount, line.refunded_amount);
+        let (captured, returned) = &mut payments.entry(&line.payment_key).or_default().provider_minor;
+        (*captured, *returned) = (*captured + line.captured_amount, *returned + line.refunded_amount);
+        // The buyer could still complete it.
+        let is_open = line.status == "requires_action";
+        if is_open && !records.sale().may_lose_commits {
+            violations.push(format!("progress: the intent of {} is never cancelled", line.payment_key));
+        }
     }
     for order in records.journals.iter().flat_map(|journal| journal.last_state().orders.values()) {
         if order.is_outside() {
@@ -99,7 +104,7 @@ pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec
             "seats were sold without their capture"
         } else if captured > sold && !is_lost {
             "money was captured without a sale"
-        } else if returned < refunded {
+        } else if returned < refunded && !is_listed_debt(records, key) {
             "a refund was booked but not paid"
         } else if returned > refunded && !is_lost && !lost_refunds.contains(key) {
             "more was paid back than was booked"
@@ -111,10 +116,16 @@ pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec
     violations
 }
 
+/// A refund that fails after it has succeeded must be a listed difference.
+fn is_listed_debt(records: &Records<'_>, key: &str) -> bool {
+    key.contains("refund-fails") && records.differing_keys.contains(key)
+}
+
 /// Only these cards are captured in spite of a refusal. A payment that is not found for a minute is declined too.
 fn is_declined_unasked(order: &Purchase) -> bool {
-    let may_be_late =
-        ["REJECT", "virtual-account", "JPY"].iter().any(|card| order.wire.payment_key.contains(card));
+    let may_be_late = ["REJECT", "virtual-account", "JPY", "pays-cancelled"]
+        .iter()
+        .any(|card| order.wire.payment_key.contains(card));
     order.wire.captured_late && !may_be_late && order.wire.decline_reason != "NOT_FOUND_PAYMENT"
 }
 

@@ -22,6 +22,7 @@ pub(super) fn check_reads(evidence: &Evidence<'_>) -> Vec<String> {
 pub(super) fn strip_order(outside: &Outside<'_>, mut order: v1::Order) -> v1::Order {
     outside.hide_erased(&mut order.buyer_id);
     (order.virtual_account, order.deposit_deadline) = (None, order.deposit_deadline.and(wire_time(0)));
+    order.next_action = None;
     for refund in order.refunds.iter_mut().filter(|refund| refund.state() == RefundState::AwaitingAccount) {
         refund.set_state(RefundState::Pending);
     }

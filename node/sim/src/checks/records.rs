@@ -1,11 +1,11 @@
 //! All that the checks judge: the clients' calls, the store's content, and the records of the provider and the receiver.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context as _;
 use earlybird_persistence::{CommitPlace, CommittedRow, JobRow, PersonChange, Sequence, Store};
 use earlybird_proto::names;
-use toss_sim::ledger::{Ledger, Line};
+use provider_sim::Line;
 
 use super::journal::SaleJournal;
 use crate::clients::Crowd;
@@ -27,6 +27,8 @@ pub(super) struct Records<'s> {
     /// The buyers in the room's log, in the order of their arrival. An erased one is empty.
     pub entrants: Vec<String>,
     pub ledger: Vec<Line>,
+    /// The payments with a failing refund that the store lists as differences.
+    pub differing_keys: BTreeSet<String>,
     pub arrivals: Vec<Arrival>,
     /// The store's clock.
     pub now: u64,
@@ -43,6 +45,7 @@ impl<'s> Records<'s> {
             jobs: Vec::new(),
             entrants: Vec::new(),
             ledger: Vec::new(),
+            differing_keys: BTreeSet::new(),
             arrivals: Vec::new(),
             now: 0,
         }
@@ -69,7 +72,12 @@ impl<'s> Records<'s> {
     pub(super) async fn catch_up(&mut self, crowd: &Crowd, store: &dyn Store) -> anyhow::Result<()> {
         self.told = crowd.told.lock().clone();
         self.now = crowd.around.world.store_unix_ms().cast_unsigned();
-        self.ledger = crowd.around.provider.read_ledger(Ledger::lines);
+        self.ledger = crowd.around.provider.list_payments();
+        self.differing_keys.clear();
+        for line in self.ledger.iter().filter(|line| line.payment_key.contains("refund-fails")) {
+            self.differing_keys
+                .extend(store.difference(&line.payment_key).await?.map(|_| line.payment_key.clone()));
+        }
         self.arrivals = crowd.around.receiver.arrivals();
         self.jobs = store.list_jobs(None, 1_000).await?;
         self.outside.erased = self.told.calls.iter().filter_map(find_erased_buyer).cloned().collect();

@@ -40,6 +40,7 @@ impl Board {
             | Request::SellHold(_)
             | Request::IssueComplimentary(_)
             | Request::GetOrder(_)
+            | Request::CancelPayment(_)
             | Request::RefundOrder(_)
             | Request::SettlePayment(_)
             | Request::ExchangeSeats(_) => {

@@ -3,6 +3,7 @@
 use earlybird_proto::v1::MoneyOutcome;
 use earlybird_proto::{Reason, v1};
 
+use super::action::TOKENS;
 use super::buyer::Credentials;
 use super::caller::{Answered, Client, Gone, Step};
 use crate::methods::message;
@@ -147,13 +148,18 @@ impl Client {
                     refused => refused,
                 }
             } else {
-                let card = if self.is_hasty && self.dice.roll(0.3) {
+                let card = if self.sale.profile.has_stripe {
+                    self.dice.pick_habit(&TOKENS).unwrap_or_default()
+                } else if self.is_hasty && self.dice.roll(0.3) {
                     CARDS[3].0
                 } else {
                     self.dice.pick_habit(&CARDS).unwrap_or_default()
                 };
-                let payment_key = format!("{card}key-{request_id}");
-                self.insist(v1::PayHoldRequest {
+                let payment_key = self.write_payment_key(card, &request_id);
+                let return_url =
+                    if card == "sim.redirect." { "https://shop.invalid/back" } else { "" }.to_owned();
+                let payment = v1::PayHoldRequest {
+                    return_url,
                     hold: name,
                     buyer_id,
                     amount_minor,
@@ -164,8 +170,11 @@ impl Client {
                     reference,
                     grade,
                     access_code,
-                })
-                .await?
+                };
+                match self.insist(payment).await? {
+                    Ok(order) => self.answer_action(order).await?,
+                    refused => refused,
+                }
             };
             match answer {
                 Ok(order) if order.state() != v1::order::State::Declined => {

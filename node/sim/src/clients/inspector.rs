@@ -214,7 +214,10 @@ impl Client {
                 |call: &Call| matches!(&*call.request, Request::EndRefund(sent) if sent.name == found.order);
             let is_expected = told.refunded_by_hand.contains(&found.payment_key)
                 || told.calls.iter().any(ends_refund)
-                || matches!(found.kind(), Kind::RefundRefused | Kind::BankRefundFailed | Kind::NotCompared);
+                || matches!(
+                    found.kind(),
+                    Kind::RefundRefused | Kind::BankRefundFailed | Kind::NotCompared | Kind::Disputed
+                );
             let is_deposit = found.payment_key.contains("virtual-account");
             self.expect(is_expected || is_deposit, || {
                 format!("reports: the books agree, but a reconciliation finds {found:?}")

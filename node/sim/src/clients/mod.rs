@@ -2,6 +2,7 @@
 //!
 //! Each role is a file of methods of [`Client`]. `caller.rs` retries and records their requests.
 
+mod action;
 mod board;
 mod buyer;
 mod caller;

@@ -126,6 +126,10 @@ impl Client {
         }
         let mut paths = self.dice.pick_some(&CHANGEABLE_FIELDS, 0.2);
         paths.push(self.dice.pick(&["limits", "limits", "prices", "phases", "allotments", "refund_policy"]));
+        // Ticket types name tax rates.
+        if paths.contains(&"ticket_types") {
+            paths.extend(["tax_rates", "default_tax_rate", "fee_tax_rate"]);
+        }
         paths.sort_unstable();
         paths.dedup();
         let update = v1::UpdatePerformanceRequest {

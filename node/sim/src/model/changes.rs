@@ -99,9 +99,9 @@ fn describe_event(before: &SaleModel, after: &SaleModel, at: u64, event: &Event)
             change!(CancellingDeposit, order: names::of_order(name, order), reason: note.to_string())
         }
         Event::PaymentConfirmed { order, .. } | Event::LateSold { order, .. } => {
-            let v1::Order { name: order, buyer_id, seats, amount_minor, currency_code, .. } =
+            let v1::Order { name: order, buyer_id, seats, amount_minor, currency_code, taxes, .. } =
                 wire_of(order.0)?.clone();
-            change!(Paid, order, buyer_id, seat_labels: label(&seats), seats, amount_minor, currency_code)
+            change!(Paid, order, buyer_id, seat_labels: label(&seats), seats, amount_minor, currency_code, taxes)
         }
         Event::PaymentDeclined { order, reason, freed } => {
             change!(Declined, order: names::of_order(name, order), reason: reason.to_string(), hold_over: *freed)
@@ -115,9 +115,9 @@ fn describe_event(before: &SaleModel, after: &SaleModel, at: u64, event: &Event)
         }
         Event::Refunded { refund, order } => {
             let v1::Order { name: order, buyer_id, currency_code, refunds, .. } = wire_of(order.0)?.clone();
-            let v1::Refund { seats, amount_minor, number, .. } =
+            let v1::Refund { seats, amount_minor, number, taxes, .. } =
                 refunds.into_iter().find(|own| own.number == refund.0)?;
-            change!(Refunded, order, refund: number, buyer_id, seat_labels: label(&seats), seats, amount_minor, currency_code)
+            change!(Refunded, order, refund: number, buyer_id, seat_labels: label(&seats), seats, amount_minor, currency_code, taxes)
         }
         Event::RefundFailed { refund, order, reason } => {
             change!(RefundFailed, order: names::of_order(name, order), refund: refund.0, reason: reason.to_string())

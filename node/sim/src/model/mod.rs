@@ -11,6 +11,7 @@ mod pace;
 pub(crate) mod prices;
 pub(crate) mod rules;
 mod rules_of_orders;
+mod taxes;
 pub(crate) mod terms;
 pub(crate) mod views;
 

@@ -9,6 +9,7 @@ use earlybird_proto::{names, v1};
 
 use super::apply::Applied;
 use super::prices::Checkout;
+use super::taxes::{find_returned_taxes, sum_taxes};
 use super::terms::SaleTerms;
 use super::{Claim, Outside, SaleModel, to_numbers, wire_time};
 use crate::methods::{Request, message};
@@ -24,6 +25,8 @@ pub(crate) struct Purchase {
     pub sold_seats: Vec<u32>,
     /// The issue time of each line's latest ticket.
     pub issued_at: Vec<u64>,
+    /// Set once it has an intent.
+    pub action_deadline: Option<u64>,
     pub is_deposit_cancelled: bool,
     pub accounts_given: u32,
     /// Whether it has left the product's memory.
@@ -92,6 +95,12 @@ impl SaleModel {
     ) -> Applied {
         match event {
             Event::PaymentBegun { .. } => self.begin_payment(outside, at, event, request)?,
+            Event::IntentCreated(intent) => {
+                let is_first = |order: &Purchase| order.is_paying() && order.action_deadline.is_none();
+                let order = self.change_order(intent.order, at, is_first)?;
+                (order.wire.payment_intent, order.action_deadline) =
+                    (intent.id.clone(), Some(intent.deadline_ms));
+            }
             Event::DepositAwaited { order, deadline } => {
                 let wire = &mut self.change_order(order.0, at, Purchase::is_paying)?.wire;
                 (wire.state, wire.deposit_deadline) = (State::AwaitingDeposit.into(), wire_time(deadline.0));
@@ -129,7 +138,9 @@ impl SaleModel {
                 };
                 let wire = &mut self.change_order(order.0, at, fits)?.wire;
                 (wire.state, wire.captured_late) = (State::Refunding.into(), wire.captured_late || is_late);
+                let taxes = find_returned_taxes(wire, &to_numbers(seats), *fee_minor);
                 wire.refunds.push(message!(Refund {
+                    taxes,
                     seats: to_numbers(seats),
                     amount_minor: *amount_minor,
                     fee_minor: *fee_minor,
@@ -146,7 +157,8 @@ impl SaleModel {
             Event::Refunded { refund, order } => self.complete_refund(order.0, refund.0, at)?,
             Event::RefundFailed { refund, order, reason } => {
                 let order = self.change_order(order.0, at, |_| true)?;
-                order.end_refund(refund.0, at, RefundState::Failed)?.failure = reason.to_string();
+                let refund = order.end_refund(refund.0, at, RefundState::Failed)?;
+                (refund.failure, refund.taxes) = (reason.to_string(), Vec::new());
                 if order.wire.pay_time.is_some() {
                     order.settle_state()
                 } else {
@@ -201,6 +213,14 @@ impl SaleModel {
             discount_minor: charge.discount_minor,
             entry_number: self.hall.entry_number(seat),
             allotment: live.allotment.clone(),
+            taxes: Vec::new(),
+        };
+        let mut charges: Vec<_> = live.seats.iter().zip(charges).map(describe_charge).collect();
+        live.terms.add_taxes(&mut charges);
+        let payment_provider = match request {
+            Some(Request::PayHold(_)) if outside.sale.profile.has_stripe => "stripe",
+            Some(Request::PayHold(_)) => "toss",
+            _ => "",
         };
         let wire = message!(Order {
             name: names::of_order(self.name(), order),
@@ -214,7 +234,9 @@ impl SaleModel {
             hold: names::of_hold(self.name(), hold),
             coupon: sent.coupon.to_owned(),
             discount_minor: coupon.as_ref().map_or(0, |coupon| coupon.discount_minor),
-            charges: live.seats.iter().zip(charges).map(describe_charge).collect(),
+            taxes: sum_taxes(&charges),
+            charges,
+            payment_provider: payment_provider.into(),
             payment_key: sent.payment_key.to_owned(),
             reference: sent.reference.to_owned(),
             channel: if gift.is_some() { v1::SalesChannel::Complimentary } else { sent.channel }.into(),
@@ -227,6 +249,7 @@ impl SaleModel {
             campaign: outside.find_campaign(sent.coupon).cloned(),
             issued_at: vec![0; live.seats.len()],
             sold_seats: live.seats,
+            action_deadline: None,
             is_deposit_cancelled: false,
             accounts_given: 0,
             is_forgotten: false,
@@ -270,7 +293,11 @@ impl SaleModel {
 
     fn complete_refund(&mut self, number: u64, refund: u64, at: u64) -> Applied {
         let order = self.change_order(number, at, |_| true)?;
-        let refund = order.end_refund(refund, at, RefundState::Completed)?.clone();
+        let sold = order.wire.clone();
+        let refund = order.end_refund(refund, at, RefundState::Completed)?;
+        // One that had failed has lost them.
+        refund.taxes = find_returned_taxes(&sold, &refund.seats, refund.fee_minor);
+        let refund = refund.clone();
         order.wire.refunded_minor += refund.amount_minor;
         order.wire.fees_minor += refund.fee_minor;
         order.wire.seats_left.retain(|seat| !refund.seats.contains(seat));

@@ -7,6 +7,7 @@ use earlybird_proto::{Reason, v1};
 use super::orders::Purchase;
 use super::prices::{Checkout, is_for_seat, sum_charges};
 use super::rules::Judge;
+use super::taxes::find_returned_taxes;
 use super::terms::sum_charge;
 use super::{Claim, SaleModel, parse_number, to_time};
 use crate::methods::Request;
@@ -45,6 +46,7 @@ impl SaleModel {
         let (amount_minor, currency_code) = (paid_minor - fee_minor, order.wire.currency_code.clone());
         let refund_account_required = order.is_deposit() && amount_minor > 0;
         Ok(v1::QuoteRefundResponse {
+            taxes: find_returned_taxes(&order.wire, &seats, fee_minor),
             seats,
             paid_minor,
             fee_minor,
@@ -177,6 +179,13 @@ impl<'m> Judge<'m> {
                 let is_cancelled = order.is_deposit_cancelled && order.wire.state() == State::Declined;
                 self.object_if(
                     order.wire.state() != State::AwaitingDeposit && !is_cancelled,
+                    Reason::OrderState,
+                );
+            }
+            Request::CancelPayment(sent) => {
+                let Some(order) = self.find_order(&sent.name, "") else { return true };
+                self.object_if(
+                    order.is_paying() && order.wire.payment_provider != "stripe",
                     Reason::OrderState,
                 );
             }

@@ -5,6 +5,7 @@ use earlybird_proto::v1::recorded_scan::Conflict;
 use earlybird_proto::{names, v1};
 
 use super::prices::{Checkout, sum_charges};
+use super::taxes::sum_taxes;
 use super::{Claim, Outside, SaleModel, parse_number, to_ms, wire_span, wire_time};
 use crate::methods::message;
 
@@ -142,18 +143,25 @@ impl SaleModel {
 
     /// Without the list of ticket types.
     pub(crate) fn show_quote(&self, outside: &Outside<'_>, sent: &Checkout<'_>) -> Option<v1::PriceQuote> {
-        let mut charges = self.price_hold(self.holds.get(&parse_number(sent.hold))?, sent.tickets).ok()?;
+        let hold = self.holds.get(&parse_number(sent.hold))?;
+        let mut charges = self.price_hold(hold, sent.tickets).ok()?;
         let amount_minor = sum_charges(&charges);
         if let Some(campaign) = outside.find_campaign(sent.coupon) {
             self.discount(&mut charges, campaign);
         }
+        hold.terms.add_taxes(&mut charges);
+        let taxes = sum_taxes(&charges);
+        let tax_free_minor =
+            taxes.iter().filter(|tax| tax.basis_points == 0).map(|tax| tax.gross_minor).sum();
         let (payable_minor, currency_code) = (sum_charges(&charges), self.terms.wire.currency_code.clone());
         Some(message!(PriceQuote {
             amount_minor,
             discount_minor: amount_minor - payable_minor,
             payable_minor,
             currency_code,
-            charges
+            charges,
+            taxes,
+            tax_free_minor
         }))
     }
 

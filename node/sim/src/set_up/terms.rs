@@ -29,6 +29,22 @@ pub(crate) struct TermsDraft<'d> {
     pub is_plain: bool,
 }
 
+/// The random start time decides, so that the rates take no draw from the other terms.
+fn add_tax_rates(terms: &mut v1::Performance) {
+    let choice = terms.start_time.map_or(0, |time| time.nanos / 1_000_000).cast_unsigned() as usize;
+    let rates = [("standard", [1_000, 1_900, 10_000][choice % 3]), ("reduced", 550), ("free", 0)];
+    let rates = &rates[..[0, 0, 1, 3, 3][choice / 3 % 5]];
+    terms.tax_rates =
+        rates.iter().map(|&(name, basis_points)| v1::TaxRate { name: name.into(), basis_points }).collect();
+    if rates.len() > 1 {
+        terms.default_tax_rate = rates[choice / 15 % 3].0.into();
+        terms.fee_tax_rate = ["", "standard"][choice / 45 % 2].into();
+        for (ticket_type, rate) in terms.ticket_types.iter_mut().zip(["free", "reduced"]) {
+            ticket_type.tax_rate = rate.into();
+        }
+    }
+}
+
 impl TermsDraft<'_> {
     pub(crate) fn draw(&self) -> v1::Performance {
         let dice = self.dice;
@@ -38,7 +54,7 @@ impl TermsDraft<'_> {
             self.draw_time(2 * DAY_MS, 9 * DAY_MS)
         };
         let has_returns = self.has_feature(4, 0.35);
-        message!(Performance {
+        let mut terms = message!(Performance {
             display_name: dice.text(&["Carmen", "Tosca", "카르멘"]),
             venue: self.hall.venue.name.clone(),
             start_time,
@@ -76,7 +92,11 @@ impl TermsDraft<'_> {
             },
             exchanges_max: if self.format >= 9 { dice.pick(&[0, 1, 1, 2]) } else { 0 },
             reveal_before_start: self.has_feature(9, 0.1).then(|| duration(3 * DAY_MS.cast_signed())),
-        })
+        });
+        if self.format == NEWEST_FORMAT && !self.is_plain {
+            add_tax_rates(&mut terms);
+        }
+        terms
     }
 
     fn has_feature(&self, first_format: u8, share: f64) -> bool {
@@ -209,6 +229,7 @@ impl TermsDraft<'_> {
             box_office_only: name == "staff" && self.format >= 9,
             grades: if name == "member" && self.format >= 9 { vec!["vip".into()] } else { Vec::new() },
             waives_booking_fee: self.has_feature(9, 0.3),
+            tax_rate: String::new(),
         };
         TICKET_TYPES.map(draw_type).into()
     }

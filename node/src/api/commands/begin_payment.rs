@@ -38,6 +38,7 @@ impl Mutation for v1::BeginPaymentRequest {
             reference,
             grade,
             access_code,
+            return_url: String::new(),
         };
         pay_hold::check_payment::<Self>(same, stamp, Some(settle_within))
     }

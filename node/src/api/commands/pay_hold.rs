@@ -12,6 +12,7 @@ impl Mutation for v1::PayHoldRequest {
         body.add_text(&self.hold).add_text(&self.buyer_id).add_number(self.amount_minor.cast_unsigned());
         body.add_text(&self.payment_key).add_later_text(&self.coupon).add_tickets(&self.tickets);
         body.add_reference(&self.reference).add_access_code(&self.access_code).add_later_grade(&self.grade);
+        body.add_return_url(&self.return_url);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -44,10 +45,15 @@ pub(super) fn check_payment<M: Mutation>(
     let (tickets, grade) = (validate::tickets(request.tickets)?, validate::grade(request.grade)?);
     let tickets = Box::new(earlybird_engine::TicketChoice { tickets, grade, code_reservation: None });
     let reference = validate::optional_text("reference", &request.reference)?.map(Into::into);
+    let with_url =
+        |return_url| Box::new(earlybird_engine::ProviderRoute { return_url, ..Default::default() });
+    let route = validate::return_url(request.return_url)?.map(with_url);
     // `pay_with_coupon` puts the coupon in, once it is reserved and its discount known.
     let coupon = None;
     let action = match settle_within {
-        None => Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference },
+        None => {
+            Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, reference, route }
+        }
         Some(settle_within) => Action::BeginOutsidePayment {
             buyer,
             hold,

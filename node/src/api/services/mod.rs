@@ -6,6 +6,7 @@ mod admin;
 mod allotments;
 mod box_office;
 pub(crate) mod browsers;
+mod buyer_action;
 pub mod catalog;
 mod changes;
 mod check_ins;

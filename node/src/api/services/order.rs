@@ -1,6 +1,7 @@
 //! Writes the messages of orders, from memory or from rows of the store.
 
-use earlybird_core::changes::seat_numbers;
+use earlybird_core::changes::{seat_numbers, sum_taxes, sum_taxes_of_line};
+use earlybird_core::config::Gateway;
 use earlybird_core::node::Node;
 use earlybird_core::payments::read_deposit_deadline;
 use earlybird_core::runtime::time::from_store;
@@ -146,9 +147,20 @@ fn from_details(details: &OrderDetails, seats: impl Iterator<Item = u32>) -> v1:
         pay_time: details.paid_at_ms.map(|at| wire_time(Timestamp(at))),
         merchant_account: details.merchant_account.to_string(),
         receipt_url: details.receipt_url.to_string(),
-        charges: charges
-            .map(|charge| v1::SeatCharge { allotment: details.allotment.to_string(), ..charge })
+        charges: (0..)
+            .zip(charges)
+            .map(|(line, charge)| v1::SeatCharge {
+                allotment: details.allotment.to_string(),
+                taxes: sum_taxes_of_line(&details.taxes, line),
+                ..charge
+            })
             .collect(),
+        taxes: sum_taxes(&details.taxes),
+        payment_provider: match (&*details.provider, details.settle_by_ms) {
+            ("", None) => Gateway::OF_DEFAULT_ROUTE.name().to_owned(),
+            (provider, _) => provider.to_owned(),
+        },
+        payment_intent: details.payment_intent.to_string(),
         channel: channel_number(details.channel.as_deref()),
         note: details.note.to_string(),
         exchanges: details.exchanges.iter().map(wire_exchange).collect(),
@@ -193,6 +205,7 @@ fn wire_refund(details: &RefundDetails) -> v1::Refund {
         create_time: Some(wire_time(Timestamp(details.began_at_ms))),
         settle_time: details.settled_at_ms.map(|at| wire_time(Timestamp(at))),
         number: details.refund,
+        taxes: sum_taxes(&details.taxes),
     }
 }
 
@@ -239,6 +252,7 @@ mod tests {
             payment_key: "key".into(),
             coupon: None,
             reference: None,
+            route: None,
         };
 
         postgres.set_synchronous_standby("elsewhere").await.expect("the server answers");

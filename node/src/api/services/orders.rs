@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_core::changes::seat_numbers;
+use earlybird_core::changes::{seat_numbers, sum_taxes};
 use earlybird_core::payments::{PaymentOutcome, RefundOutcome};
-use earlybird_core::sale::shard::Shard;
+use earlybird_core::sale::shard::{Shard, tax_details};
 use earlybird_engine::{OrderId, RefundBy, RefundId, State};
 use earlybird_proto::v1::{self, orders_server::Orders};
 use tokio::time::Instant;
@@ -21,6 +21,14 @@ use crate::api::{Api, Services};
 /// When a client may ask again about a payment whose outcome is unknown: the node asks the provider about once a second.
 const PAYMENT_RETRY_DELAY: Duration = Duration::from_secs(1);
 
+fn report_unknown(shard: &Shard, order: OrderId) -> Problem {
+    let problem =
+        Problem::new(Reason::PaymentUnknown, "the payment provider has not reported the outcome yet");
+    problem
+        .with_fact("order", names::of_order(&shard.performance().name, order))
+        .retry_after(PAYMENT_RETRY_DELAY)
+}
+
 impl Api {
     /// Waits until a payment is settled, or until `expires_at`, and returns the order.
     ///
@@ -35,6 +43,11 @@ impl Api {
         let settling = self.node.payments.settle_payment(shard, order);
         match tokio::time::timeout_at(expires_at, settling).await {
             Ok(PaymentOutcome::Paid | PaymentOutcome::AwaitingDeposit) => self.order_now(shard, order).await,
+            Ok(PaymentOutcome::AwaitingAction) => match self.read_order_with_action(shard, order).await? {
+                // The action has ended meanwhile. The same request sent again gets the outcome.
+                changed if changed.next_action.is_none() => Err(report_unknown(shard, order)),
+                waiting => Ok(waiting),
+            },
             Ok(PaymentOutcome::Declined { reason }) => {
                 let message = format!("the payment was declined: {reason}");
                 Err(Problem::new(Reason::PaymentDeclined, message).with_fact("provider_reason", reason))
@@ -45,14 +58,7 @@ impl Api {
                 Err(Problem::between_owners())
             }
             // The node goes on to settle the payment. The same request sent again waits for the same settlement.
-            Ok(PaymentOutcome::Unknown) | Err(_) => {
-                let name = names::of_order(&shard.performance().name, order);
-                let problem = Problem::new(
-                    Reason::PaymentUnknown,
-                    "the payment provider has not reported the outcome yet",
-                );
-                Err(problem.with_fact("order", name).retry_after(PAYMENT_RETRY_DELAY))
-            }
+            Ok(PaymentOutcome::Unknown) | Err(_) => Err(report_unknown(shard, order)),
         }
     }
 
@@ -114,10 +120,13 @@ impl Api {
         let info = shard.performance();
         let now = shard.now();
         let quote = |state: &State| {
-            let is_deposit = state.order(order).is_some_and(|view| view.deposit_deadline.is_some());
-            (state.quote_refund(now, &by, order, &seats), is_deposit)
+            let (view, quote) = (state.order(order), state.quote_refund(now, &by, order, &seats));
+            let taxes = view
+                .zip(quote.as_ref().ok())
+                .map(|(view, quote)| view.compute_returned_taxes(&quote.seats, quote.fee_minor));
+            (quote, view.is_some_and(|view| view.deposit_deadline.is_some()), taxes.unwrap_or_default())
         };
-        let (quote, is_deposit) = self.read_durably(&shard, quote).await?;
+        let (quote, is_deposit, taxes) = self.read_durably(&shard, quote).await?;
         let quote = quote.map_err(|rejection| Problem::from_rejection(rejection, &info.name))?;
         Ok(v1::QuoteRefundResponse {
             seats: seat_numbers(&quote.seats),
@@ -126,6 +135,7 @@ impl Api {
             amount_minor: quote.amount_minor,
             currency_code: info.settings.currency.to_string(),
             refund_account_required: is_deposit && quote.amount_minor > 0,
+            taxes: sum_taxes(&tax_details(&taxes)),
         })
     }
 }
@@ -133,6 +143,13 @@ impl Api {
 impl Orders for Services {
     async fn pay_hold(&self, request: Request<v1::PayHoldRequest>) -> Result<Response<v1::Order>, Status> {
         self.0.run_mutation(request).await
+    }
+
+    async fn cancel_payment(
+        &self,
+        request: Request<v1::CancelPaymentRequest>,
+    ) -> Result<Response<v1::Order>, Status> {
+        self.0.cancel_payment(request).await.map(Response::new)
     }
 
     async fn begin_payment(
@@ -162,9 +179,9 @@ impl Orders for Services {
         let (id, order) = names::order("name", &request.name)?;
         caller.may_see(id)?;
         let shard = self.0.find_shard(id).await?;
-        let order = order::read_durable_order(&self.0.node, &shard, order).await?;
-        caller.may_read_orders(&order.buyer_id)?;
-        Ok(Response::new(order))
+        let message = order::read_durable_order(&self.0.node, &shard, order).await?;
+        caller.may_read_orders(&message.buyer_id)?;
+        Ok(Response::new(self.0.refresh_order(&caller, &shard, order, message).await?))
     }
 
     async fn list_orders(

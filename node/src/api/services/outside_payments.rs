@@ -65,16 +65,17 @@ impl Api {
         order: OrderId,
         look: impl FnOnce(&State) -> Option<T>,
     ) -> Result<T, Problem> {
-        let seen =
-            self.read_durably(shard, |state| (state.order(order).map(|view| view.settle_by), look(state)));
+        let seen = self.read_durably(shard, |state| {
+            (state.order(order).map(|view| view.route.provider().is_some()), look(state))
+        });
         match seen.await? {
             (None, _) => Err(Problem::new(Reason::OrderNotFound, "no such order")),
-            (Some(None), _) => Err(Problem::new(
+            (Some(true), _) => Err(Problem::new(
                 Reason::OrderState,
                 "the order was paid through the payment provider, so only the provider can settle it",
             )),
-            (Some(Some(_)), None) => Err(Problem::invalid_field("refund", "the order has no such refund")),
-            (Some(Some(_)), Some(found)) => Ok(found),
+            (Some(false), None) => Err(Problem::invalid_field("refund", "the order has no such refund")),
+            (Some(false), Some(found)) => Ok(found),
         }
     }
 

@@ -221,6 +221,16 @@ fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::R
         channel: channel_number(line.channel.as_deref()),
         allotment: line.allotment.into(),
     });
+    let taxes = report.taxes.into_iter().map(|(line, sums)| v1::ReportTax {
+        performance: names::of_performance(&line.performance),
+        currency_code: line.currency.into(),
+        basis_points: line.rate.as_ref().map(|(basis_points, _)| *basis_points),
+        sold_minor: minor(sums.sold_minor),
+        sold_tax_minor: line.rate.as_ref().map(|_| minor(sums.sold_tax_minor)),
+        refunded_minor: minor(sums.refunded_minor),
+        refunded_tax_minor: line.rate.as_ref().map(|_| minor(sums.refunded_tax_minor)),
+        rate: line.rate.map(|(_, name)| name.into()).unwrap_or_default(),
+    });
     let comparison = report.books.map(|books| v1::ReportComparison {
         payments: books.payments,
         differing: books.differing,
@@ -228,7 +238,13 @@ fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::R
         other_sums: books.other_sums,
         gaps: books.gaps,
     });
-    v1::Report { lines: lines.collect(), comparison, damaged_orders: name_orders(&report.damaged), journals }
+    v1::Report {
+        lines: lines.collect(),
+        comparison,
+        damaged_orders: name_orders(&report.damaged),
+        journals,
+        taxes: taxes.collect(),
+    }
 }
 
 fn name_orders(orders: &[(PerformanceId, OrderId)]) -> Vec<String> {

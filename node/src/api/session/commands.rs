@@ -297,7 +297,7 @@ impl Session {
                 "is accepted only in a unary RefundOrder call; a Session cannot refund a deposit",
             ));
         }
-        self.api.check_payments_on(&checked)?;
+        self.api.route_payment(&mut checked)?;
         Ok(checked)
     }
 

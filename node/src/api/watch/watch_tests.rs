@@ -211,6 +211,7 @@ async fn begin_payment(shard: &Shard, offer: &v1::Offer) -> OrderId {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     let Answer::PaymentBegun { order, .. } = act(shard, pay).await else { panic!("it lives") };
     order

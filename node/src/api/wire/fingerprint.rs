@@ -94,6 +94,11 @@ impl Body<'_> {
         if grade.is_empty() { self } else { self.add_number(u64::MAX - 15).add_text(grade) }
     }
 
+    /// Adds the return URL of a payment, if there is one. Like a reference, it follows a number that is no length.
+    pub(crate) fn add_return_url(&mut self, url: &str) -> &mut Self {
+        if url.is_empty() { self } else { self.add_number(u64::MAX - 16).add_text(url) }
+    }
+
     /// Adds the allotment and `box_office` of a hold, unless it is an ordinary one. They follow a number that is no length.
     #[inline]
     pub(crate) fn add_hold_origin(&mut self, allotment: &str, box_office: bool) -> &mut Self {

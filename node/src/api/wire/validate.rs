@@ -282,6 +282,24 @@ pub fn receipt(merchant_account: &str, url: String) -> Result<Receipt, Problem> 
     Ok(Receipt { merchant_account, url: url.into() })
 }
 
+/// Checks where a provider sends the buyer after a redirect. Any scheme is accepted, because apps have their own.
+///
+/// # Errors
+/// `INVALID_FIELD`.
+pub fn return_url(url: String) -> Result<Option<String>, Problem> {
+    if url.is_empty() {
+        return Ok(None);
+    }
+    let is_plain = url.len() <= RECEIPT_URL_BYTES_MAX && url.bytes().all(|byte| byte.is_ascii_graphic());
+    if !is_plain || !url::Url::parse(&url).is_ok_and(|parsed| parsed.has_authority()) {
+        let what = format!(
+            "must be an absolute URL of at most {RECEIPT_URL_BYTES_MAX} ASCII characters, without spaces"
+        );
+        return Err(Problem::invalid_field("return_url", what));
+    }
+    Ok(Some(url))
+}
+
 /// Checks who asks for a refund: a buyer, or an administrator, who alone may set a fee.
 ///
 /// # Errors

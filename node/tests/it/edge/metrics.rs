@@ -94,7 +94,9 @@ async fn every_metric_is_there_and_described_from_the_start() {
     let (_, metrics) = Server::start().await.get("/metrics").await;
     let mut named = BTreeSet::new();
     let folders = ["src", "core/src"].map(|folder| Path::new(env!("CARGO_MANIFEST_DIR")).join(folder));
-    for source in folders.iter().flat_map(|folder| sources(folder)) {
+    // The names in that file are keys of Stripe's metadata.
+    let has_metrics = |source: &PathBuf| !source.ends_with("stripe/wire.rs");
+    for source in folders.iter().flat_map(|folder| sources(folder)).filter(has_metrics) {
         let text = read(&source);
         // The name of the core crate, in log targets, is no metric.
         let text = text.replace("earlybird_core", "");

@@ -144,6 +144,7 @@ const METHODS: [(&str, &[(&str, For)]); 20] = [
             ("SettlePayment", Cashiers),
             ("SettleRefund", Cashiers),
             ("GetOrder", Buyers),
+            ("CancelPayment", Buyers),
             ("ListOrders", FrontendsAndCashiers),
             ("RefundOrder", Administrators),
             ("QuoteRefund", Administrators),
@@ -358,7 +359,9 @@ fn house_body(method: &str) -> Vec<u8> {
         "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
             "campaigns/summer"
         }
-        "GetOrder" | "EndRefund" | "SettlePayment" | "SettleRefund" => "performances/night/orders/1",
+        "GetOrder" | "CancelPayment" | "EndRefund" | "SettlePayment" | "SettleRefund" => {
+            "performances/night/orders/1"
+        }
         "TakeTurn" | "AdmitBuyer" | "DrawLocally" => "waitingRooms/lobby",
         _ if method.contains("WaitingRoom") => "waitingRooms/lobby",
         _ => "performances/night",

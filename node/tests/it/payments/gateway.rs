@@ -27,10 +27,10 @@ impl GatewayShop {
     pub(super) async fn with_key(secret_key: &str) -> Self {
         let simulator = Simulator::start(Options::default()).await.expect("it starts");
         let [gateway, impatient] = [TossConfig::default().read_timeout, READ_TIMEOUT].map(|read_timeout| {
-            let (base_url, secret_key) = (simulator.url(), Some(secret_key.into()));
-            let toss = TossConfig { base_url, secret_key, read_timeout, ..TossConfig::default() };
+            let toss = TossConfig { base_url: simulator.url(), read_timeout, ..TossConfig::default() };
             TossGateway::new(
                 &PaymentsConfig { toss, ..PaymentsConfig::default() },
+                &secret_key.into(),
                 earlybird::clients::connect_provider,
             )
             .expect("it can be reached")
@@ -60,6 +60,7 @@ pub(super) fn charge(payment_key: &str) -> Charge {
             order_reference: "carmen-00-7".to_owned(),
             payment_key: payment_key.to_owned(),
         },
+        route: Default::default(),
         amount_minor: 150_000,
         currency: "KRW".to_owned(),
         idempotency_key: format!("confirm:{payment_key}:1"),
@@ -69,6 +70,8 @@ pub(super) fn charge(payment_key: &str) -> Charge {
 pub(super) fn refund(charge: &Charge, amount_minor: i64, attempt: u32) -> Cancellation {
     Cancellation {
         payment: charge.payment.clone(),
+        route: Default::default(),
+        can_wait: false,
         amount_minor: Some(amount_minor),
         tax_free_minor: 0,
         if_balance_minor: None,

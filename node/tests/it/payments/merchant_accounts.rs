@@ -55,7 +55,7 @@ async fn organisers_are_paid_into_their_own_accounts() {
     house.gateway.confirm_charge(&early).await.expect("the organiser has no account yet");
     let own: Arc<dyn PaymentGateway> = Arc::new(blue.gateway);
     let (own, folder) = (BTreeMap::from([("blue".to_owned(), own)]), TempDir::new().expect("a folder"));
-    let accounts = MerchantAccounts::open(Arc::new(house.gateway), own, open_store(&folder).await)
+    let accounts = MerchantAccounts::open(Some(Arc::new(house.gateway)), own, open_store(&folder).await)
         .await
         .expect("the store answers");
 
@@ -94,7 +94,7 @@ async fn an_account_that_does_not_answer_hides_no_other() {
     drop(blue.simulator);
     let own: Arc<dyn PaymentGateway> = Arc::new(blue.gateway);
     let (own, folder) = (BTreeMap::from([("blue".to_owned(), own)]), TempDir::new().expect("a folder"));
-    let accounts = MerchantAccounts::open(Arc::new(house.gateway), own, open_store(&folder).await)
+    let accounts = MerchantAccounts::open(Some(Arc::new(house.gateway)), own, open_store(&folder).await)
         .await
         .expect("the store answers");
     accounts.confirm_charge(&charge_for("aida")).await.expect("it is captured");
@@ -108,9 +108,10 @@ async fn an_account_with_a_wrong_key_hides_no_other() {
     let own = [("blue", blue.gateway), ("red", red.gateway)];
     let own = own.map(|(name, gateway)| (name.to_owned(), Arc::new(gateway) as Arc<dyn PaymentGateway>));
     let folder = TempDir::new().expect("a folder");
-    let accounts = MerchantAccounts::open(Arc::new(house.gateway), own.into(), open_store(&folder).await)
-        .await
-        .expect("the store answers");
+    let accounts =
+        MerchantAccounts::open(Some(Arc::new(house.gateway)), own.into(), open_store(&folder).await)
+            .await
+            .expect("the store answers");
     accounts.confirm_charge(&charge_for("red--aida")).await.expect("it is captured");
 
     assert_eq!(list_all(&accounts, 100).await, (vec!["blue".to_owned()], vec!["red--aida".to_owned()]));
@@ -134,7 +135,7 @@ async fn a_node_without_an_organisers_key_decides_nothing_of_their_payments() {
     let store = open_store(&folder).await;
     let house: Arc<dyn PaymentGateway> = Arc::new(house.gateway);
     let open = async |own| {
-        MerchantAccounts::open(Arc::clone(&house), own, store.clone()).await.expect("the store answers")
+        MerchantAccounts::open(Some(Arc::clone(&house)), own, store.clone()).await.expect("the store answers")
     };
     let without = open(BTreeMap::new()).await;
     let (early, late) = (charge_for("blue--aida"), charge_for("blue--carmen"));

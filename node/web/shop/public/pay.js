@@ -12,7 +12,7 @@ const tick = () => {
 tick();
 
 const form = document.querySelector("#pay");
-const { amount, coupon } = form.elements;
+const { amount, coupon, taxFree } = form.elements;
 const button = form.querySelector("button.main");
 const { client, currency, order, title } = form.dataset;
 const applied = [...(coupon?.options ?? [])].find(option => option.defaultSelected)?.value ?? "";
@@ -39,9 +39,11 @@ async function showPrice() {
   if (!next || page.querySelector("main > .notice") || !Number(next.elements.amount.value) !== !Number(amount.value)) return location.assign(address);
   history.replaceState(null, "", address);
   amount.value = next.elements.amount.value;
+  taxFree.value = next.elements.taxFree.value;
   const [old, priced] = [form, next].map(each => each.querySelectorAll(".ticket p, .sums, button.main"));
   old.forEach((part, index) => part.replaceChildren(...priced[index].childNodes));
   button.disabled = Boolean(coupon) && coupon.value !== applied;
+  form.dispatchEvent(new Event("priced"));
   opening?.then(widgets => widgets.setAmount({ currency, value: Number(amount.value) })).catch(tell);
 }
 
@@ -59,6 +61,7 @@ if (opening) {
     const payment = {
       orderId: order,
       orderName: title,
+      ...(Number(taxFree.value) && { taxFreeAmount: Number(taxFree.value) }),
       successUrl: address(location.pathname.replace("/pay/", "/paid/")),
       failUrl: address(location.pathname),
     };

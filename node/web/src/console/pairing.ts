@@ -1,6 +1,6 @@
 // Adds a scanner to one date or to several, and shows its link as a QR code. The node returns the link only once.
 
-import type { Performance } from "../../api/earlybird/v1/catalog_pb.js";
+import type { Performance } from "../api/earlybird/v1/catalog_pb.js";
 import type { Scanner } from "../../api/earlybird/v1/check_ins_pb.js";
 import { h, update } from "../element/dom";
 import { expiresEarly, mayBeDeleted } from "../pairing-life";

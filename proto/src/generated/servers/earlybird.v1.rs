@@ -780,7 +780,7 @@ pub mod orders_server {
         /// Pays a hold. The order is committed before the provider is asked, and its outcome before this call returns.
         ///
         /// Where nothing is to be paid, since the seats are free or a coupon pays for all, the provider is not asked and the order
-        /// is `PAID` at once.
+        /// is `PAID` at once. With Stripe, the order may still be `PAYING`: then its `next_action` waits for the buyer.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `FAILED_PRECONDITION` (`HOLD_EXPIRED`, `PAYMENT_IN_PROGRESS`,
         /// `AMOUNT_MISMATCH` with metadata `expected_minor`, `discount_minor` and `currency_code`, `AMOUNT_OVERFLOW`,
@@ -791,6 +791,19 @@ pub mod orders_server {
         fn pay_hold(
             &self,
             request: tonic::Request<crate::v1::PayHoldRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+        /// Gives up a Stripe payment that is `PAYING`, so that the buyer can pay the hold in another way. The state of the returned order is the
+        /// outcome:
+        ///
+        /// - `DECLINED`: no money has moved. The hold goes on if it has time left.
+        /// - `PAID`: the buyer had completed the payment.
+        /// - `PAYING`: Stripe has not answered yet. Call again.
+        ///
+        /// An order that is not `PAYING` is returned as it is. Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`ORDER_STATE`: it is
+        /// not a Stripe payment).
+        fn cancel_payment(
+            &self,
+            request: tonic::Request<crate::v1::CancelPaymentRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Begins to pay a hold in your own way: by another provider, a card terminal, an invoice, or cash. No provider is asked, and the order is
         /// `PAYING` until `SettlePayment` says what became of the money. If nobody has said it by `settle_deadline`, the order is `DECLINED` with
@@ -824,7 +837,7 @@ pub mod orders_server {
             &self,
             request: tonic::Request<crate::v1::SettleRefundRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
-        /// Returns an order. `NOT_FOUND` (`ORDER_NOT_FOUND`).
+        /// Returns an order. If it waits for a `next_action`, the provider is asked first, for up to three seconds. `NOT_FOUND` (`ORDER_NOT_FOUND`).
         fn get_order(
             &self,
             request: tonic::Request<crate::v1::GetOrderRequest>,
@@ -983,6 +996,12 @@ pub mod orders_server {
                     let inner = Arc::clone(&self.inner);
                     crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
                         <T as Orders>::pay_hold(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Orders/CancelPayment" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::cancel_payment(&inner, request).await
                     })
                 }
                 "/earlybird.v1.Orders/BeginPayment" => {

@@ -1,18 +1,22 @@
 //! Buyers with a hold pay for it, release it, or let it expire.
 
 use earlybird_proto::v1::box_office_client::BoxOfficeClient;
-use earlybird_proto::v1::{SalesChannel, SellHoldRequest};
+use earlybird_proto::v1::{
+    BeginPaymentRequest, MoneyOutcome, SalesChannel, SellHoldRequest, SettlePaymentRequest,
+};
 use rand::Rng as _;
 
 use super::{Cue, OwnHold, Play, UnaryReply};
 use crate::answer::HoldAck;
-use crate::command::Action;
-use crate::connect::timed;
+use crate::command::{Action, trailing_number};
+use crate::connect::{orders, timed};
 use crate::crowd::hall::Choice;
 use crate::crowd::people::{ABANDONED, PAY_S, RELEASE_S, draw_time_s};
 use crate::crowd::queue::CALL_TIMEOUT;
-use crate::ids::{Buyer, Seats};
+use crate::ids::{Buyer, OrderId, Seats};
 
+/// Longer than any rehearsal, in real time.
+const SETTLE_WITHIN_S: i64 = 86_400;
 const SOLD_OUT_SHARE: f64 = 0.995;
 
 impl Play<'_> {
@@ -62,9 +66,50 @@ impl Play<'_> {
             request_id: names.request_id(serial),
             ..Default::default()
         };
+        let now_s = self.now_s();
+        let turn_s = self.payments.join(now_s, self.script.payment_rate);
+        if turn_s > now_s {
+            return self.queue_payment(buyer, request, turn_s);
+        }
         let mut client = BoxOfficeClient::new(self.wire.clone());
         self.calls.push(Box::pin(async move {
             UnaryReply::Sale(buyer, client.sell_hold(timed(request, CALL_TIMEOUT)).await.map(drop))
+        }));
+    }
+
+    /// The order keeps its seats until its turn, as it does at a provider with a rate limit.
+    fn queue_payment(&mut self, buyer: Buyer, sale: SellHoldRequest, turn_s: f64) {
+        let SellHoldRequest { hold, buyer_id, amount_minor, request_id, .. } = sale;
+        let settle_within = Some(prost_types::Duration { seconds: SETTLE_WITHIN_S, nanos: 0 });
+        let payment_key = request_id.clone();
+        let request = BeginPaymentRequest {
+            hold,
+            buyer_id,
+            amount_minor,
+            payment_key,
+            request_id,
+            settle_within,
+            ..Default::default()
+        };
+        let mut client = orders(&self.wire);
+        self.calls.push(Box::pin(async move {
+            match client.begin_payment(timed(request, CALL_TIMEOUT)).await {
+                Ok(order) => UnaryReply::Queued(
+                    buyer,
+                    OrderId(trailing_number(&order.get_ref().name).unwrap_or(0)),
+                    turn_s,
+                ),
+                Err(status) => UnaryReply::Sale(buyer, Err(status)),
+            }
+        }));
+    }
+
+    pub(super) fn settle(&mut self, buyer: Buyer, order: OrderId) {
+        let (name, outcome) = (self.production.names.order(order), MoneyOutcome::Moved.into());
+        let (request, mut client) =
+            (SettlePaymentRequest { name, outcome, ..Default::default() }, orders(&self.wire));
+        self.calls.push(Box::pin(async move {
+            UnaryReply::Sale(buyer, client.settle_payment(timed(request, CALL_TIMEOUT)).await.map(drop))
         }));
     }
 

@@ -3,6 +3,7 @@
 //! Times are seconds of the sale from its opening, before compression. They are negative before the opening.
 
 mod checkout;
+mod payment_queue;
 mod room;
 mod seats;
 
@@ -24,6 +25,7 @@ use rand::rngs::SmallRng;
 use tokio::time::Instant;
 use tonic::{Status, Streaming};
 
+use self::payment_queue::PaymentQueue;
 use super::hall::{Choice, SeatView};
 use super::outcome::CrowdOutcome;
 use super::people::{CLICK_S, Fan, draw_time_s};
@@ -32,7 +34,7 @@ use super::terms::{Production, SaleTerms};
 use crate::answer::{Answer, Cause};
 use crate::command::{Action, Command};
 use crate::connect::{Dialer, Wire, seating};
-use crate::ids::{Buyer, HoldId, Serial};
+use crate::ids::{Buyer, HoldId, OrderId, Serial};
 use crate::limits::{ANSWERS_PER_WAKE_MAX, SENDS_PER_WAKE_MAX, VIOLATIONS_LISTED_MAX};
 use crate::session::SessionClient;
 
@@ -52,6 +54,7 @@ pub(super) struct Script<'a> {
     pub(super) terms: &'a SaleTerms,
     pub(super) compress: f64,
     pub(super) until: Duration,
+    pub(super) payment_rate: Option<u32>,
     pub(super) seed: u64,
     pub(super) say: &'a (dyn Fn(&str) + Sync),
 }
@@ -64,6 +67,8 @@ enum Cue {
     Look(Buyer),
     Hold(Buyer),
     Pay(Buyer),
+    /// The provider takes a payment that has queued.
+    Settle(Buyer, u64),
     Release(Buyer),
     Expire(Buyer),
 }
@@ -72,6 +77,8 @@ enum Cue {
 enum UnaryReply {
     Status(Result<Box<WaitingRoomStatus>, Status>),
     Turn(Buyer, Result<Entrant, Status>),
+    /// With the time of the payment's turn.
+    Queued(Buyer, OrderId, f64),
     Sale(Buyer, Result<(), Status>),
 }
 
@@ -120,6 +127,7 @@ pub(super) struct Play<'a> {
     turn_wire: Wire,
     wire: Wire,
     calls: FuturesUnordered<BoxFuture<'static, UnaryReply>>,
+    payments: PaymentQueue,
     called: u32,
     /// Each new lowest `unlikely_from`, with its time.
     warnings: Vec<(u32, f64)>,
@@ -167,6 +175,7 @@ impl<'a> Play<'a> {
             turn_wire: dialer.channel(0),
             wire,
             calls: FuturesUnordered::new(),
+            payments: PaymentQueue::default(),
             called: 0,
             warnings: Vec::new(),
             busy_s: 0.0,
@@ -259,6 +268,7 @@ impl<'a> Play<'a> {
                 Cue::Look(buyer) => self.look(buyer),
                 Cue::Hold(buyer) => self.hold(buyer),
                 Cue::Pay(buyer) => self.pay(buyer),
+                Cue::Settle(buyer, order) => self.settle(buyer, OrderId(order)),
                 Cue::Release(buyer) => self.release(buyer),
                 Cue::Expire(buyer) => self.give_up_seats(buyer),
             }
@@ -287,6 +297,9 @@ impl<'a> Play<'a> {
             UnaryReply::Turn(buyer, Err(status)) => {
                 self.count_error(Answer::of_status(&status));
                 self.schedule_in(1.0, Cue::TakeTurn(buyer));
+            }
+            UnaryReply::Queued(buyer, order, turn_s) => {
+                self.schedule_at(turn_s.max(self.now_s()), Cue::Settle(buyer, order.0));
             }
             UnaryReply::Sale(buyer, Ok(())) => self.on_sale(buyer),
             UnaryReply::Sale(buyer, Err(status)) => {
@@ -366,6 +379,8 @@ impl<'a> Play<'a> {
     fn sum_up(self) -> CrowdOutcome {
         let end_s = self.now_s();
         let mut outcome = CrowdOutcome { end_s, ..self.outcome };
+        (outcome.payments_per_second_peak, outcome.payment_wait_max_s) =
+            (self.payments.peak_per_second, self.payments.wait_max_s);
         let mut told_s = Vec::new();
         for (buyer, visit) in
             self.visits.iter().enumerate().filter(|&(buyer, _)| self.script.people[buyer].shows_up())

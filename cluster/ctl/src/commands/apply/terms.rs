@@ -6,6 +6,7 @@
 use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::refund_policy::Fee;
 use earlybird_proto::v1::{HoldAck, Limits, Performance, RefundPolicy, ReturnPolicy, SeatPrice};
+use earlybird_text::names::find_name;
 use jiff::civil::Time;
 use prost_types::Duration;
 
@@ -100,7 +101,21 @@ pub(super) fn to_stored_form(wanted: &Performance, before: &Performance) -> Perf
     if before.return_policy.is_none() && stored.return_policy.is_some_and(has_no_effect) {
         stored.return_policy = None;
     }
+    spell_tax_rates(&mut stored);
     stored
+}
+
+/// A node shows each field that names a tax rate as `tax_rates` spells it.
+fn spell_tax_rates(performance: &mut Performance) {
+    let Performance { tax_rates, default_tax_rate, fee_tax_rate, ticket_types, .. } = performance;
+    let names: Vec<&str> = tax_rates.iter().map(|rate| rate.name.as_str()).collect();
+    for named in
+        ticket_types.iter_mut().map(|known| &mut known.tax_rate).chain([default_tax_rate, fee_tax_rate])
+    {
+        if let Some(index) = find_name(&names, named) {
+            names[index].clone_into(named);
+        }
+    }
 }
 
 /// One item for each price, in the order of their first seats.

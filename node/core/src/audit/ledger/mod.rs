@@ -33,6 +33,7 @@ mod remaining_seats;
 mod requests;
 mod returns;
 mod seats;
+mod taxes;
 mod timing;
 mod waitlists;
 
@@ -64,6 +65,7 @@ use waitlists::QueueBook;
 pub(super) use holds::HoldRecord;
 pub(super) use orders::{OrderRecord, RefundProgress, RefundRecord};
 pub(super) use seats::SeatOwner;
+pub(super) use taxes::is_tax_of;
 
 #[derive(Debug)]
 pub(super) struct Ledger {
@@ -175,6 +177,9 @@ impl Ledger {
             (extension.coupon_minimum, entry.events.first())
         {
             self.coupon_minimums.insert(*order, *minimum);
+        }
+        if entry.events.iter().any(|event| matches!(event, Event::PaymentBegun { .. })) {
+            self.record_payment_facts(extension.payment.map(|facts| *facts).unwrap_or_default(), findings);
         }
         self.has_withheld_offers |= extension.withholds_offers && self.is_sale_over();
         self.require_rest(findings);
@@ -308,6 +313,7 @@ impl Ledger {
                 self.begin_payment(*order, *hold, &payment, findings);
             }
             Event::DepositAwaited { order, deadline } => self.await_deposit(*order, *deadline, findings),
+            Event::IntentCreated(intent) => self.record_intent(intent, findings),
             Event::DepositCancelled { order, .. } => self.cancel_deposit(*order, findings),
             Event::SettlementAwaited { order, deadline } => {
                 self.await_settlement(*order, *deadline, findings);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::{BuyerId, CouponUse, HoldId, OrderId, OrderStateName, RefundId, RefundReason};
-use earlybird_engine::{Exchange, OrderOrigin};
+use earlybird_engine::{Exchange, LineTax, OrderOrigin, PaymentFacts, ProviderRoute};
 use earlybird_engine::{SeatCharge, SeatIndex, SeatPrice, Seats, Sequence, Settings, Timestamp};
 
 use super::Ledger;
@@ -32,6 +32,7 @@ pub(super) struct Order {
     pub(super) reference: Option<Box<str>>,
     pub(super) origin: Option<Box<OrderOrigin>>,
     pub(super) exchanges: Vec<Exchange>,
+    pub(super) payment: PaymentFacts,
     pub(super) coupon: Option<CouponUse>,
     pub(super) decline_reason: Option<Box<str>>,
     pub(super) deposit_deadline: Option<Timestamp>,
@@ -87,6 +88,9 @@ pub(in crate::audit) struct OrderRecord<'l> {
     pub(in crate::audit) reference: Option<&'l str>,
     pub(in crate::audit) origin: Option<&'l OrderOrigin>,
     pub(in crate::audit) exchanges: &'l [Exchange],
+    pub(in crate::audit) taxes: &'l [LineTax],
+    /// None for the default route.
+    pub(in crate::audit) route: Option<&'l ProviderRoute>,
     pub(in crate::audit) coupon: Option<&'l CouponUse>,
     pub(in crate::audit) decline_reason: Option<&'l str>,
     pub(in crate::audit) deposit_deadline: Option<Timestamp>,
@@ -223,6 +227,8 @@ impl Ledger {
             reference: order.reference.as_deref(),
             origin: order.origin.as_deref(),
             exchanges: &order.exchanges,
+            taxes: &order.payment.taxes,
+            route: order.payment.route.as_ref(),
             coupon: order.coupon.as_ref(),
             decline_reason: order.decline_reason.as_deref(),
             deposit_deadline: order.deposit_deadline,

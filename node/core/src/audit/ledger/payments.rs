@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::{CouponUse, Form, HoldId, OrderId, OrderStateName, SeatCharge, SeatIndex, Seats};
-use earlybird_engine::{SalesChannel, Sequence, Timestamp};
+use earlybird_engine::{PaymentFacts, SalesChannel, Sequence, Timestamp};
 
 use super::holds::Hold;
 use super::orders::Order;
@@ -72,6 +72,7 @@ impl Ledger {
             reference: None,
             origin: self.origin.clone(),
             exchanges: Vec::new(),
+            payment: PaymentFacts::default(),
             coupon: payment.coupon.cloned(),
             decline_reason: None,
             deposit_deadline: None,

@@ -1,8 +1,11 @@
-//! The interface to a payment provider.
+//! The types that all payment providers share, and the interface to one that charges in a single call.
 
 use async_trait::async_trait;
-use earlybird_engine::{Receipt, Timestamp};
+use earlybird_engine::{ProviderRoute, Receipt, Timestamp};
 use earlybird_persistence::RefundAccount;
+
+/// The reason with which a refund of a disputed payment fails.
+pub(crate) const DISPUTED: &str = "DISPUTED";
 
 /// The two ids that identify a payment.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -18,6 +21,7 @@ pub struct PaymentName {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Charge {
     pub payment: PaymentName,
+    pub route: ProviderRoute,
     pub amount_minor: i64,
     /// ISO 4217 code.
     pub currency: String,
@@ -30,6 +34,9 @@ pub struct Charge {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cancellation {
     pub payment: PaymentName,
+    pub route: ProviderRoute,
+    /// Whether nobody waits for it, so that other calls go first at a rate limit.
+    pub can_wait: bool,
     /// In minor units. None refunds all that is left, or closes a virtual account that nobody has paid into.
     pub amount_minor: Option<i64>,
     /// The tax-free part of `amount_minor`.
@@ -40,7 +47,8 @@ pub struct Cancellation {
     pub currency: String,
     /// Shown in the provider's books; at most 200 characters.
     pub reason: String,
-    /// Unique to the refund and the attempt, as of a [`Charge`].
+    /// Unique to the refund and the attempt, as of a [`Charge`]. A provider that ignores `if_balance_minor` must use one key for each
+    /// `reason` instead.
     pub idempotency_key: String,
     /// The bank account that a deposit goes back to. Other means of payment need none.
     pub refund_account: Option<RefundAccount>,
@@ -89,6 +97,17 @@ pub struct PaymentRecord {
     /// Refunds, oldest first.
     pub cancels: Vec<CancelRecord>,
     pub bank_refund: BankRefund,
+    /// None if there is none, or the seller has won it.
+    pub dispute: Option<Dispute>,
+}
+
+/// The buyer has asked the card's issuer for the money back.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Dispute {
+    /// In the provider's words.
+    pub status: String,
+    /// The disputed amount while the dispute is open, in minor units. Once it is lost this is 0, and the payment's balance lacks it.
+    pub open_minor: i64,
 }
 
 /// The state of the bank transfer that returns a deposit. The transfer runs days after the provider has accepted the refund. The
@@ -100,6 +119,8 @@ pub enum BankRefund {
     Completed,
     /// The buyer did not get the money. The text is the provider's status.
     Failed(String),
+    /// A refund has failed, for this reason, and its money is in the balance again. It is owed only if the order has booked it.
+    Returned(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -207,6 +228,19 @@ pub enum GatewayError {
     Misconfigured(String),
 }
 
+/// The kinds of a provider's codes that a settlement treats in their own way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RefusalKind {
+    /// It names no cause. The payment's record may show another order or amount.
+    Vague,
+    NoSuchPayment,
+    /// The `if_balance_minor` of a refund no longer holds.
+    BalanceChanged,
+    /// The bank account for a refund is missing, or the provider cannot pay into it.
+    BadRefundAccount,
+    Other,
+}
+
 impl PaymentRecord {
     /// Whether just this amount was captured, and nothing of it refunded.
     pub(crate) fn has_whole_sum(&self, amount_minor: i64, currency: &str) -> bool {
@@ -215,12 +249,23 @@ impl PaymentRecord {
             && [self.amount_minor, self.balance_minor] == [amount_minor; 2]
     }
 
-    /// The tax-free part of a refund. It has the same share of the refund as of the balance, rounded down, so the last refund takes
+    pub(crate) fn has_open_dispute(&self) -> bool {
+        self.dispute.as_ref().is_some_and(|dispute| dispute.open_minor > 0)
+    }
+
+    /// The tax-free part of a refund of an order without recorded tax. It has the same share of the refund as of the balance, rounded down, so the last refund takes
     /// the remainder.
     pub(crate) fn tax_free_share_minor(&self, refund_minor: i64) -> i64 {
         let product = i128::from(self.tax_free_minor) * i128::from(refund_minor.min(self.balance_minor));
         let share = product.checked_div(i128::from(self.balance_minor));
         share.and_then(|share| i64::try_from(share).ok()).unwrap_or(0)
+    }
+
+    /// The tax-free part of a refund that is closest to `wanted_minor` and that the payment can give. The two differ if the shop has opened
+    /// the payment window with another tax-free amount than the order has.
+    pub(crate) fn fit_tax_free_minor(&self, refund_minor: i64, wanted_minor: i64) -> i64 {
+        let taxable_minor = self.balance_minor - self.tax_free_minor;
+        wanted_minor.max(refund_minor - taxable_minor).min(self.tax_free_minor)
     }
 
     /// Checks that the record is about this charge: the same payment, amount and currency.
@@ -244,6 +289,14 @@ impl PaymentRecord {
     }
 }
 
+impl TransactionPage {
+    /// Logs that an organiser's account cannot be listed, and returns the page that says so.
+    pub(super) fn of_refused_account(organiser: &str, error: &GatewayError) -> Self {
+        tracing::error!(organiser, %error, "the merchant account of an organiser cannot be listed");
+        Self { refused_account: Some(organiser.to_owned()), ..Self::default() }
+    }
+}
+
 impl GatewayError {
     /// The provider did not answer.
     pub fn from_silence(why: impl Into<String>) -> Self {
@@ -256,7 +309,7 @@ impl GatewayError {
     }
 }
 
-/// A payment provider. A call that is repeated with the same idempotency key has one effect.
+/// A payment provider that charges in a single call. A call that is repeated with the same idempotency key has one effect.
 #[async_trait]
 pub trait PaymentGateway: Send + Sync + 'static {
     /// Captures the money, or issues a virtual account for the buyer to pay into.

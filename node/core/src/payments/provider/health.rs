@@ -1,6 +1,6 @@
 //! Detects outages of the provider, and logs each once at its beginning and once at its end, however many payments wait.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::Mutex;
 use tokio::time::Instant;
@@ -50,6 +50,30 @@ impl ProviderHealth {
             metrics::gauge!("earlybird_payments_outage").set(1.0);
             tracing::warn!(%error, "the payment provider gives no definite answers; asking on until it does");
         }
+    }
+}
+
+/// Counts the calls whose secret key an account refuses, and logs only the first of a row.
+#[derive(Debug, Default)]
+pub(super) struct KeyRefusals {
+    is_logged: AtomicBool,
+}
+
+impl KeyRefusals {
+    pub(super) fn report(&self, code: String) -> GatewayError {
+        metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
+        if !self.is_logged.swap(true, Ordering::Relaxed) {
+            tracing::error!(
+                code,
+                "the payment provider does not accept our secret key: no payment can be settled until that is set right"
+            );
+        }
+        GatewayError::Misconfigured(code)
+    }
+
+    /// The account has accepted the key.
+    pub(super) fn reset(&self) {
+        self.is_logged.store(false, Ordering::Relaxed);
     }
 }
 

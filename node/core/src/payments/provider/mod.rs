@@ -1,8 +1,12 @@
-//! The payment provider: the gateway trait and its implementations. No file here knows orders or journals.
+//! The payment providers: their interfaces, their implementations, and the choice among them. No file here knows journals.
 
+pub(super) mod accounts;
 pub(super) mod gateway;
 pub(super) mod health;
-pub(super) mod merchant_accounts;
-pub(super) mod no_gateway;
+pub(super) mod http;
+pub(super) mod intents;
 pub(super) mod open;
+mod rate_queue;
+pub(super) mod stripe;
 pub(super) mod toss;
+pub(super) mod webhook;

@@ -1,39 +1,47 @@
-//! The payment provider that a node is configured for.
+//! Opens the accounts at payment providers that a node has keys for.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use anyhow::{Context as _, ensure};
+use anyhow::Context as _;
 use earlybird_persistence::PaymentStore;
 
-use super::toss::ConnectProvider;
-use crate::config::{Gateway, PaymentsConfig, TossConfig, mask_url};
-use crate::payments::{MerchantAccounts, OffGateway, PaymentGateway, TossGateway};
+use super::accounts::{IntentAccount, ProviderAccounts, name_account};
+use super::http::ConnectProvider;
+use super::stripe::StripeAccount;
+use crate::config::{Gateway, PaymentsConfig, mask_url};
+use crate::payments::{MerchantAccounts, PaymentGateway, TossGateway};
 
-/// Sets up the provider that `payments.gateway` names, without sending anything.
+/// Sets up every account that has a key, without sending anything. With `payments.gateway = "off"` there is none.
 ///
 /// # Errors
-/// Its settings cannot work, a secret key cannot be read, or the store does not answer.
+/// The settings cannot work, a secret key cannot be read, or the store does not answer.
 pub async fn open_gateway(
     config: &PaymentsConfig,
     connect: impl ConnectProvider,
     store: Arc<dyn PaymentStore>,
-) -> anyhow::Result<Arc<dyn PaymentGateway>> {
-    Ok(match config.gateway {
-        Gateway::Off => {
-            tracing::warn!(
-                "payments are off: holds are paid by BeginPayment alone until payments.gateway is set"
-            );
-            Arc::new(OffGateway)
-        }
-        Gateway::Toss => {
-            tracing::info!(base_url = %mask_url(&config.toss.base_url), "payments go through Toss Payments");
-            let house = TossGateway::new(config, &connect)?;
-            let of_organisers = open_accounts(config, &connect, &house)?;
-            let accounts = MerchantAccounts::open(Arc::new(house), of_organisers, store).await;
-            Arc::new(accounts.context("cannot record the merchant accounts in the store")?)
-        }
-    })
+) -> anyhow::Result<ProviderAccounts> {
+    let mut accounts =
+        ProviderAccounts { config: config.clone(), direct: None, with_intents: BTreeMap::new() };
+    if config.gateway == Gateway::Off {
+        tracing::warn!(
+            "payments are off: holds are paid by BeginPayment alone until payments.gateway is set"
+        );
+        return Ok(accounts);
+    }
+    let mut toss = open_toss_accounts(config, &connect)?;
+    if !toss.is_empty() {
+        tracing::info!(base_url = %mask_url(&config.toss.base_url), "payments go through Toss Payments");
+        let opened = MerchantAccounts::open(toss.remove(""), toss, Arc::clone(&store)).await;
+        accounts.direct = Some(Arc::new(opened.context("cannot record the merchant accounts in the store")?));
+    }
+    for (organiser, account) in open_stripe_accounts(config, &connect)? {
+        let name = name_account(Gateway::Stripe.name(), &organiser);
+        tracing::info!(base_url = %mask_url(&config.stripe.base_url), account = name, "payments go through Stripe");
+        let gateway = Arc::new(account.start(&name, &store));
+        accounts.with_intents.insert(name, IntentAccount { provider: Gateway::Stripe, organiser, gateway });
+    }
+    Ok(accounts)
 }
 
 /// Reads and checks the secret keys as [`open_gateway`] does, without a store.
@@ -41,31 +49,34 @@ pub async fn open_gateway(
 /// # Errors
 /// A secret key cannot be read or used.
 pub fn check_gateway_keys(config: &PaymentsConfig, connect: impl ConnectProvider) -> anyhow::Result<()> {
-    if config.gateway == Gateway::Toss {
-        open_accounts(config, &connect, &TossGateway::new(config, &connect)?)?;
+    if config.gateway != Gateway::Off {
+        open_toss_accounts(config, &connect)?;
+        open_stripe_accounts(config, &connect)?;
     }
     Ok(())
 }
 
-/// The accounts of the organisers who have one of their own.
-fn open_accounts(
+/// By organiser; the house has an empty name.
+fn open_toss_accounts(
     config: &PaymentsConfig,
     connect: impl ConnectProvider,
-    house: &TossGateway,
 ) -> anyhow::Result<BTreeMap<String, Arc<dyn PaymentGateway>>> {
-    let mut accounts: BTreeMap<String, TossGateway> = BTreeMap::new();
-    for (organiser, file) in &config.toss.organiser_key_files {
-        let name = format!("payments.toss.organiser_key_files.{organiser}");
-        let toss =
-            TossConfig { secret_key_file: Some(file.clone()), secret_key: None, ..config.toss.clone() };
-        let account = TossGateway::new(&PaymentsConfig { toss, ..config.clone() }, &connect)
-            .with_context(|| name.clone())?;
-        let is_known = account.has_key_of(house) || accounts.values().any(|other| account.has_key_of(other));
-        ensure!(!is_known, "{name}: is the key of another account here, whose payments would count twice");
-        accounts.insert(organiser.clone(), account);
-    }
-    let shared = |account: TossGateway| -> Arc<dyn PaymentGateway> { Arc::new(account) };
-    Ok(accounts.into_iter().map(|(organiser, account)| (organiser, shared(account))).collect())
+    let open = |(organiser, key)| {
+        let gateway: Arc<dyn PaymentGateway> = Arc::new(TossGateway::new(config, &key, &connect)?);
+        Ok((organiser, gateway))
+    };
+    config.toss.settings().read_keys()?.into_iter().map(open).collect()
+}
+
+fn open_stripe_accounts(
+    config: &PaymentsConfig,
+    connect: impl ConnectProvider,
+) -> anyhow::Result<Vec<(String, StripeAccount)>> {
+    let open = |(organiser, key): (String, _)| {
+        let account = StripeAccount::new(config, &organiser, &key, &connect)?;
+        Ok((organiser, account))
+    };
+    config.stripe.settings().read_keys()?.into_iter().map(open).collect()
 }
 
 #[cfg(test)]
@@ -75,12 +86,12 @@ mod tests {
     use tempfile::NamedTempFile;
 
     use super::*;
+    use crate::config::TossConfig;
     use crate::node::network_for_tests::connect_provider;
 
     fn open_all(toss: TossConfig) -> Result<(), String> {
         let config = PaymentsConfig { gateway: Gateway::Toss, toss, ..PaymentsConfig::default() };
-        let house = TossGateway::new(&config, connect_provider).expect("the house has a key");
-        open_accounts(&config, connect_provider, &house).map(drop).map_err(|error| format!("{error:#}"))
+        check_gateway_keys(&config, connect_provider).map_err(|error| format!("{error:#}"))
     }
 
     fn key_file(key: &str) -> NamedTempFile {
@@ -109,6 +120,18 @@ mod tests {
         for doubled in [[("blue", &blue), ("red", &blue)], [("blue", &blue), ("red", &house)]] {
             let error = open(&doubled).unwrap_err();
             assert!(error.contains("organiser_key_files.red: is the key of another account"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_malformed_key_is_refused_and_not_shown() {
+        for key in ["", "live_hidden\n"] {
+            let toss = TossConfig { secret_key: Some(key.into()), ..TossConfig::default() };
+            assert!(!format!("{toss:?}").contains("hidden"));
+            assert_eq!(
+                open_all(toss).unwrap_err(),
+                "payments.toss.secret_key: must have printable ASCII characters alone"
+            );
         }
     }
 

@@ -50,7 +50,7 @@ impl Reconciliation {
         &self,
         payment: &PaymentName,
     ) -> Result<Option<Difference>, GatewayError> {
-        let record = self.payments.call_provider(self.payments.gateway.find_payment(payment)).await?;
+        let record = self.payments.call_provider(self.payments.accounts.search_payment(payment)).await?;
         let record = record
             .ok_or_else(|| GatewayError::from_indefinite_answer("the provider does not know the payment"))?;
         let is_there = record.state == PaymentState::Captured && record.balance_minor > 0;

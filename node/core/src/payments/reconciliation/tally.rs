@@ -111,7 +111,7 @@ impl Reconciliation {
         let mut after: Option<String> = None;
         let (mut count, prefix) = (0, performance.map(order_reference_prefix).unwrap_or_default());
         loop {
-            let call = self.payments.gateway.list_transactions(
+            let call = self.payments.accounts.list_transactions(
                 performance.map(PerformanceId::as_str),
                 window,
                 after.as_deref(),

@@ -30,6 +30,7 @@ async fn declined_and_captured(node: &Node, shard: &Arc<Shard>, payment_key: &st
         payment_key: payment_key.into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let settled = node.payments.settle_payment(shard, OrderId(1)).await;
@@ -178,15 +179,22 @@ async fn a_payment_without_an_order_has_the_balance_of_its_record() {
         payment_key: "lost".into(),
     };
     let (currency, idempotency_key) = ("KRW".to_owned(), "a".to_owned());
-    let charge =
-        Charge { payment: payment.clone(), amount_minor: 500, currency: currency.clone(), idempotency_key };
-    node.payments.gateway.confirm_charge(&charge).await.expect("it is captured");
+    let charge = Charge {
+        route: Default::default(),
+        payment: payment.clone(),
+        amount_minor: 500,
+        currency: currency.clone(),
+        idempotency_key,
+    };
+    node.payments.accounts.confirm_charge(&charge).await.expect("it is captured");
     // The provider's books have whole seconds.
     let second = |node: &Node| node.clock.now().0 / 1_000;
     let captured_in = second(&node);
     until("the next second begins", || second(&node) > captured_in + 1).await;
     let window = Window { to: Timestamp(second(&node) * 1_000), ..hour(&node) };
     let cancellation = Cancellation {
+        can_wait: false,
+        route: Default::default(),
         payment,
         amount_minor: Some(200),
         tax_free_minor: 0,
@@ -196,7 +204,7 @@ async fn a_payment_without_an_order_has_the_balance_of_its_record() {
         idempotency_key: "b".into(),
         refund_account: None,
     };
-    node.payments.gateway.cancel_payment(&cancellation).await.expect("some goes back");
+    node.payments.accounts.cancel_payment(&cancellation).await.expect("some goes back");
 
     let summary = node.reconciliation.reconcile_window(window, true, &|_| {}).await.expect("it is compared");
     assert_eq!((summary.captured_minor, summary.cancelled_minor), (500, 0));

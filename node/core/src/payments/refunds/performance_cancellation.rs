@@ -410,6 +410,7 @@ mod tests {
                 payment_key,
                 coupon: None,
                 reference: None,
+                route: None,
             };
             shard.submit_and_wait(Command::from(pay), None).await.expect("the payment begins");
         };

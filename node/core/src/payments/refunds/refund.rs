@@ -19,6 +19,8 @@ use earlybird_persistence::{HoldToken, PerformanceId};
 
 use crate::payments::attempt_number::AttemptNumber;
 use crate::payments::compare::{Difference, DifferenceKind};
+use crate::payments::provider::accounts::classify_refusal;
+use crate::payments::provider::gateway::{DISPUTED, RefusalKind};
 use crate::payments::reference::{REVERSION_MARK, cancel_key, old_refund_mark};
 use crate::payments::repeated_refusal::RepeatedRefusal;
 use crate::payments::tasks::TaskGuard;
@@ -26,20 +28,8 @@ use crate::payments::{
     CancelRecord, CancelState, Cancellation, GatewayError, PaymentRecord, PaymentState, Payments,
 };
 
-/// Why a refund fails that needs an account when none was named. It is the provider's own code.
+/// Why a refund fails that needs an account when none was named.
 const ACCOUNT_REFUSED: &str = "INVALID_REFUND_ACCOUNT_INFO";
-/// The provider's codes for a missing account, and for one that it cannot pay into.
-const ACCOUNT_REFUSALS: [&str; 6] = [
-    ACCOUNT_REFUSED,
-    "INVALID_REFUND_ACCOUNT_NUMBER",
-    "INVALID_BANK",
-    "FORBIDDEN_BANK_REFUND_REQUEST",
-    "REFUND_REJECTED",
-    "FAILED_CLOSED_ACCOUNT_REFUND",
-];
-
-/// The provider's code for a refund whose `if_balance_minor` no longer holds.
-const BALANCE_CHANGED: &str = "NOT_MATCHES_REFUNDABLE_AMOUNT";
 /// Why a refund fails whose money went back by hand, at least in part. Whoever asked can book it as paid by the provider.
 const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
 /// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
@@ -106,6 +96,8 @@ pub(crate) struct Repayment {
     /// Whether a buyer or an operator asked for the refund. They are told that an account is missing or wrong, and the refund
     /// fails; one that the server began by itself waits for an account instead.
     pub(crate) is_asked_for: bool,
+    /// The part of the refund whose tax rate is 0; none if the order has no recorded tax.
+    pub(crate) exact_tax_free_minor: Option<i64>,
     pub(crate) reason: RefundReason,
     /// What the provider has left of the payment after it, in minor units.
     pub(crate) balance_after_minor: i64,
@@ -126,6 +118,9 @@ impl Payments {
         if repayment.reason == RefundReason::PaidOutside {
             return Some(self.check_paid_outside(repayment, guard).await);
         }
+        if self.accounts.lacks_account(&repayment.cancellation.route) {
+            return self.wait_for_refund_key(repayment, guard).await.map(RefundAnswer::Refused);
+        }
         let mut backoff = self.provider_backoff();
         let mut attempts = RefundAttempts::default();
         // Without the account that it needs a refund is never sent. Its record is read all the same, since there may be
@@ -144,13 +139,15 @@ impl Payments {
                 }
             }
             // 2. Read the payment's record: was the refund made, and may it be sent again?
-            let found = self.find_record(&repayment.cancellation.payment).await;
+            let found =
+                self.find_record(&repayment.cancellation.payment, &repayment.cancellation.route).await;
+            let is_disputed = matches!(&found, Ok(Some(record)) if record.has_open_dispute());
             let is_missing = matches!(found, Ok(None));
             if let Ok(Some(record)) = &found {
-                let lacked_tax_free = repayment.cancellation.tax_free_minor == 0;
+                let sent_tax_free_minor = repayment.cancellation.tax_free_minor;
                 repayment.follow_record(record);
-                if lacked_tax_free && repayment.cancellation.tax_free_minor > 0 {
-                    // The provider may have refused only because of the missing tax-free part.
+                if repayment.cancellation.tax_free_minor != sent_tax_free_minor && record.balance_minor > 0 {
+                    // The provider may have refused only because of the tax-free part.
                     attempts.declined = None;
                 }
                 if !attempts.has_tried {
@@ -163,6 +160,9 @@ impl Payments {
             match standing {
                 Ok(Standing::Done) => return Some(RefundAnswer::Done),
                 Ok(Standing::Reverted) => return Some(RefundAnswer::Reverted),
+                Ok(Standing::Open | Standing::PaidByHand) if is_disputed => {
+                    return Some(RefundAnswer::Refused(DISPUTED.to_owned()));
+                }
                 Ok(Standing::Open | Standing::PaidByHand) if let Some(code) = attempts.declined.take() => {
                     return Some(repayment.read_refusal(code));
                 }
@@ -207,7 +207,7 @@ impl Payments {
         let payment = &repayment.cancellation.payment;
         let (mut backoff, mut found, mut unseen_as) = (self.provider_backoff(), None, None);
         for _ in 0..QUESTIONS_MAX {
-            match self.find_record(payment).await {
+            match self.find_record(payment, &repayment.cancellation.route).await {
                 Err(GatewayError::Unknown { .. }) if guard.ended_because().is_none() => {
                     guard.wait_for_news(backoff.next_pause()).await
                 }
@@ -224,6 +224,9 @@ impl Payments {
         }
         if let Some(reason) = guard.ended_because() {
             return RefundAnswer::Refused(reason);
+        }
+        if found.as_ref().is_some_and(PaymentRecord::has_open_dispute) {
+            return RefundAnswer::Refused(DISPUTED.to_owned());
         }
         let known = self.retry_store(|| self.store.difference(&payment.payment_key)).await;
         // With a missing or wrong key the node cannot see a refund that was made in the provider's console. If the key is gone for good,
@@ -265,10 +268,6 @@ impl Payments {
         let reference = &cancellation.payment.order_reference;
         cancellation.idempotency_key =
             cancel_key(reference, (repayment.refund, repayment.began_at), named_by, attempts.number.get());
-        if cancellation.tax_free_minor > 0 {
-            // Under the same key, the provider would repeat its refusal of an attempt without the tax-free part.
-            cancellation.idempotency_key.push_str(":tax-free");
-        }
         match self.send_cancellation(cancellation).await {
             Ok(()) => return true,
             Err(GatewayError::Declined(code)) => {
@@ -276,7 +275,8 @@ impl Payments {
                 return false;
             }
             Err(GatewayError::Unknown { is_answered, code, .. }) => {
-                attempts.has_tried |= code != BALANCE_CHANGED;
+                attempts.has_tried |=
+                    classify_refusal(&cancellation.route, &code) != RefusalKind::BalanceChanged;
                 attempts.number.count_attempt(is_answered);
                 attempts.refusal.count_refusal(code, self.clock.now());
             }
@@ -290,7 +290,7 @@ impl Payments {
 impl RefundAnswer {
     /// Whether it is a refusal because the provider may have less of the payment than the order says.
     pub(crate) fn doubts_balance(&self) -> bool {
-        matches!(self, Self::Refused(why) if why == PAID_BACK_BY_HAND || why == NOT_COMPARED)
+        matches!(self, Self::Refused(why) if [PAID_BACK_BY_HAND, NOT_COMPARED, DISPUTED].contains(&why.as_str()))
     }
 }
 
@@ -313,7 +313,11 @@ impl Repayment {
     /// Sets the parts of the next attempt that depend on the provider's record.
     fn follow_record(&mut self, record: &PaymentRecord) {
         let cancellation = &mut self.cancellation;
-        cancellation.tax_free_minor = record.tax_free_share_minor(cancellation.amount_minor.unwrap_or(0));
+        let refund_minor = cancellation.amount_minor.unwrap_or(0);
+        cancellation.tax_free_minor = match self.exact_tax_free_minor {
+            Some(exact_minor) => record.fit_tax_free_minor(refund_minor, exact_minor),
+            None => record.tax_free_share_minor(refund_minor),
+        };
         // An earlier attempt under another key, or another owner's, may still take effect. Without the condition, the provider
         // could pay a partial refund twice. The whole balance can go back only once.
         let is_partial = cancellation.amount_minor.is_some_and(|minor| minor < record.balance_minor);
@@ -321,7 +325,9 @@ impl Repayment {
     }
 
     fn read_refusal(&self, code: String) -> RefundAnswer {
-        if ACCOUNT_REFUSALS.contains(&&*code) && !self.is_asked_for {
+        if classify_refusal(&self.cancellation.route, &code) == RefusalKind::BadRefundAccount
+            && !self.is_asked_for
+        {
             RefundAnswer::AccountNeeded
         } else {
             RefundAnswer::Refused(code)
@@ -400,6 +406,8 @@ mod tests {
     /// 300 of 1,000 are to go back, after another refund of 300.
     fn repayment() -> Repayment {
         let cancellation = Cancellation {
+            can_wait: false,
+            route: Default::default(),
             payment: PaymentName { order_reference: "order-1".into(), payment_key: "key".into() },
             amount_minor: Some(300),
             tax_free_minor: 0,
@@ -418,6 +426,7 @@ mod tests {
             cancellation,
             needs_account: false,
             is_asked_for: true,
+            exact_tax_free_minor: None,
             reason: RefundReason::Buyer,
             balance_after_minor: 400,
         }
@@ -432,6 +441,7 @@ mod tests {
             state: *state,
         };
         PaymentRecord {
+            dispute: None,
             payment: repayment().cancellation.payment,
             state,
             amount_minor: 1_000,

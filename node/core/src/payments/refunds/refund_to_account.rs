@@ -85,7 +85,7 @@ impl Payments {
 /// needs none here, and nobody would delete it.
 fn needs_account(state: &State, now: Timestamp, action: &Action) -> bool {
     let Action::BeginRefund { by, order, seats, .. } = action else { return false };
-    state.order(*order).is_some_and(|view| view.settle_by.is_none())
+    state.order(*order).is_some_and(|view| view.route.provider().is_some())
         && (is_for_pending_refund(state, action) || state.quote_refund(now, by, *order, seats).is_ok())
 }
 

@@ -23,6 +23,7 @@ async fn buy(node: &Node, shard: &Arc<Shard>) {
         payment_key,
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(2, pay), None).await.expect("the payment begins");
     if node.payments.is_off() {

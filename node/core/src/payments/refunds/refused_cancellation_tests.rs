@@ -12,8 +12,16 @@ async fn begin_payment(shard: &Shard, payment_key: &str) {
     let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let (buyer, amount_minor, payment_key) = (BuyerId::from("ann"), 1_000, payment_key.into());
     let (tickets, coupon) = (Box::default(), None);
-    let pay =
-        Action::BeginPayment { buyer, hold: id, tickets, amount_minor, payment_key, coupon, reference: None };
+    let pay = Action::BeginPayment {
+        buyer,
+        hold: id,
+        tickets,
+        amount_minor,
+        payment_key,
+        coupon,
+        reference: None,
+        route: None,
+    };
     shard.submit_and_wait(command(2, pay), None).await.expect("the payment begins");
 }
 

@@ -4,6 +4,7 @@ use super::refund::Repayment;
 use crate::payments::Payments;
 use crate::payments::compare::{Difference, DifferenceKind};
 use crate::payments::repeated_refusal::{REFUSED_MAX, RepeatedRefusal};
+use crate::payments::tasks::TaskGuard;
 use crate::runtime::clock::millis;
 use crate::runtime::time::{from_store, to_store};
 
@@ -39,6 +40,23 @@ impl Payments {
         self.retry_store(|| self.report_another_account(repayment.performance_and_order(), payment)).await;
         let now = to_store(self.clock.now());
         self.retry_store(|| self.store.reopen_difference(&payment.payment_key, now, now)).await;
+    }
+
+    /// Lists a refund whose account this node has no key for, and waits. An earlier run may have sent it, so only a person ends it.
+    /// Returns their reason; none when the refund is no longer this node's task.
+    pub(crate) async fn wait_for_refund_key(
+        &self,
+        repayment: &Repayment,
+        guard: &TaskGuard,
+    ) -> Option<String> {
+        let payment = &repayment.cancellation.payment;
+        self.retry_store(|| self.report_another_account(repayment.performance_and_order(), payment)).await;
+        self.reopen_earlier_difference(repayment).await;
+        let mut backoff = self.provider_backoff();
+        while guard.ended_because().is_none() {
+            self.pause_task(guard, &mut backoff).await?;
+        }
+        guard.ended_because()
     }
 
     /// Lists a refund that the provider has refused for good. The payment's record may have changed since it was read.

@@ -45,8 +45,16 @@ async fn each_refund_is_tried_for_a_day() {
     let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let (buyer, payment_key) = (BuyerId::from("ann"), NEVER_REFUNDED.into());
     let (tickets, amount_minor, coupon) = (Box::default(), 1_000, None);
-    let payment =
-        Action::BeginPayment { buyer, hold: id, tickets, amount_minor, payment_key, coupon, reference: None };
+    let payment = Action::BeginPayment {
+        buyer,
+        hold: id,
+        tickets,
+        amount_minor,
+        payment_key,
+        coupon,
+        reference: None,
+        route: None,
+    };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     old.payments.settle_payment(&shard, OrderId(1)).await;
     let refusals = || count_refusals(&simulator);

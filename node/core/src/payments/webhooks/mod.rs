@@ -10,7 +10,6 @@
 //! repeated, late and reordered webhooks do no harm. The answer is 200 only once the webhook cannot be lost: its row is
 //! durable, or a settlement of its order is asking the provider anyway, or the order shows the change already.
 
-mod message;
 mod worker;
 
 use std::collections::HashMap;
@@ -19,19 +18,21 @@ use std::sync::{Arc, Weak};
 use earlybird_engine::{OrderId, OrderStateName};
 use earlybird_persistence as store;
 use earlybird_persistence::{PaymentStore, PerformanceId, StoreError, WebhookRow};
+use http::HeaderMap;
 use parking_lot::Mutex;
 use subtle::ConstantTimeEq as _;
 use tokio::sync::{Notify, Semaphore};
 use tokio::time::Instant;
 
-use self::message::WebhookMessage;
 use super::Payments;
+use super::provider::webhook::{PaymentHint, ReadWebhook, WebhookFault, WebhookMessage};
 use super::tasks::Task;
+use crate::config::Gateway;
 use crate::runtime::clock::Clock;
 use crate::runtime::time::to_store;
+use crate::runtime::traces::{self, TraceContext};
 use crate::sale::directory::Directory;
 
-const TRANSMISSION_BYTES_MAX: usize = 200;
 /// Webhooks whose order is looked for at a time. Anybody can send them, and the store may have one connection for everything.
 const LOOKUPS_MAX: usize = 4;
 
@@ -44,9 +45,9 @@ pub enum WebhookOutcome {
     /// It is not about an order of this server.
     Ignored,
     Malformed(String),
-    /// Its secret is wrong, so it does not come from the provider.
+    /// Its secret or signature is wrong, so it does not come from the provider.
     Forbidden,
-    /// The store does not answer: the provider is to send it again.
+    /// The store or the provider does not answer: the provider is to send it again.
     Unavailable,
 }
 
@@ -101,42 +102,46 @@ impl Webhooks {
         Arc::new(Self { store, clock, directory, payments, lookups, news, reviews })
     }
 
-    /// Handles a webhook. `transmission_id` is the provider's id of it, which stays the same when it is sent again.
-    pub async fn receive_webhook(&self, transmission_id: Option<&str>, body: &[u8]) -> WebhookOutcome {
-        let received = match self.accept_webhook(transmission_id, body).await {
-            Ok(received) => received,
-            Err(error) => {
-                tracing::debug!(%error, "cannot take a webhook");
-                WebhookOutcome::Unavailable
-            }
-        };
+    /// Handles a webhook that has come to the path of a provider.
+    pub async fn receive_webhook(
+        &self,
+        provider: Gateway,
+        headers: &HeaderMap,
+        body: &[u8],
+    ) -> WebhookOutcome {
+        let received =
+            match self.payments.accounts.read_webhook(provider, headers, body, self.clock.now()).await {
+                Ok(webhook) => {
+                    let accepted =
+                        traces::within(TraceContext::named(&webhook.id), self.accept_webhook(webhook)).await;
+                    accepted.unwrap_or_else(|error| {
+                        tracing::debug!(%error, "cannot take a webhook");
+                        WebhookOutcome::Unavailable
+                    })
+                }
+                Err(WebhookFault::Malformed(what)) => WebhookOutcome::Malformed(what),
+                Err(WebhookFault::Forged) => WebhookOutcome::Forbidden,
+                Err(WebhookFault::Unavailable) => WebhookOutcome::Unavailable,
+            };
         metrics::counter!("earlybird_webhooks_total", "outcome" => received.as_str()).increment(1);
         received
     }
 
     async fn accept_webhook(
         &self,
-        transmission_id: Option<&str>,
-        body: &[u8],
+        ReadWebhook { id, message }: ReadWebhook,
     ) -> Result<WebhookOutcome, StoreError> {
-        let is_fit = |id: &&str| !id.is_empty() && id.len() <= TRANSMISSION_BYTES_MAX;
-        let Some(transmission_id) = transmission_id.filter(is_fit) else {
-            return Ok(WebhookOutcome::Malformed(
-                "tosspayments-webhook-transmission-id: required".to_owned(),
-            ));
-        };
-        let (performance, order, hint) = match WebhookMessage::parse(body) {
-            Err(what) => return Ok(WebhookOutcome::Malformed(what)),
-            Ok(WebhookMessage::Other) => return Ok(WebhookOutcome::Ignored),
-            Ok(WebhookMessage::Payment { payment, status }) => {
+        let (performance, order, hint) = match message {
+            WebhookMessage::Other => return Ok(WebhookOutcome::Ignored),
+            WebhookMessage::Payment { payment, hint } => {
                 let _turn = self.lookups.acquire().await;
                 // An order is durable before the provider hears of its payment, so one that is not found is another shop's.
                 match self.payments.find_order(&payment).await? {
-                    Some((performance, order)) => (performance, order, status),
+                    Some((performance, order)) => (performance, order, hint),
                     None => return Ok(WebhookOutcome::Ignored),
                 }
             }
-            Ok(WebhookMessage::Deposit { order_reference, secret }) => {
+            WebhookMessage::Deposit { order_reference, secret } => {
                 let _turn = self.lookups.acquire().await;
                 let Some(account) = self.store.latest_deposit_account(&order_reference).await? else {
                     return Ok(WebhookOutcome::Ignored);
@@ -144,18 +149,21 @@ impl Webhooks {
                 if !bool::from(account.secret.as_bytes().ct_eq(secret.as_bytes())) {
                     return Ok(WebhookOutcome::Forbidden);
                 }
-                (account.performance, OrderId(account.order.0), None)
+                (account.performance, OrderId(account.order.0), PaymentHint::Changed)
             }
         };
-        if self.is_settled_already(&performance, order, hint.as_deref()) {
+        if self.is_settled_already(&performance, order, hint) {
             return Ok(WebhookOutcome::Taken);
         }
-        self.keep_webhook(transmission_id, performance, order).await
+        self.keep_webhook(&id, performance, order).await
     }
 
     /// Whether a webhook needs no review: the order's settlement is asking the provider anyway, or the order shows the change
     /// durably. The provider sends one for every payment and refund, and most of them end here, without a write.
-    fn is_settled_already(&self, performance: &PerformanceId, order: OrderId, hint: Option<&str>) -> bool {
+    fn is_settled_already(&self, performance: &PerformanceId, order: OrderId, hint: PaymentHint) -> bool {
+        if hint == PaymentHint::Trouble {
+            return false;
+        }
         // Without a shard here, a task of the performance is about to end, and would not ask the provider any more.
         let Some(shard) =
             self.directory.upgrade().and_then(|directory| directory.active_shard(performance.as_str()))
@@ -163,7 +171,8 @@ impl Webhooks {
             return false;
         };
         // An order whose money is not the provider's may have the hold and the key of another one, which this is about.
-        if shard.read_state(|state| state.order(order).is_some_and(|order| order.settle_by.is_some())) {
+        if shard.read_state(|state| state.order(order).is_some_and(|order| order.route.provider().is_none()))
+        {
             return false;
         }
         if self.payments.tasks.wake_task(&Task::Payment(performance.clone(), order)) {
@@ -179,10 +188,13 @@ impl Webhooks {
         });
         matches!(
             (state, hint),
-            (Some((OrderStateName::Paid, true)), Some("DONE"))
-                | (Some((OrderStateName::Refunding, _)), Some("PARTIAL_CANCELED" | "CANCELED"))
-                | (Some((OrderStateName::Refunded, false)), Some("CANCELED"))
-                | (Some((OrderStateName::Declined, _)), Some("ABORTED" | "EXPIRED" | "CANCELED"))
+            (Some((OrderStateName::Paid, true)), PaymentHint::Captured)
+                | (
+                    Some((OrderStateName::Refunding, _)),
+                    PaymentHint::PartlyRefunded | PaymentHint::Cancelled
+                )
+                | (Some((OrderStateName::Refunded, false)), PaymentHint::Cancelled)
+                | (Some((OrderStateName::Declined, _)), PaymentHint::Failed | PaymentHint::Cancelled)
         )
     }
 
@@ -228,7 +240,8 @@ mod tests {
         shard.submit_and_wait(command(2, pay), None).await.expect("the payment begins");
         let paid = Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() };
         shard.submit_and_wait(command(3, paid), None).await.expect("it is paid");
-        let is_settled = node.webhooks.is_settled_already(&shard.performance().id, OrderId(1), Some("DONE"));
+        let is_settled =
+            node.webhooks.is_settled_already(&shard.performance().id, OrderId(1), PaymentHint::Captured);
         assert!(!is_settled, "the order says nothing of the provider's money");
         node.drain().await;
     }
@@ -245,7 +258,10 @@ mod tests {
         ] {
             let body = body.to_string();
             let others = node.webhooks.lookups.acquire_many(LOOKUPS_MAX as u32).await.unwrap();
-            let mut received = Box::pin(node.webhooks.receive_webhook(Some("t"), body.as_bytes()));
+            let headers =
+                HeaderMap::from_iter([("tosspayments-webhook-transmission-id".parse().unwrap(), 7.into())]);
+            let mut received =
+                Box::pin(node.webhooks.receive_webhook(Gateway::Toss, &headers, body.as_bytes()));
             let is_free = async {
                 for _ in 0..20 {
                     node.store.view().await.unwrap();

@@ -333,6 +333,7 @@ async fn a_payment_is_settled_although_its_outcome_came_in_a_pause() {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let moving = node.directory.begin_bucket_move(shard.performance().bucket).expect("nobody else moves it");

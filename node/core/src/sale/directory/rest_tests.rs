@@ -200,6 +200,7 @@ async fn money_under_way_keeps_a_performance_awake() {
         payment_key: "key".into(),
         coupon: None,
         reference: None,
+        route: None,
     };
     shard.submit_and_wait(command(2, payment), None).await.expect("the payment begins");
     let (node, shard) = take_over(&config, node, shard).await;

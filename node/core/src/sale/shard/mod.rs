@@ -58,7 +58,7 @@ use inbox::{Inbox, InboxRefusal};
 pub use message::ShardMessage;
 use offers::OfferFeed;
 pub use offers::{OfferNews, OfferWatch};
-pub use order_details::{order_details, refund_reason_name, stored_channel};
+pub use order_details::{order_details, refund_reason_name, stored_channel, tax_details};
 pub use preview::HoldPreview;
 pub(crate) use projection::Projection;
 pub use projection::{order_state_name, read_order_state};

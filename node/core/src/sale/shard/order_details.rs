@@ -3,12 +3,17 @@
 use std::borrow::Cow;
 
 use earlybird_engine::{Exchange, OrderOrigin, SalesChannel, last_exchange_time, seats_before_exchanges};
-use earlybird_engine::{OrderLine, OrderView, RefundReason, RefundState, RefundView, SeatIndex, State};
-use earlybird_persistence::{ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails};
+use earlybird_engine::{
+    LineTax, OrderLine, OrderView, RefundReason, RefundState, RefundView, SeatIndex, State,
+};
+use earlybird_persistence::{
+    ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, TaxDetails,
+};
 
 /// The details of an order that have no column of their own.
 #[must_use]
 pub fn order_details(state: &State, order: &OrderView<'_>) -> OrderDetails {
+    let route = order.route.provider();
     OrderDetails {
         coupon: order.coupon.map(|coupon| coupon.coupon.clone()),
         discount_minor: order.coupon.map_or(0, |coupon| coupon.discount_minor),
@@ -20,12 +25,31 @@ pub fn order_details(state: &State, order: &OrderView<'_>) -> OrderDetails {
         merchant_account: storable_text(&order.receipt.merchant_account),
         receipt_url: storable_text(&order.receipt.url),
         charges: charge_details(state, order),
-        refunds: state.refunds_of(order.order).map(|refund| refund_details(&refund)).collect(),
+        refunds: state.refunds_of(order.order).map(|refund| refund_details(order, &refund)).collect(),
         channel: order.origin.map(OrderOrigin::channel).and_then(stored_channel).map(Cow::Borrowed),
         allotment: order.origin.map(|origin| origin.allotment.as_str().into()).unwrap_or_default(),
         note: order.origin.map(|origin| storable_text(&origin.note)).unwrap_or_default(),
         exchanges: order.exchanges.iter().map(exchange_details).collect(),
+        taxes: tax_details(order.taxes),
+        provider: route.map(|route| route.provider.as_str().into()).unwrap_or_default(),
+        provider_account: route.map(|route| route.account.as_str().into()).unwrap_or_default(),
+        payment_intent: route
+            .and_then(|route| Some(storable_text(&route.intent.as_ref()?.id)))
+            .unwrap_or_default(),
     }
+}
+
+/// Taxes as the `orders` table has them.
+#[must_use]
+pub fn tax_details(taxes: &[LineTax]) -> Vec<TaxDetails> {
+    let convert = |tax: &LineTax| TaxDetails {
+        line: tax.line,
+        rate: tax.rate.as_str().into(),
+        basis_points: tax.basis_points,
+        gross_minor: tax.gross_minor,
+        tax_minor: tax.tax_minor,
+    };
+    taxes.iter().map(convert).collect()
 }
 
 /// A sales channel as the `orders` table names it: in the API's words, but none for `ONLINE`.
@@ -67,7 +91,7 @@ fn charge_details(state: &State, order: &OrderView<'_>) -> Vec<ChargeDetails> {
     charges.collect()
 }
 
-fn refund_details(refund: &RefundView<'_>) -> RefundDetails {
+fn refund_details(order: &OrderView<'_>, refund: &RefundView<'_>) -> RefundDetails {
     let (name, failure) = match refund.state {
         RefundState::Pending => ("PENDING", ""),
         RefundState::Completed => ("COMPLETED", ""),
@@ -84,6 +108,7 @@ fn refund_details(refund: &RefundView<'_>) -> RefundDetails {
         failure: storable_text(failure),
         began_at_ms: refund.began_at.0,
         settled_at_ms: refund.settled_at.map(|at| at.0),
+        taxes: tax_details(&order.taxes_of_refund(refund)),
     }
 }
 

@@ -9,7 +9,6 @@ use earlybird_proto::v1::reconcile_response::Event;
 use earlybird_proto::{Reason, v1};
 use serde_json::json;
 use tokio::time::sleep;
-use toss_sim::ledger::Ledger;
 use toss_sim::provider::{Order, Post};
 
 use super::{Client, POLL_EVERY, POLLS_MAX, PRICE_MINOR};
@@ -29,6 +28,7 @@ impl Client {
         match self.dice.below(8) {
             0 => self.sum_up_sales(&terms.name).await,
             1 | 2 => self.refund_by_hand(&terms.name).await,
+            3 if self.sale.profile.has_stripe => self.dispute_payment(&terms.name).await,
             3 => self.capture_strangely(&terms).await,
             4 => self.end_stuck_refund(&terms.name).await,
             6 => self.refund_cents().await,
@@ -197,8 +197,29 @@ impl Client {
         self.require_gap(&payment.payment_key, None).await
     }
 
+    /// A dispute blocks refunds until it is won. A lost one is booked as paid by the provider.
+    async fn dispute_payment(&self, performance: &str) -> Result<()> {
+        let order = self.buy_spare(performance, "ann", vec![0], "").await?;
+        let (key, stripe) = (&order.payment_key, self.around.provider.stripe().context("no Stripe")?);
+        let set_dispute =
+            |status| stripe.change(|account| account.set_dispute(&order.payment_intent, status));
+        set_dispute("needs_response");
+        self.require_gap(key, Some((Kind::Disputed, PRICE_MINOR, 0))).await?;
+        self.demand_refusal(self.draft_refund(&order), Reason::RefundFailed).await?;
+        let paid_by_provider = self.dice.roll(0.5);
+        set_dispute(if paid_by_provider { "lost" } else { "won" });
+        self.demand(v1::RefundOrderRequest { paid_by_provider, ..self.draft_refund(&order) }).await?;
+        self.require_balance(key, 0).await?;
+        self.require_gap(key, None).await
+    }
+
     async fn end_stuck_refund(&self, performance: &str) -> Result<()> {
-        let order = self.buy_spare(performance, "ann", vec![0], "sim.cancel-PROVIDER_ERROR-always.").await?;
+        let card = if self.sale.profile.has_stripe {
+            "sim.refund-error-999."
+        } else {
+            "sim.cancel-PROVIDER_ERROR-always."
+        };
+        let order = self.buy_spare(performance, "ann", vec![0], card).await?;
         self.ask(self.draft_refund(&order)).await.ok();
         let get = v1::GetOrderRequest { name: order.name.clone() };
         if self.demand(get.clone()).await?.state() != State::Refunding {
@@ -271,7 +292,11 @@ impl Client {
         let (count, mut keys) = (2 + self.dice.below(10), Vec::new());
         let refused = self.dice.below(count + 2);
         for seat in 0..count {
-            let card = if seat == refused { "sim.cancel-NOT_CANCELABLE_PAYMENT-always." } else { "" };
+            let card = match seat == refused {
+                true if self.sale.profile.has_stripe => "sim.refund-refused.",
+                true => "sim.cancel-NOT_CANCELABLE_PAYMENT-always.",
+                false => "",
+            };
             keys.push(
                 self.buy_spare(performance, &format!("fan-{seat}"), vec![seat], card).await?.payment_key,
             );
@@ -308,22 +333,15 @@ impl Client {
     pub(in crate::clients) async fn cancel_in_console(&self, key: &str, amount_minor: i64) -> i64 {
         self.world()
             .note(&self.name, format_args!("pays {amount_minor} of {key} back in the provider's console"));
-        let cancel =
-            serde_json::from_value(json!({ "cancelReason": "by hand", "cancelAmount": amount_minor }));
-        let order = Order::Cancel(key.into(), cancel.expect("the provider knows the fields"));
-        self.around.provider.inner().post(Post { order, scope: None, test_code: None }).await;
+        self.around.provider.refund_by_hand(key, amount_minor).await;
         amount_minor
     }
 
     async fn require_balance(&self, key: &str, balance_minor: i64) -> Result<()> {
         let read = || {
-            let line = self
-                .around
-                .provider
-                .read_ledger(Ledger::lines)
-                .into_iter()
-                .find(|line| line.payment_key.as_str() == key);
-            line.map_or(0, |line| line.captured_amount - line.refunded_amount)
+            let lines =
+                self.around.provider.list_payments().into_iter().filter(|line| line.payment_key == key);
+            lines.map(|line| line.captured_amount - line.refunded_amount).sum::<i64>()
         };
         for _ in (0..POLLS_MAX).take_while(|_| read() != balance_minor) {
             sleep(POLL_EVERY).await;

@@ -169,7 +169,7 @@ impl Client {
             hold: name,
             buyer_id,
             amount_minor,
-            payment_key: format!("{card}key-{request_id}"),
+            payment_key: self.write_payment_key(card, &request_id),
             request_id
         })
     }

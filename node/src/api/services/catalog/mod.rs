@@ -16,6 +16,7 @@ mod rooms;
 mod seat_prices;
 mod seats;
 mod shows;
+mod tax;
 mod update;
 mod update_venue;
 mod venue;

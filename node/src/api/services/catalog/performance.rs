@@ -15,6 +15,7 @@ use super::prices::{add_ticket_rules, check_booking_fee, check_prices, check_tic
 use super::refunds::{check_deposit_ttl, check_refund_policy, wire_deposit_ttl, wire_refund_policy};
 use super::returns::{check_return_policy, wire_return_policy};
 use super::seat_prices::{check_seat_prices, wire_seat_prices};
+use super::tax::{check_tax, show_tax};
 use crate::api::response::{wire_pause, wire_phase, wire_ticket_types};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_span, parse_time, wire_span, wire_time};
@@ -65,6 +66,7 @@ pub(super) fn check_spec(
             .refund_policy
             .as_ref()
             .is_some_and(|policy| policy.remaining_seats_must_qualify),
+        tax: check_tax(wire, wrong),
         ..TermsExtension::default()
     };
     let mut spec = PerformanceSpec {
@@ -156,6 +158,7 @@ fn show_terms(
     shown.companion_release_time = settings.companion_release_time().map(wire_time);
     shown.exchanges_max = settings.exchanges_max();
     shown.reveal_before_start = settings.reveal_before_start().map(wire_span);
+    show_tax(shown, settings);
 }
 
 /// How a performance was cancelled, on the wire.

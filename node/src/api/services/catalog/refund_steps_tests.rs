@@ -119,6 +119,7 @@ fn buy(state: &mut State, now: Timestamp) {
             payment_key: "key".into(),
             coupon: None,
             reference: None,
+            route: None,
         },
         Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() },
     ] {

@@ -42,6 +42,9 @@ pub(super) fn check_policy_format(settings: &Settings, form: Form) -> Result<(),
     if settings.remaining_seats_must_qualify() && form < Form::V10 {
         return Err(Problem::needs_format_10("refund_policy.remaining_seats_must_qualify"));
     }
+    if settings.tax().is_some() && form < Form::V10 {
+        return Err(Problem::needs_format_10("tax_rates"));
+    }
     Ok(())
 }
 

@@ -31,7 +31,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 15] = [
+pub(super) const FIELDS: [&str; 18] = [
     "display_name",
     "start_time",
     "prices",
@@ -47,6 +47,9 @@ pub(super) const FIELDS: [&str; 15] = [
     "companion_release_time",
     "exchanges_max",
     "reveal_before_start",
+    "tax_rates",
+    "default_tax_rate",
+    "fee_tax_rate",
 ];
 
 impl Api {
@@ -167,6 +170,9 @@ pub(super) fn change_terms(
             "companion_release_time" => changed.companion_release_time = wanted.companion_release_time,
             "exchanges_max" => changed.exchanges_max = wanted.exchanges_max,
             "reveal_before_start" => changed.reveal_before_start = wanted.reveal_before_start,
+            "tax_rates" => changed.tax_rates.clone_from(&wanted.tax_rates),
+            "default_tax_rate" => changed.default_tax_rate.clone_from(&wanted.default_tax_rate),
+            "fee_tax_rate" => changed.fee_tax_rate.clone_from(&wanted.fee_tax_rate),
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }

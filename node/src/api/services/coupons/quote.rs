@@ -1,8 +1,10 @@
 //! Calculates the price of a hold, with its tickets and a coupon.
 
 use earlybird_core::catalog::PerformanceInfo;
+use earlybird_core::changes::{sum_taxes, sum_taxes_of_line};
 use earlybird_core::coupons::price_seats;
-use earlybird_engine::{Chooser, SeatCharge, SeatIndex, Settings, apply_coupon};
+use earlybird_core::sale::shard::tax_details;
+use earlybird_engine::{Chooser, SeatCharge, SeatIndex, Settings, apply_coupon, sum_tax_free_minor};
 use earlybird_persistence::{HoldId, HoldToken};
 use earlybird_proto::v1;
 
@@ -69,7 +71,12 @@ impl Api {
             apply_coupon(&info.layout, &seats, &mut charges, &reserved).map_err(refused)?;
         }
         let payable_minor: i64 = charges.iter().map(SeatCharge::paid_minor).sum();
-        let charges = seats.iter().zip(charges).map(|(seat, charge)| wire_charge(info, *seat, charge));
+        let taxes = settings.compute_taxes(&charges);
+        let (tax_free_minor, taxes) = (sum_tax_free_minor(&taxes), tax_details(&taxes));
+        let charges = (0..).zip(seats.iter().zip(charges)).map(|(line, (seat, charge))| v1::SeatCharge {
+            taxes: sum_taxes_of_line(&taxes, line),
+            ..wire_charge(info, *seat, charge)
+        });
         Ok(v1::PriceQuote {
             amount_minor,
             discount_minor: amount_minor - payable_minor,
@@ -77,6 +84,8 @@ impl Api {
             currency_code: info.settings.currency.to_string(),
             charges: charges.collect(),
             ticket_types: list_ticket_types(info, settings, chooser),
+            taxes: sum_taxes(&taxes),
+            tax_free_minor,
         })
     }
 }

@@ -13,6 +13,8 @@
 //! | `NOT_FOUND_PAYMENT` for a confirm or a cancel | The payment may belong to another merchant account. |
 //! | `NOT_FOUND` for a query | A wrong address could give the same answer. |
 
+use crate::payments::provider::gateway::RefusalKind;
+
 /// The calls that have their own tables of codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TossCall {
@@ -84,7 +86,10 @@ const REFUND_REFUSALS: &[&str] = &[
     "NOT_ALLOWED_PARTIAL_REFUND_WAITING_DEPOSIT",
     "EXCEED_CANCEL_AMOUNT_DISCOUNT_AMOUNT",
     "EXCEED_CANCEL_LIMIT",
-    // The bank account of the buyer.
+];
+
+/// Final for a cancel too: the bank account of the buyer is missing, or the provider cannot pay into it.
+const ACCOUNT_REFUSALS: &[&str] = &[
     "INVALID_REFUND_ACCOUNT_INFO",
     "INVALID_REFUND_ACCOUNT_NUMBER",
     "INVALID_BANK",
@@ -92,6 +97,17 @@ const REFUND_REFUSALS: &[&str] = &[
     "FAILED_CLOSED_ACCOUNT_REFUND",
     "REFUND_REJECTED",
 ];
+
+/// The kind of a code that a settlement treats in its own way.
+pub(in crate::payments::provider) fn classify_code(code: &str) -> RefusalKind {
+    match code {
+        "INVALID_REQUEST" | "FORBIDDEN_REQUEST" => RefusalKind::Vague,
+        "NOT_FOUND_PAYMENT" => RefusalKind::NoSuchPayment,
+        "NOT_MATCHES_REFUNDABLE_AMOUNT" => RefusalKind::BalanceChanged,
+        _ if ACCOUNT_REFUSALS.contains(&code) => RefusalKind::BadRefundAccount,
+        _ => RefusalKind::Other,
+    }
+}
 
 pub(super) fn find_meaning(call: TossCall, code: &str) -> Meaning {
     let is_decline =
@@ -101,7 +117,9 @@ pub(super) fn find_meaning(call: TossCall, code: &str) -> Meaning {
         _ if code == "IDEMPOTENT_REQUEST_PROCESSING" => Meaning::StillProcessing,
         TossCall::Confirm | TossCall::Cancel if BAD_REQUEST.contains(&code) => Meaning::Final,
         TossCall::Confirm if is_decline() && !REFUND_REFUSALS.contains(&code) => Meaning::Final,
-        TossCall::Cancel if REFUND_REFUSALS.contains(&code) => Meaning::Final,
+        TossCall::Cancel if REFUND_REFUSALS.contains(&code) || ACCOUNT_REFUSALS.contains(&code) => {
+            Meaning::Final
+        }
         TossCall::Query if code == "NOT_FOUND_PAYMENT" => Meaning::Final,
         _ => Meaning::Unknown,
     }

@@ -12,21 +12,25 @@
 mod amount;
 mod client;
 mod codes;
+pub(in crate::payments) mod merchant_accounts;
 mod record;
+mod webhook;
 mod wire;
 
-use std::sync::atomic::{AtomicBool, Ordering};
-
 use async_trait::async_trait;
+use secrecy::SecretString;
 
-pub use self::client::ConnectProvider;
 use self::client::{CallOutcome, Client};
+pub(super) use self::codes::classify_code;
 use self::codes::{Meaning, TossCall};
+pub(super) use self::webhook::read_webhook;
 use self::wire::{CancelRequest, ConfirmRequest, PaymentObject, RefundReceiveAccount, Refusal};
 use super::gateway::{
     CancelState, Cancellation, Charge, Confirmation, GatewayError, PaymentGateway, PaymentName,
     PaymentRecord, PaymentState, TransactionPage, Window,
 };
+use super::health::KeyRefusals;
+use super::http::ConnectProvider;
 use crate::config::PaymentsConfig;
 
 /// The provider's limit for a page.
@@ -35,30 +39,27 @@ const HOME_CURRENCY: &str = "KRW";
 
 pub struct TossGateway {
     client: Client,
-    /// Whether the log says already that the provider does not accept the secret key.
-    misconfigured: AtomicBool,
+    key_refusals: KeyRefusals,
 }
 
 impl TossGateway {
     /// Connects when the first call is made.
     ///
     /// # Errors
-    /// The key cannot be read, the address or the key has a form that cannot work, or the key would go over the network in the
-    /// clear.
-    pub fn new(config: &PaymentsConfig, connect: impl ConnectProvider) -> anyhow::Result<Self> {
-        Ok(Self { client: Client::new(config, connect)?, misconfigured: AtomicBool::new(false) })
-    }
-
-    /// Whether both are the same merchant's.
-    pub(super) fn has_key_of(&self, other: &Self) -> bool {
-        self.client.has_key_of(&other.client)
+    /// The address has a form that cannot work, or the key would go over the network in the clear.
+    pub fn new(
+        config: &PaymentsConfig,
+        secret_key: &SecretString,
+        connect: impl ConnectProvider,
+    ) -> anyhow::Result<Self> {
+        Ok(Self { client: Client::new(config, secret_key, connect)?, key_refusals: KeyRefusals::default() })
     }
 
     /// Returns the provider's answer to a call. An error is definite only if its code is final for that call.
     fn check_outcome<T>(&self, outcome: CallOutcome<T>, call: TossCall) -> Result<T, GatewayError> {
         let (refusal, is_kept) = match outcome {
             CallOutcome::Done(done) => {
-                self.misconfigured.store(false, Ordering::Relaxed);
+                self.key_refusals.reset();
                 return Ok(done);
             }
             CallOutcome::Silence(why) => return Err(GatewayError::from_silence(why)),
@@ -67,26 +68,15 @@ impl TossGateway {
         let Refusal { code, message } = refusal;
         let meaning = codes::find_meaning(call, &code);
         if meaning == Meaning::Misconfigured {
-            return Err(self.report_misconfigured(code));
+            return Err(self.key_refusals.report(code));
         }
-        self.misconfigured.store(false, Ordering::Relaxed);
+        self.key_refusals.reset();
         if meaning == Meaning::Final {
             return Err(GatewayError::Declined(code));
         }
         // The provider may repeat even an internal error to its key, and a refund must not wait for that key.
         let is_answered = (is_kept || call == TossCall::Cancel) && meaning != Meaning::StillProcessing;
         Err(GatewayError::Unknown { why: format!("{code}: {message}"), is_answered, code })
-    }
-
-    fn report_misconfigured(&self, code: String) -> GatewayError {
-        metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
-        if !self.misconfigured.swap(true, Ordering::Relaxed) {
-            tracing::error!(
-                code,
-                "the payment provider does not accept our secret key: no payment can be settled until that is set right"
-            );
-        }
-        GatewayError::Misconfigured(code)
     }
 }
 
@@ -153,8 +143,12 @@ impl PaymentGateway for TossGateway {
             refund_receive_account,
         };
         let path = ["payments", &cancellation.payment.payment_key, "cancel"];
-        let outcome =
-            self.client.post_request::<PaymentObject>(&path, &cancellation.idempotency_key, &request).await;
+        let key = match cancellation.tax_free_minor {
+            0 => cancellation.idempotency_key.clone(),
+            // Under the same key, the provider would repeat its refusal of an attempt with another tax-free part.
+            minor => format!("{}:tax-free-{minor}", cancellation.idempotency_key),
+        };
+        let outcome = self.client.post_request::<PaymentObject>(&path, &key, &request).await;
         let payment = self.check_outcome(outcome, TossCall::Cancel)?;
         let record = record::read_payment(payment).map_err(GatewayError::from_indefinite_answer)?;
         if record.payment != cancellation.payment {

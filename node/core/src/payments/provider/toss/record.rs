@@ -44,6 +44,7 @@ pub(super) fn read_payment(payment: PaymentObject) -> Result<PaymentRecord, Stri
         },
         cancels,
         bank_refund,
+        dispute: None,
     })
 }
 

@@ -13,6 +13,7 @@
 
 mod record;
 mod sums;
+mod taxes;
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
@@ -24,6 +25,7 @@ use futures::{StreamExt as _, stream};
 pub(crate) use self::sums::CategorySums;
 pub use self::sums::kept_by_reports;
 use self::sums::{Movement, ReportLine};
+use self::taxes::{TaxLine, TaxSums};
 use super::{ListedTransaction, ReconcileError, Reconciliation};
 use crate::payments::reference::payment_name;
 use crate::payments::{Direction, PaymentName, Window, order_reference_prefix};
@@ -41,6 +43,7 @@ const AT_ONCE_MAX: usize = 16;
 #[derive(Debug, Default)]
 pub struct Report {
     pub lines: BTreeMap<ReportLine, CategorySums>,
+    pub taxes: BTreeMap<TaxLine, TaxSums>,
     /// None if the provider has not been asked.
     pub books: Option<Books>,
     /// Orders that are missing in the lines, since their rows are damaged.
@@ -110,6 +113,7 @@ impl Reconciliation {
                     }
                 };
                 let kept_minor = sums::add_order(&mut report.lines, order, &within);
+                taxes::add_taxes(&mut report.taxes, order, &within);
                 // The provider's books have nothing of what others have taken.
                 if compares && order.details.settle_by_ms.is_none() {
                     let moved_ms = add_movements(&mut balances, order, kept_minor, &within, &wide);

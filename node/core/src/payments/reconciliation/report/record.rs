@@ -15,12 +15,16 @@ impl Reconciliation {
             let Ok(difference) = self.compare_orderless(payment).await else { return false };
             difference
         } else {
-            let Ok(record) = self.payments.call_provider(self.payments.gateway.find_payment(payment)).await
+            let orders = read_all_facts(&rows);
+            let Some(routed) = repeated_key::find_routed(&orders) else { return false };
+            let Ok(record) = self
+                .payments
+                .call_provider(self.payments.accounts.find_payment(payment, &routed.route))
+                .await
             else {
                 return false;
             };
-            let Some((order, facts)) = repeated_key::find_owner(read_all_facts(&rows), record.as_ref())
-            else {
+            let Some((order, facts)) = repeated_key::find_owner(orders, record.as_ref()) else {
                 return false;
             };
             if facts.state == OrderStateName::Refunding {

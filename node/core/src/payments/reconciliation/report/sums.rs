@@ -151,18 +151,18 @@ fn paid_for(charge: &ChargeDetails) -> i64 {
 }
 
 /// When an order was paid. Releases of form 2 did not note it.
-fn paid_at(order: &OrderRow) -> Option<u64> {
+pub(super) fn paid_at(order: &OrderRow) -> Option<u64> {
     let is_paid = !matches!(read_order_state(order), OrderStateName::Paying | OrderStateName::Declined);
     // Money that came late and went back has bought nothing.
     let went_back = order.details.refunds.iter().any(|refund| is_for(refund, RefundReason::LateCapture));
     order.details.paid_at_ms.or((is_paid && !went_back).then_some(order.created_at.0))
 }
 
-fn completed_refunds(order: &OrderRow) -> impl Iterator<Item = &RefundDetails> {
+pub(super) fn completed_refunds(order: &OrderRow) -> impl Iterator<Item = &RefundDetails> {
     order.details.refunds.iter().filter(|refund| refund.state == "COMPLETED")
 }
 
-fn settled_at(refund: &RefundDetails) -> u64 {
+pub(super) fn settled_at(refund: &RefundDetails) -> u64 {
     refund.settled_at_ms.unwrap_or(refund.began_at_ms)
 }
 
@@ -216,6 +216,7 @@ mod tests {
             failure: "".into(),
             began_at_ms: settled_at_ms,
             settled_at_ms: Some(settled_at_ms),
+            taxes: Vec::new(),
         }
     }
 

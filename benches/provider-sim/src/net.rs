@@ -9,12 +9,17 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use axum::extract::connect_info::Connected;
+use axum::response::{IntoResponse as _, Response};
 use axum::serve::{IncomingStream, Listener};
+use http::StatusCode;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 
 /// A pause when the system has no more connections to give.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
+
+/// How long a caller is kept waiting that gets no answer; then its connection is reset.
+const SILENCE_MAX: Duration = Duration::from_secs(120);
 
 /// Accepts connections that can be reset.
 pub(crate) struct Connections(pub(crate) TcpListener);
@@ -26,12 +31,17 @@ pub(crate) struct Connection {
 
 /// Resets the connection that it came with.
 #[derive(Clone, Default)]
-pub(crate) struct Hangup(Arc<AtomicBool>);
+pub struct Hangup(Arc<AtomicBool>);
 
 impl Hangup {
-    /// From now on nothing is written to the connection; the next attempt resets it.
-    pub(crate) fn pull(&self) {
+    /// Resets the connection instead of answering. If `is_silent`, the caller is kept waiting first.
+    pub async fn hang_up(&self, is_silent: bool) -> Response {
+        if is_silent {
+            tokio::time::sleep(SILENCE_MAX).await;
+        }
         self.0.store(true, Ordering::Release);
+        // Nothing of it reaches the caller: writing it resets the connection.
+        StatusCode::INTERNAL_SERVER_ERROR.into_response()
     }
 
     pub(crate) fn is_pulled(&self) -> bool {

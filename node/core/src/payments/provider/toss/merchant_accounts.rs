@@ -18,7 +18,7 @@ use earlybird_persistence::{PaymentStore, StoreError};
 use earlybird_proto::names::organiser_of;
 use parking_lot::Mutex;
 
-use super::gateway::{
+use crate::payments::provider::gateway::{
     Cancellation, Charge, Confirmation, GatewayError, PaymentGateway, PaymentName, PaymentRecord,
     TransactionPage, Window,
 };
@@ -27,7 +27,8 @@ use super::gateway::{
 const NO_SUCH_PAYMENT: &str = "NOT_FOUND_PAYMENT";
 
 pub struct MerchantAccounts {
-    house: Arc<dyn PaymentGateway>,
+    /// None if only organisers use this provider.
+    house: Option<Arc<dyn PaymentGateway>>,
     /// By the organiser's name.
     of_organisers: BTreeMap<String, Arc<dyn PaymentGateway>>,
     store: Arc<dyn PaymentStore>,
@@ -41,7 +42,7 @@ impl MerchantAccounts {
     /// # Errors
     /// The store does not answer.
     pub async fn open(
-        house: Arc<dyn PaymentGateway>,
+        house: Option<Arc<dyn PaymentGateway>>,
         of_organisers: BTreeMap<String, Arc<dyn PaymentGateway>>,
         store: Arc<dyn PaymentStore>,
     ) -> Result<Self, StoreError> {
@@ -110,9 +111,13 @@ impl MerchantAccounts {
     }
 }
 
+/// An empty name stands for the house.
 fn missing_key(organiser: &str) -> GatewayError {
     metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
-    GatewayError::Misconfigured(format!("payments.toss.organiser_key_files.{organiser} is not set"))
+    GatewayError::Misconfigured(match organiser {
+        "" => "payments.toss.secret_key_file is not set".to_owned(),
+        _ => format!("payments.toss.organiser_key_files.{organiser} is not set"),
+    })
 }
 
 #[async_trait]
@@ -123,8 +128,8 @@ impl PaymentGateway for MerchantAccounts {
         if organiser.is_some_and(|organiser| self.lacking.lock().contains(organiser)) {
             self.require_key(&charge.payment).await?;
         }
-        let outcome =
-            self.find_own_gateway(&charge.payment).unwrap_or(&self.house).confirm_charge(charge).await;
+        let account = self.find_own_gateway(&charge.payment).or(self.house.as_ref());
+        let outcome = account.ok_or_else(|| missing_key(""))?.confirm_charge(charge).await;
         if matches!(outcome, Err(GatewayError::Declined(_))) {
             self.require_key(&charge.payment).await?;
         }
@@ -137,7 +142,11 @@ impl PaymentGateway for MerchantAccounts {
         {
             return Ok(Some(record));
         }
-        let record = self.house.find_payment(payment).await?;
+        let record = match &self.house {
+            Some(house) => house.find_payment(payment).await?,
+            None if self.find_own_gateway(payment).is_some() => None,
+            None => return Err(missing_key("")),
+        };
         if record.is_none() {
             self.require_key(payment).await?;
         }
@@ -147,11 +156,12 @@ impl PaymentGateway for MerchantAccounts {
     async fn cancel_payment(&self, cancellation: &Cancellation) -> Result<(), GatewayError> {
         if let Some(own) = self.find_own_gateway(&cancellation.payment) {
             match own.cancel_payment(cancellation).await {
-                Err(GatewayError::Unknown { code, .. }) if code == NO_SUCH_PAYMENT => {}
+                Err(GatewayError::Unknown { code, .. })
+                    if code == NO_SUCH_PAYMENT && self.house.is_some() => {}
                 outcome => return outcome,
             }
         }
-        let outcome = self.house.cancel_payment(cancellation).await;
+        let outcome = self.house.as_ref().ok_or_else(|| missing_key(""))?.cancel_payment(cancellation).await;
         if matches!(&outcome, Err(GatewayError::Unknown { code, .. }) if code == NO_SUCH_PAYMENT) {
             self.require_key(&cancellation.payment).await?;
         }
@@ -169,18 +179,16 @@ impl PaymentGateway for MerchantAccounts {
     ) -> Result<TransactionPage, GatewayError> {
         let (organiser, key) = after.and_then(|after| after.split_once('/')).unwrap_or_default();
         let account =
-            if organiser.is_empty() { Some(&self.house) } else { self.of_organisers.get(organiser) };
+            if organiser.is_empty() { self.house.as_ref() } else { self.of_organisers.get(organiser) };
         let key = Some(key).filter(|key| !key.is_empty());
         let listed = match account {
             Some(account) => account.list_transactions(None, window, key, limit).await,
+            None if organiser.is_empty() => Ok(TransactionPage::default()),
             None => Err(missing_key(organiser)),
         };
         let mut page = match listed {
             // The accounts of the others are listed all the same.
-            Err(error) if !organiser.is_empty() => {
-                tracing::error!(organiser, %error, "the merchant account of an organiser cannot be listed");
-                TransactionPage { refused_account: Some(organiser.to_owned()), ..TransactionPage::default() }
-            }
+            Err(error) if !organiser.is_empty() => TransactionPage::of_refused_account(organiser, &error),
             listed => listed?,
         };
         page.next_after = match page.next_after.take() {

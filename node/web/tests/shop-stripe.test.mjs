@@ -1,0 +1,82 @@
+// A buyer pays through Stripe: at the simulator's bank, and with a stand-in for Stripe.js.
+
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { sell } from "../shop/local.mjs";
+import { openBrowser, openPage } from "./browser.mjs";
+import { checkPage, openShopHouse, PLANS } from "./house.mjs";
+
+let browser;
+before(async () => {
+  browser = await openBrowser();
+});
+after(() => browser?.close());
+
+const SCRIPT = `window.Stripe = () => ({
+  elements: options => ({
+    options,
+    create: () => ({ mount(place) { place.textContent = "Card number"; } }),
+    update(changes) { Object.assign(options, changes); },
+    submit: async () => (window.isComplete ? {} : { error: { message: "Your card number is incomplete." } }),
+  }),
+  createConfirmationToken: async ({ elements }) => ({ confirmationToken: { id: "ctoken_" + elements.options.currency + elements.options.amount } }),
+});`;
+
+const press = (page, name) => page.getByRole("button", { name }).click();
+const reads = (page, name) => page.getByRole("heading", { name }).waitFor();
+
+/** Opens a shop, and in it the payment page for two seats of €100. */
+async function holdTwoSeats(context, key) {
+  const house = await openShopHouse({ stripe: { key, methods: "card" } });
+  context.after(() => house.close());
+  const cost = (prices, amountMinor) => prices.map(price => ({ ...price, amountMinor }));
+  const performance = await sell(house.api, join(PLANS, "club.json"), "berlin", "Berlin", prices => ({
+    currencyCode: "EUR", prices: cost(prices, 10_000n), ticketTypes: [{ name: "child", prices: cost(prices, 1_999n) }], taxRates: [{ name: "VAT <19%>", basisPoints: 1_900 }],
+  }));
+  const page = await openPage(browser, `${house.url}/${performance}`);
+  await page.route("https://js.stripe.com/**", route => route.fulfill({ contentType: "text/javascript", body: SCRIPT }));
+  await press(page, "Find the best 2 seats");
+  await press(page, "Pay €200");
+  await page.getByText("€31.94").waitFor();
+  return { page, readLedger: async () => (await fetch(`${house.provider}/sim/ledger`)).json() };
+}
+
+test("a buyer abandons 3-D Secure, fails it, completes it, and gets a refund", async context => {
+  const { page, readLedger } = await holdTwoSeats(context);
+  const endAction = async end => {
+    await page.getByLabel("Card needs 3-D Secure").check();
+    await press(page, "Pay €200");
+    await page.getByRole("link", { name: "Continue to your bank" }).click();
+    await press(page, end);
+  };
+  await endAction("Abandon");
+  await reads(page, "Confirm your payment");
+  await checkPage(page);
+  await press(page, "Pay in another way");
+  await endAction("Fail");
+  await page.getByRole("link", { name: "Pay in another way" }).click();
+  await endAction("Complete");
+  await reads(page, "Booking confirmed");
+  await page.getByText("Includes VAT <19%>").waitFor();
+  await page.getByLabel("Refund this ticket").first().check();
+  await press(page, "Request a refund");
+  await press(page, "Confirm refund");
+  await reads(page, "Partially refunded");
+  const { totals } = await readLedger();
+  assert.deepEqual([totals.aborted, totals.captured_amount, totals.refunded_amount], [2, 20_000, 10_000]);
+  assert.deepEqual(page.faults, []);
+});
+
+test("the Payment Element gets the present price, and its token pays", async context => {
+  const { page, readLedger } = await holdTwoSeats(context, "pk_test_stand_in");
+  await page.getByText("Card number").waitFor();
+  await page.getByLabel("Ticket").first().selectOption("Child: €19.99");
+  await press(page, "Pay €119.99");
+  await page.getByRole("alert").getByText("Your card number is incomplete.").waitFor();
+  await page.evaluate("window.isComplete = true");
+  await press(page, "Pay €119.99");
+  await reads(page, "Booking confirmed");
+  assert.deepEqual((await readLedger()).payments.map(line => [line.payment_key, line.captured_amount]), [["ctoken_eur11999", 11_999]]);
+  assert.deepEqual(page.faults, []);
+});
