@@ -1,6 +1,7 @@
 //! A refusal was true at some time during its call, and a request that was accepted is not refused when it is repeated (I8).
 
 use earlybird_proto::Reason;
+use earlybird_proto::v1::sale_phase::Kind;
 
 use super::evidence::{Evidence, describe_window, is_open_during};
 use crate::describe::describe_attempt;
@@ -33,6 +34,9 @@ pub(super) fn check_refusals(evidence: &Evidence<'_>) -> Vec<String> {
         if is_of_coupon_or_code(failure) || may_rest_on_lost_entry(evidence, call, attempt, failure) {
             continue;
         }
+        if failure.reason == Reason::PresaleOnly && is_presale_added(evidence, attempt) {
+            continue;
+        }
         if !evidence
             .states(first..=last)
             .rev()
@@ -49,6 +53,14 @@ pub(super) fn check_refusals(evidence: &Evidence<'_>) -> Vec<String> {
         }
     }
     violations
+}
+
+/// A grade is looked up only if the terms ask for one. So a call has none if an update adds the presale while it waits.
+fn is_presale_added(evidence: &Evidence<'_>, attempt: &Attempt) -> bool {
+    let now = *evidence.allowances.find_clock_span(attempt).end();
+    let is_presale =
+        |state: &SaleModel| state.terms.find_phase(now).is_some_and(|phase| phase.kind() == Kind::Presale);
+    evidence.states(evidence.window(attempt)).skip_while(|state| is_presale(state)).any(is_presale)
 }
 
 /// `coupons.rs` and `codes.rs` check these.
