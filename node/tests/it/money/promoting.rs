@@ -47,6 +47,8 @@ async fn promote_standby(has_new_owner: bool) {
     assert_eq!(buy(&shop, "dan", 2).await, (1_000_000_000_001, 1_000_001));
     assert_eq!(refund(&shop, "eve", 4).await, 1_000_001);
 
+    // The store pings a connection only after it has been idle for a second, and the promotion may have cut one since.
+    tokio::time::sleep(Duration::from_secs(1)).await;
     let lost =
         ["CAPTURED_WITHOUT_ORDER".to_owned(), String::new(), order_reference(&"carmen".into(), HoldId(2))];
     assert_eq!(reconcile(&shop).await, [lost], "cat has the money back");
