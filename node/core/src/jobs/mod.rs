@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::{
-    CreateOutcome, Fingerprint, JobCursor, JobId, JobRow, JobRunnerStore, NewJob, NodeId, RequestId,
+    Cause, CreateOutcome, Fingerprint, JobCursor, JobId, JobRow, JobRunnerStore, NewJob, NodeId, RequestId,
     StoreError, UnixMillis,
 };
 use tokio::sync::{Notify, Semaphore};
@@ -129,7 +129,8 @@ impl Jobs {
         match self.create_job(id.clone(), name, &arguments, Some(request)).await? {
             CreateOutcome::Created => {
                 let created = self.store.job(&id).await?;
-                created.ok_or_else(|| StoreError::Corrupt { what: format!("{id} is gone") }.into())
+                // A failover of the database can lose the new row. A retry creates it again.
+                created.ok_or_else(|| StoreError::Unavailable { source: Cause::RolledBack }.into())
             }
             CreateOutcome::Replayed(row) => Ok(row),
             CreateOutcome::RequestIdReused | CreateOutcome::AlreadyExists => Err(StartError::RequestIdReused),

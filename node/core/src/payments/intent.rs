@@ -56,6 +56,8 @@ impl Payments {
         if bill.charge.route.intent.is_none() {
             match self.create_intent(performance, bill, guard).await? {
                 Ok(is_new) => run.known = is_new.then_some(IntentState::Unconfirmed),
+                // The performance may have been at another node meanwhile, and that one may have confirmed an intent.
+                Err(_) if self.has_intent(performance, bill.order).await? => {}
                 Err(reason) => return Some(ChargeAnswer::Declined(reason)),
             }
         }
@@ -200,6 +202,11 @@ impl Payments {
         Some(Ok(
             self.write_to_journal(performance, Action::RecordIntent(intent)).await == JournalOutcome::Written
         ))
+    }
+
+    async fn has_intent(&self, performance: &PerformanceId, order: OrderId) -> Option<bool> {
+        let look = |state: &State| Some(state.order(order)?.route.provider()?.intent.is_some());
+        self.read_state(performance, look).await.ok()?
     }
 
     /// The intent of an order that is being paid, once no crash can lose it.

@@ -64,16 +64,33 @@ impl Payments {
         performance: &PerformanceId,
         order: OrderId,
     ) -> Result<ComparedOrder, ReviewError> {
-        // The state may be ahead of the journal. That does no harm: a repair is journalled behind the entries that it read.
         let look = |state: &State| read_order_facts(performance, state, order);
-        let (orders, is_forgotten) =
-            match self.read_state(performance, look).await.map_err(ReviewError::OutOfReach)? {
-                Some(orders) => (orders, false),
-                None => (
-                    self.read_forgotten_facts(performance, order).await.map_err(ReviewError::OutOfReach)?,
-                    true,
-                ),
-            };
+        loop {
+            let before = self.read_state(performance, look).await.map_err(ReviewError::OutOfReach)?;
+            let compared = self.compare_once(performance, order, before.clone()).await?;
+            // A refund may have been made while the call waited for its turn at the provider.
+            if !compared.has_unbooked_refund
+                || before == self.read_state(performance, look).await.map_err(ReviewError::OutOfReach)?
+            {
+                return Ok(compared);
+            }
+        }
+    }
+
+    /// `known` is none for an order that the state has forgotten.
+    async fn compare_once(
+        &self,
+        performance: &PerformanceId,
+        order: OrderId,
+        known: Option<Vec<(OrderId, OrderFacts)>>,
+    ) -> Result<ComparedOrder, ReviewError> {
+        // The state may be ahead of the journal. That does no harm: a repair is journalled behind the entries that it read.
+        let (orders, is_forgotten) = match known {
+            Some(orders) => (orders, false),
+            None => {
+                (self.read_forgotten_facts(performance, order).await.map_err(ReviewError::OutOfReach)?, true)
+            }
+        };
         let without_payment = ComparedOrder {
             order,
             facts: None,

@@ -16,6 +16,16 @@ pub(super) fn check_choice(
     if state.knows_paces(now) && !wish.is_box_office {
         candidates.retain(|seat| !state.is_barred(wish.buyer, *seat, now));
     }
+    // Once companion seats are released, an allotment's may be chosen like its other seats.
+    let is_released_companion = |seat: &u32| {
+        hall.seat(*seat).companion_of.is_some()
+            && state.find_needed_place(*seat, now).is_none()
+            && state.is_free(*seat)
+            && state.allotment_of(*seat) == wish.allotment
+    };
+    if !wish.allotment.is_empty() && seats.iter().all(is_released_companion) {
+        return Ok(());
+    }
     require!(
         seats.iter().all(|seat| candidates.contains(seat)),
         "best seats: only these fit the request: {candidates:?}"
