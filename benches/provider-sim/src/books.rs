@@ -22,11 +22,11 @@ pub struct Totals {
     pub unconfirmed: u64,
     /// Those that wait for a deposit.
     pub waiting_for_deposit: u64,
-    /// What was captured.
+    /// The captured amount.
     pub captured_amount: i64,
-    /// What of that went back.
+    /// The refunded part of it.
     pub refunded_amount: i64,
-    /// What of it is left.
+    /// The captured amount less the refunds.
     pub balance_amount: i64,
 }
 
