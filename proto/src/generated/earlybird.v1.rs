@@ -6364,13 +6364,13 @@ pub struct ReportTax {
     /// Not set in the line of orders without recorded tax. Neither are the two amounts of tax, which are unknown there.
     #[prost(uint32, optional, tag = "4")]
     pub basis_points: ::core::option::Option<u32>,
-    /// What was received, including tax.
+    /// The amount received, including tax.
     #[prost(int64, tag = "5")]
     pub sold_minor: i64,
     /// The tax in it.
     #[prost(int64, optional, tag = "6")]
     pub sold_tax_minor: ::core::option::Option<i64>,
-    /// What went back, including tax.
+    /// The amount refunded, including tax.
     #[prost(int64, tag = "7")]
     pub refunded_minor: i64,
     /// The tax in it.
