@@ -16,22 +16,24 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 .PHONY: setup
-setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, PgBouncer, Python with venv, librdkafka, Node.js, Chromium, libfaketime, iproute2, linters
+setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, PgBouncer, Python with venv, librdkafka, aiosmtpd, PDF tools, fonts, Node.js, Chromium, libfaketime, iproute2, Caddy, linters
 	@scripts/ensure-postgres.sh >/dev/null
 	@scripts/ensure-pgbouncer.sh
 	@scripts/ensure-python.sh
 	@scripts/ensure-kafka.sh
+	@scripts/ensure-mail-tools.sh
 	@scripts/ensure-node.sh >/dev/null
 	@scripts/ensure-chromium.sh >/dev/null
 	@scripts/ensure-faketime.sh
 	@scripts/ensure-iproute.sh
+	@scripts/ensure-program.sh caddy
 	@scripts/ensure-linters.sh >/dev/null
 
 .PHONY: release
 release: ## Build the programs for production in target/dist/, each with its debug information in a file beside it
-	$(CARGO) build --locked --profile dist -p earlybird -p earlybirdctl
-	@scripts/split-debug-info.sh target/dist/earlybird target/dist/earlybirdctl
-	@ls -lh target/dist/earlybird target/dist/earlybirdctl target/dist/*.debug
+	$(CARGO) build --locked --profile dist -p earlybird -p earlybird-shop -p earlybirdctl
+	@scripts/split-debug-info.sh target/dist/earlybird target/dist/earlybird-shop target/dist/earlybirdctl
+	@ls -lh target/dist/earlybird target/dist/earlybird-shop target/dist/earlybirdctl target/dist/*.debug
 
 # The cargo profile of the packaged programs: make dist PROFILE=release
 PROFILE = dist
@@ -39,17 +41,18 @@ PROFILE = dist
 .PHONY: dist
 dist: sdk-typescript sdk-python seat-map-package ## Build the tarball, the Debian package, the npm tarballs and the wheel in target/packages/
 	@scripts/ensure-dpkg.sh
-	$(CARGO) build --locked --profile $(PROFILE) -p earlybird -p earlybirdctl -p rush -p stripe-sim -p toss-sim
+	$(CARGO) build --locked --profile $(PROFILE) -p earlybird -p earlybird-shop -p earlybirdctl -p rush -p stripe-sim -p toss-sim
 	packaging/pack.sh "$(TARGET)/$(if $(filter dev test,$(PROFILE)),debug,$(PROFILE))" "$(TARGET)/packages"
 
 .PHONY: image
 image: dist ## Build the container image from the tarball with buildah; BASE=debian:trixie-slim chooses another base
 	BASE="$(BASE)" packaging/image.sh "$(TARGET)/packages/earlybird-$$($(CARGO) pkgid -p earlybird | sed 's/.*@//')-linux-$$(uname -m).tar.gz"
 
+# The demo sends no mail, so its server is built without the feature `mail`.
 .PHONY: demo
 demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/demo/. ROOM=1 shows the waiting room instead
-	$(CARGO) build --locked --profile quick --bin earlybird --bin rush
-	$(CARGO) run --locked --profile quick --bin rush -- demo --dir target/demo $(if $(ROOM),--room)
+	$(CARGO) build --locked --profile quick --no-default-features --bin earlybird --bin rush
+	$(CARGO) run --locked --profile quick --no-default-features --bin rush -- demo --dir target/demo $(if $(ROOM),--room)
 
 # Not for the demo: to prepare for changes makes a first build longer by half a minute.
 .PHONY: quick
@@ -58,16 +61,16 @@ quick: ## Build target/quick/earlybird to try a change out: half a minute, from 
 
 .PHONY: own-shop
 own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http://127.0.0.1:50051 BROWSERS=http://127.0.0.1:8080
-	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent generate && exec node shop/main.mjs
+	$(CARGO) build --locked --profile quick -p earlybird-shop
+	exec "$(TARGET)/quick/earlybird-shop" $(if $(TOSS_CLIENT_KEY)$(STRIPE_KEY),,--simulate-payments)
 
 # PLAN is a seating plan of your own, and ORIGIN a page that may call the node: make shop PLAN=my-hall.json ORIGIN=http://localhost:5173
-# earlybirdctl is built separately: its dependencies' features would rebuild the server that `make demo` has built.
+# earlybirdctl and the shop are built separately: their dependencies' features would rebuild the libraries that `make demo` has built.
 .PHONY: shop
 shop: ## Open a shop on this machine, with concerts and a play to sell and payments that are simulated; STRIPE=1 simulates Stripe
 	$(CARGO) build --locked --profile quick --bin earlybird --bin toss-sim $(if $(STRIPE),--bin stripe-sim)
-	$(CARGO) build --locked --profile quick -p earlybirdctl
-	PATH="$$(scripts/ensure-node.sh):$$PATH"; export PROGRAMS="$(TARGET)/quick"; \
-	(cd node/web && npm ci --silent && npm run --silent generate); exec node node/web/shop/local.mjs $${PLAN:+"$$PLAN"}
+	$(CARGO) build --locked --profile quick -p earlybirdctl -p earlybird-shop -p local-shop
+	PROGRAMS="$(TARGET)/quick" exec "$(TARGET)/quick/local-shop" $${PLAN:+"$$PLAN"}
 
 .PHONY: clean-demo
 clean-demo: ## Remove what the demo left
@@ -110,7 +113,7 @@ CARGO_TEST = env $(LINTING) $(CARGO) test --locked --workspace --profile dev
 programs:
 	@command -v clippy-driver >/dev/null || { echo "Clippy is not installed: rustup component add clippy"; exit 1; }
 	$(LINTING) $(CARGO) build --locked --workspace --bins --test engine --bench '*'
-	mkdir -p "$(TARGET)/programs"; cp -f "$(TARGET)"/debug/{earlybird,earlybirdctl,rush,simulate,stripe-sim,temp-postgres,toss-sim} "$(TARGET)/programs"
+	mkdir -p "$(TARGET)/programs"; cp -f "$(TARGET)"/debug/{earlybird,earlybird-shop,earlybirdctl,local-shop,rush,simulate,stripe-sim,temp-postgres,toss-sim} "$(TARGET)/programs"
 
 .PHONY: build-rust-tests
 build-rust-tests: programs
@@ -240,7 +243,7 @@ TARGETS ?=
 MINUTES ?= 10
 
 .PHONY: fuzz
-fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): eight targets, ten minutes each
+fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): ten targets, ten minutes each
 	scripts/fuzz.sh "$(MINUTES)" $(TARGETS)
 
 # OLD is the commit of an older release. It is built in a worktree of its own, which stays for the next time.

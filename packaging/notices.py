@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-PROGRAMS = ["earlybird", "earlybirdctl", "rush", "stripe-sim", "toss-sim"]
-EMBEDDED_PAGES = ["console", "scanner", "demo"]
+PROGRAMS = ["earlybird", "earlybird-shop", "earlybirdctl", "rush", "stripe-sim", "toss-sim"]
+EMBEDDED_PAGES = ["console", "scanner", "demo", "element", "waiting-room"]
 RUST_NOTICES = "THIRD-PARTY-NOTICES-rust.html"
 INTRODUCTION = f"""Third-party notices of {", ".join(PROGRAMS)}
 

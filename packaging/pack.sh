@@ -5,7 +5,7 @@ set -euo pipefail
 umask 022
 
 [[ $# -eq 2 ]] || { echo "usage: $0 PROGRAMS_FOLDER OUTPUT_FOLDER" >&2; exit 2; }
-for program in earlybird earlybirdctl rush stripe-sim toss-sim; do
+for program in earlybird earlybird-shop earlybirdctl rush stripe-sim toss-sim; do
   [[ -x $1/$program ]] || { echo "$0: there is no program $1/$program" >&2; exit 1; }
 done
 mkdir -p "$2"
@@ -21,7 +21,8 @@ trap 'rm -rf "$work"' EXIT
 stage_shared_files() {
   local prefix=$1 program
   for program in "$prefix"/bin/*; do "$program" --generate-manuals "$prefix/share"; done
-  install -D -m 644 -t "$prefix/share/earlybird" node/earlybird.example.toml proto/openapi.json
+  install -D -m 644 -t "$prefix/share/earlybird" node/earlybird.example.toml node/shop/shop.example.toml proto/openapi.json
+  install -D -m 644 -t "$prefix/share/earlybird/shop" node/shop/templates/* node/shop/texts/*
   install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/proto/google/rpc" proto/google/rpc/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/venues" venues/{arena.json,club.json,carmen.toml,refunds-korea.json}
@@ -30,14 +31,16 @@ stage_shared_files() {
 }
 
 pack_tarball() {
-  local name
+  local name unit
   name=earlybird-$version-linux-$(uname -m)
   local prefix=$work/$name
   mkdir -p "$prefix/bin" "$prefix/lib/systemd/system"
   ln "$work"/stripped/* "$prefix/bin"
   stage_shared_files "$prefix"
   install -m 644 LICENSE "$prefix/share/doc/earlybird"
-  sed 's|=/usr/bin/|=/usr/local/bin/|' packaging/earlybird.service >"$prefix/lib/systemd/system/earlybird.service"
+  for unit in earlybird earlybird-shop; do
+    sed 's|=/usr/bin/|=/usr/local/bin/|' "packaging/$unit.service" >"$prefix/lib/systemd/system/$unit.service"
+  done
   tar --create --sort=name --owner=0 --group=0 --numeric-owner --directory "$work" "$name" |
     gzip "-$level" >"$output/$name.tar.gz"
   echo "$output/$name.tar.gz"
@@ -57,7 +60,7 @@ pack_debian() {
   # Debian has another program named rush. `earlybird demo` finds ours beside the target of the link /usr/bin/earlybird.
   mkdir -p "$prefix/bin" "$prefix/lib/earlybird"
   ln "$work"/stripped/{earlybird,rush} "$prefix/lib/earlybird"
-  ln "$work"/stripped/{earlybirdctl,stripe-sim,toss-sim} "$prefix/bin"
+  ln "$work"/stripped/{earlybird-shop,earlybirdctl,stripe-sim,toss-sim} "$prefix/bin"
   ln -s ../lib/earlybird/earlybird "$prefix/bin/earlybird"
   ln -s ../lib/earlybird/rush "$prefix/bin/earlybird-rush"
   stage_shared_files "$prefix"
@@ -66,14 +69,15 @@ pack_debian() {
   install -m 644 packaging/debian/copyright "$prefix/share/doc/earlybird"
   sed "s/@VERSION@/$version/; s/@DATE@/$(date -R)/" packaging/debian/changelog |
     gzip -9n >"$prefix/share/doc/earlybird/changelog.gz"
-  install -D -m 644 -t "$root/lib/systemd/system" packaging/earlybird.service
+  install -D -m 644 -t "$root/lib/systemd/system" packaging/{earlybird,earlybird-shop}.service
+  install -D -m 644 node/shop/shop.example.toml "$root/etc/earlybird/shop.toml"
   install -D -m 644 node/earlybird.example.toml "$root/etc/earlybird/earlybird.toml"
 
   architecture=$(dpkg --print-architecture)
   size=$(du -sk "$root" | cut -f1)
   install -D -t "$root/DEBIAN" packaging/debian/{postinst,prerm,postrm}
-  libraries=$(list_libraries "$prefix"/lib/earlybird/* "$prefix"/bin/{earlybirdctl,stripe-sim,toss-sim})
-  echo /etc/earlybird/earlybird.toml >"$root/DEBIAN/conffiles"
+  libraries=$(list_libraries "$prefix"/lib/earlybird/* "$prefix"/bin/{earlybird-shop,earlybirdctl,stripe-sim,toss-sim})
+  printf '%s\n' /etc/earlybird/{earlybird,shop}.toml >"$root/DEBIAN/conffiles"
   (cd "$root" && find lib usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
   sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$size/; s/@LIBRARIES@/$libraries/" \
     packaging/debian/control >"$root/DEBIAN/control"
@@ -82,7 +86,7 @@ pack_debian() {
 }
 
 mkdir "$work/stripped"
-for program in earlybird earlybirdctl rush stripe-sim toss-sim; do
+for program in earlybird earlybird-shop earlybirdctl rush stripe-sim toss-sim; do
   strip -o "$work/stripped/$program" "$programs/$program"
   chmod 755 "$work/stripped/$program"
 done

@@ -36,9 +36,9 @@ This page lists every method and error reason of the gRPC package `earlybird.v1`
 each field, and the errors of each method.
 
 The tables come from the option `(rules)` of each method, which [options.proto]({PROTOS_LINK}/options.proto)
-explains. An administrator may call every method, and every valid token may call those with the role `buyer`. The column
-"organisers" says whether a token that names an organiser is accepted. A method's comment may add conditions to its
-guarantee.
+explains. An administrator may call every method, and every valid token may call those with the role `buyer`. Those with
+the role `public` need no token. The column "organisers" says whether a token that names an organiser is accepted.
+A method's comment may add conditions to its guarantee.
 
 | guarantee | meaning |
 |---|---|

@@ -132,6 +132,7 @@ ROLES = {
     "BFF": "Needs the role `bff` or `admin`.",
     "CASHIER": "Needs the role `cashier` or `admin`.",
     "ADMIN": "Needs the role `admin`.",
+    "PUBLIC": "Needs no token.",
 }
 RULE_NOTES = {
     "organisers": "An organiser's token is accepted.",

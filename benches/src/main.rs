@@ -35,7 +35,12 @@ async fn main() -> ExitCode {
 async fn run(options: Options) -> anyhow::Result<()> {
     match &options.role {
         Some(Role::Echo { ready_file, reply }) => return echo_server::serve(ready_file, reply).await,
-        Some(Role::EngineWork { pairs, batches }) => return instructions::run_engine_work(*pairs, *batches),
+        Some(Role::EngineWork { groups: Some(groups), draw, batches, .. }) => {
+            return instructions::run_offers(*groups, *draw, *batches);
+        }
+        Some(Role::EngineWork { pairs, batches, .. }) => {
+            return instructions::run_engine_work(*pairs, *batches);
+        }
         Some(Role::Instructions { profiles }) => {
             return instructions::print_counts(&World::new(false, options.old)?, profiles.as_deref()).await;
         }

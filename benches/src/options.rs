@@ -45,6 +45,12 @@ pub enum Role {
         /// Pairs of hold and release, instead of rejected holds.
         #[arg(long)]
         pairs: bool,
+        /// Offers while so many groups wait, instead of rejected holds.
+        #[arg(long)]
+        groups: Option<u32>,
+        /// Whether those offers are drawn.
+        #[arg(long)]
+        draw: bool,
         #[arg(long)]
         batches: u32,
     },

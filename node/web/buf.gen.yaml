@@ -24,6 +24,7 @@ inputs:
     exclude_types:
       - earlybird.v1.rules
       - earlybird.v1.TaxRate
+      - earlybird.v1.FormerStart
 plugins:
   - local: protoc-gen-es
     out: src/api

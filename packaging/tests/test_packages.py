@@ -118,7 +118,7 @@ class PackageChecks:
         self.assertEqual([path.name for path in self.folder.iterdir()], ["earlybird-demo"])
 
     def test_every_program_has_a_man_page_and_completions(self):
-        programs = ["earlybird", "earlybirdctl", self.rush, "stripe-sim", "toss-sim"]
+        programs = ["earlybird", "earlybird-shop", "earlybirdctl", self.rush, "stripe-sim", "toss-sim"]
         self.assertCountEqual(os.listdir(self.prefix / "bin"), programs)
         pages = {path.name.partition(".")[0] for path in (self.prefix / "share/man/man1").iterdir()}
         self.assertLessEqual({*programs, "earlybird-serve", "earlybirdctl-apply", f"{self.rush}-demo"}, pages)
@@ -201,4 +201,5 @@ class Debian(PackageChecks, unittest.TestCase):
         control = (self.root / "DEBIAN/control").read_text()
         self.assertIn(f"\nVersion: {self.call('earlybird', '--version').split()[1]}\n", control)
         self.assertRegex(control, r"\nDepends: .*libc6 \(>= ")
-        self.assertEqual((self.root / "DEBIAN/conffiles").read_text(), "/etc/earlybird/earlybird.toml\n")
+        conffiles = (self.root / "DEBIAN/conffiles").read_text().split()
+        self.assertEqual(conffiles, ["/etc/earlybird/earlybird.toml", "/etc/earlybird/shop.toml"])

@@ -25,16 +25,21 @@
 mod access_codes;
 mod admin_changes;
 mod admin_log;
+mod api_keys;
+mod ballots;
 mod base;
+mod booking_prefixes;
 mod catalog;
 mod clock;
 mod cluster;
 mod commits;
+mod contacts;
 mod coupons;
 mod differences;
 mod erasures;
 mod jobs;
 mod journal;
+mod mail;
 mod members;
 #[cfg(feature = "memory")]
 mod memory;
@@ -46,7 +51,9 @@ mod receivers;
 mod seals;
 mod shared;
 mod shows;
+mod sign_ins;
 mod sqlite;
+mod staff;
 mod store;
 #[cfg(feature = "testing")]
 pub mod testing;
@@ -59,6 +66,8 @@ pub use access_codes::{
 };
 pub use admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
 pub use admin_log::{AdminCallRow, AdminLogStore};
+pub use api_keys::{ApiKeyRow, ApiKeyStore};
+pub use ballots::{ApplicationRow, BallotRow, BallotStore, WinPlace, WinRow};
 pub use base::columns::PAGE_ROWS_MAX;
 pub use base::disk_error::DiskError;
 pub use base::error::{AppendError, Cause, OpenError, StoreError};
@@ -70,6 +79,7 @@ pub use base::ids::{
 pub use base::options::StoreOptions;
 pub use base::requests::{CreateOutcome, Fingerprint, RequestId};
 pub use base::written;
+pub use booking_prefixes::BookingPrefixStore;
 pub use catalog::{
     AwakePerformances, CancellationRow, CatalogStore, NewPerformance, NewVenue, PerformanceChangesRow,
     PerformanceRow, VenueRow,
@@ -80,6 +90,7 @@ pub use cluster::{
     Renewal, Renewals,
 };
 pub use commits::{CommitPlace, CommitStore, CommittedRow, PEOPLE, PersonChange};
+pub use contacts::{ContactRow, ContactStore};
 pub use coupons::{
     CampaignRow, CouponRow, CouponState, CouponStore, HoldToken, ISSUE_MAX, IssueBatch, IssueOutcome,
     IssueWish, NewCampaign,
@@ -96,12 +107,13 @@ pub use journal::coupon_changes::{CouponChange, CouponStep};
 pub use journal::fuzz::{check_stored_row, check_written_row};
 pub use journal::hashes::{Hash, StateHash};
 pub use journal::names::new_alias;
+pub use mail::{MailBatch, MailFilter, MailProgress, MailRow, MailState, MailStore};
 pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};
 #[cfg(feature = "memory")]
 pub use memory::{DatabaseCopy, Delivery, LateWrite, MemoryDatabase, StoreCall, StoreLink};
-pub use open::{check_postgres_address, open, open_with};
+pub use open::{check_postgres_address, inspect_store, open, open_with};
 pub use orders::details::{
-    ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, TaxDetails,
+    ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, ResaleDetails, TaxDetails,
 };
 pub use orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
 pub use payments::{DepositAccountRow, PaymentStore, RefundAccount, WebhookRow};
@@ -109,10 +121,13 @@ pub use postgres::PostgresStore;
 pub use receivers::{DELIVERIES_MAX, DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};
 pub use seals::{JournalHead, JournalHeads, Seal, SealStore};
 pub use shows::{LISTED_SALES_MAX, ListedSaleRow, ListingCursor, ShowChange, ShowRow, ShowStore};
+pub use sign_ins::{SignInRow, SignInStore};
 pub use sqlite::SqliteStore;
+pub use staff::{StaffRow, StaffStore};
 pub use store::{
-    AuditStore, BillingStore, BuyerErasureStore, CatalogCacheStore, CouponExpiryStore, FeedStore,
-    JobRunnerStore, ListingStore, MemberCouponStore, OwnershipStore, SaleStore, Store,
+    AuditStore, BillingStore, BuyerErasureStore, CatalogCacheStore, ContactBookStore, CouponExpiryStore,
+    FeedStore, JobRunnerStore, ListingStore, MailingStore, MemberCouponStore, OwnershipStore, SaleStore,
+    Store,
 };
 pub use ticket_keys::{KeySeed, NewTicketKey, TicketKeyRow, TicketKeyStore};
 pub use waiting_rooms::{

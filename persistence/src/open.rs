@@ -1,6 +1,7 @@
 //! From an address to a store.
 
-use std::path::PathBuf;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::base::error::OpenError;
@@ -35,6 +36,28 @@ pub async fn open_with(options: StoreOptions) -> Result<Arc<dyn Store>, OpenErro
     let scheme = url.split_once("://").map(|(scheme, _)| scheme).filter(|scheme| is_scheme(scheme));
     let what = scheme.map_or_else(|| "no scheme".to_owned(), |scheme| format!("unknown scheme {scheme}"));
     Err(OpenError::Address { what })
+}
+
+/// Describes the database if a node could open it. Nothing is created, migrated or locked, so a node may be using it.
+///
+/// # Errors
+/// See [`OpenError`].
+pub async fn inspect_store(options: &StoreOptions) -> Result<String, OpenError> {
+    let url = options.url.as_str();
+    let Some(path) = url.strip_prefix("sqlite://").or_else(|| url.strip_prefix("sqlite:")) else {
+        let (address, _) = crate::postgres::address::parse_address(url)?;
+        return Ok(format!("PostgreSQL {}", crate::postgres::open::inspect(&address, options).await?));
+    };
+    let file = sqlite_path(path)?;
+    let file = std::path::absolute(&file).unwrap_or(file);
+    let opened = std::fs::OpenOptions::new().append(true).open(&file);
+    match opened {
+        Ok(_) => Ok(format!("the SQLite file {}", file.display())),
+        Err(error) if error.kind() == ErrorKind::NotFound && file.parent().is_some_and(Path::is_dir) => {
+            Ok(format!("a new SQLite file {}", file.display()))
+        }
+        Err(reason) => Err(OpenError::NotWritable { path: file.display().to_string(), reason }),
+    }
 }
 
 /// Checks a PostgreSQL address without connecting. Any other address passes.

@@ -7,21 +7,28 @@ use async_trait::async_trait;
 use crate::access_codes::AccessCodeStore;
 use crate::admin_changes::AdminChangeStore;
 use crate::admin_log::AdminLogStore;
+use crate::api_keys::ApiKeyStore;
+use crate::ballots::BallotStore;
+use crate::booking_prefixes::BookingPrefixStore;
 use crate::catalog::CatalogStore;
 use crate::clock::ClockStore;
 use crate::cluster::ClusterStore;
 use crate::commits::CommitStore;
+use crate::contacts::ContactStore;
 use crate::coupons::CouponStore;
 use crate::differences::DifferenceStore;
 use crate::erasures::ErasureStore;
 use crate::jobs::JobStore;
 use crate::journal::JournalStore;
+use crate::mail::MailStore;
 use crate::members::MemberStore;
 use crate::orders::OrderStore;
 use crate::payments::PaymentStore;
 use crate::receivers::ReceiverStore;
 use crate::seals::SealStore;
 use crate::shows::ShowStore;
+use crate::sign_ins::SignInStore;
+use crate::staff::StaffStore;
 use crate::ticket_keys::TicketKeyStore;
 use crate::waiting_rooms::WaitingRoomStore;
 
@@ -36,12 +43,14 @@ macro_rules! combine {
 
 combine!(AuditStore: SaleStore + ClockStore + OrderStore + SealStore, "For the audit and the daily digests.");
 combine!(BillingStore: PaymentStore + DifferenceStore + OrderStore + CatalogStore, "For payments, refunds and reconciliation.");
-combine!(BuyerErasureStore: SaleStore + DifferenceStore + WaitingRoomStore, "For the job that erases a buyer.");
+combine!(BuyerErasureStore: SaleStore + BallotStore + DifferenceStore + WaitingRoomStore, "For the job that erases a buyer.");
 combine!(CatalogCacheStore: CatalogStore + AdminChangeStore, "For the cache of venues and performances.");
+combine!(ContactBookStore: ContactStore + SignInStore + BookingPrefixStore, "For contacts and booking references.");
 combine!(CouponExpiryStore: CouponStore + JobStore, "For the job that expires coupons and prunes old jobs.");
 combine!(FeedStore: CommitStore + JournalStore + OrderStore, "For the change feed.");
 combine!(JobRunnerStore: JobStore + ClusterStore, "For running jobs.");
 combine!(ListingStore: ShowStore + CatalogCacheStore, "For the index of shows.");
+combine!(MailingStore: MailStore + BallotStore + SignInStore + StaffStore + BillingStore, "For queueing and writing mail.");
 combine!(MemberCouponStore: CouponStore + MemberStore, "For issuing and using coupons.");
 combine!(OwnershipStore: ClusterStore + JournalStore, "For membership and handoff.");
 combine!(SaleStore: JournalStore + ErasureStore, "For loading performances and writing their snapshots.");
@@ -54,6 +63,9 @@ combine!(SaleStore: JournalStore + ErasureStore, "For loading performances and w
 pub trait Store:
     AdminLogStore
     + AccessCodeStore
+    + ApiKeyStore
+    + ContactBookStore
+    + MailingStore
     + ReceiverStore
     + TicketKeyStore
     + WaitingRoomStore

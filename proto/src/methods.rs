@@ -14,6 +14,8 @@ pub enum Role {
     Cashier,
     /// Also import, create, block, audit and refund.
     Admin,
+    /// No token gives it: the role of a method that needs none.
+    Public,
 }
 
 /// The permission that a caller needs.

@@ -73,6 +73,12 @@ pub fn of_waiting_room(id: impl Display) -> String {
     format!("waitingRooms/{id}")
 }
 
+/// `ballots/{ballot}`.
+#[must_use]
+pub fn of_ballot(id: impl Display) -> String {
+    format!("ballots/{id}")
+}
+
 /// `campaigns/{campaign}`.
 #[must_use]
 pub fn of_campaign(id: impl Display) -> String {
@@ -101,6 +107,19 @@ pub fn of_node(id: impl Display) -> String {
 #[must_use]
 pub fn of_receiver(id: impl Display) -> String {
     format!("receivers/{id}")
+}
+
+/// The token of a transfer: the number of its order, and its secret.
+#[must_use]
+pub fn of_transfer(order: u64, secret: &str) -> String {
+    format!("{order}-{secret}")
+}
+
+/// The reverse of [`of_transfer`].
+#[must_use]
+pub fn parse_transfer_token(token: &str) -> Option<(u64, &str)> {
+    let (order, secret) = token.split_once('-')?;
+    Some((order.parse().ok()?, secret))
 }
 
 #[cfg(test)]

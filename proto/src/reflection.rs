@@ -3,10 +3,12 @@
 use std::error::Error;
 use std::sync::LazyLock;
 
+use prost::Message as _;
 use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor, SerializeOptions};
 use serde_json::Value;
 
 use crate::FILE_DESCRIPTOR_SET;
+use crate::v1::BuyerExport;
 
 /// The descriptors of the API, decoded on first use.
 pub static DESCRIPTORS: LazyLock<DescriptorPool> = LazyLock::new(|| {
@@ -21,8 +23,23 @@ pub fn write_change_json(change: &[u8]) -> Result<Value, Box<dyn Error + Send + 
     static CHANGE: LazyLock<MessageDescriptor> = LazyLock::new(|| {
         DESCRIPTORS.get_message_by_name("earlybird.v1.Change").expect("the API defines Change")
     });
+    write_json(CHANGE.clone(), change)
+}
+
+/// A buyer's data as JSON, in the form of [`write_change_json`].
+///
+/// # Errors
+/// It has a time outside the years 1 to 9999.
+pub fn write_export_json(export: &BuyerExport) -> Result<Value, Box<dyn Error + Send + Sync>> {
+    write_json(
+        DESCRIPTORS.get_message_by_name("earlybird.v1.BuyerExport").expect("the API defines BuyerExport"),
+        &export.encode_to_vec(),
+    )
+}
+
+fn write_json(descriptor: MessageDescriptor, message: &[u8]) -> Result<Value, Box<dyn Error + Send + Sync>> {
     let options = SerializeOptions::new().use_proto_field_name(true).stringify_64_bit_integers(false);
-    let decoded = DynamicMessage::decode(CHANGE.clone(), change)?;
+    let decoded = DynamicMessage::decode(descriptor, message)?;
     Ok(decoded.serialize_with_options(serde_json::value::Serializer, &options)?)
 }
 
@@ -72,18 +89,20 @@ mod tests {
     fn it_is_the_json_of_protobuf() {
         let full = fill(&DESCRIPTORS.get_message_by_name("earlybird.v1.Change").expect("a message"));
         let expected = concat!(
-            r#"{"allotment":$,"amount_minor":-7,"buyer_id":$,"caused_by":$,"change_time":"2027-01-15T08:00:00.005Z","#,
+            r#"{"allotment":$,"amount_minor":-7,"buyer_id":$,"category":$,"caused_by":$,"change_time":"2027-01-15T08:00:00.005Z","#,
             r#""channel":"BOX_OFFICE_CASH","#,
-            r#""charges":[{"discount_minor":-7,"fee_minor":-7,"price_minor":-7,"ticket_type":$}],"coupon":$,"#,
+            r#""charges":[{"discount_minor":-7,"fee_minor":-7,"price_minor":-7,"ticket_type":$}],"count":3,"coupon":$,"#,
             r#""currency_code":$,"#,
-            r#""expire_time":"2027-01-15T08:00:00.005Z","hold":$,"hold_over":true,"hold_shift":"1800000000.005s","#,
+            r#""expire_time":"2027-01-15T08:00:00.005Z","former_start_time":"2027-01-15T08:00:00.005Z","#,
+            r#""hold":$,"hold_over":true,"hold_shift":"1800000000.005s","#,
             r#""holds_wait":true,"id":$,"old_seats":[3],"order":$,"performance":$,"reason":$,"#,
             r#""refund":18446744073709551615,"#,
             r#""scan":{"by_hand":true,"conflict":"DOUBLE_ENTRY","direction":"ENTRY","entry_number":3,"entry_scanner":3,"#,
             r#""entry_time":"2027-01-15T08:00:00.005Z","id":$,"offline_verdict":"VALID","#,
             r#""record_time":"2027-01-15T08:00:00.005Z","scan_time":"2027-01-15T08:00:00.005Z","scanner":3,"seat":3,"#,
             r#""seat_label":$,"ticket_type":$,"undone":true,"verdict":"VALID"},"#,
-            r#""seat_labels":[$],"seats":[3],"taxes":[{"basis_points":3,"gross_minor":-7,"rate":$,"tax_minor":-7}],"#,
+            r#""seat_labels":[$],"seats":[3],"start_time":"2027-01-15T08:00:00.005Z","#,
+            r#""taxes":[{"basis_points":3,"gross_minor":-7,"rate":$,"tax_minor":-7}],"#,
             r#""type":"PAID","waited_for":3}"#,
         );
         let write = |change: Vec<u8>| write_change_json(&change).expect("JSON").to_string();

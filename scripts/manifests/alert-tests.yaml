@@ -41,6 +41,9 @@ tests:
       - {series: 'earlybird_payment_differences{job="earlybird",namespace="shop",pod="earlybird-0",kind="AMOUNT"}', values: '0x80'}
       - {series: 'earlybird_jobs_ended_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="failed"}', values: '0x80'}
       - {series: 'earlybird_deliveries_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="stuck"}', values: '0x80'}
+      - {series: 'earlybird_mail_oldest_seconds{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '2x80'}
+      - {series: 'earlybird_mail_warnings_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
+      - {series: 'earlybird_ballot_steps_failed_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
       - {series: 'earlybird_audit_violations_total{job="earlybird",namespace="shop",pod="earlybird-0",invariant="I1"}', values: '0x80'}
       - {series: 'earlybird_cluster_lease_failures_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
       - {series: 'earlybird_cluster_nodes_lost_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
@@ -90,6 +93,9 @@ tests:
       - {series: 'earlybird_payment_differences{job="earlybird",namespace="shop",pod="earlybird-0",kind="AMOUNT"}', values: '0x20 1x60'}
       - {series: 'earlybird_jobs_ended_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="failed"}', values: '0x20 1x60'}
       - {series: 'earlybird_deliveries_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="stuck"}', values: '0+1x80'}
+      - {series: 'earlybird_mail_oldest_seconds{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+30x80'}
+      - {series: 'earlybird_mail_warnings_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+1x80'}
+      - {series: 'earlybird_ballot_steps_failed_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+1x80'}
       - {series: 'earlybird_audit_violations_total{job="earlybird",namespace="shop",pod="earlybird-0",invariant="I1"}', values: '0x20 1x60'}
       - {series: 'earlybird_cluster_lease_failures_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+3x80'}
       - {series: 'earlybird_cluster_nodes_lost_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x50 1x30'}
@@ -101,6 +107,7 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="EarlybirdAuditViolation"}', value: 1}
+          - {labels: '{alertname="EarlybirdBallotStalled"}', value: 1}
           - {labels: '{alertname="EarlybirdBooksDiffer"}', value: 1}
           - {labels: '{alertname="EarlybirdBucketsWithoutOwner"}', value: 1}
           - {labels: '{alertname="EarlybirdClockOffset"}', value: 1}
@@ -112,6 +119,8 @@ tests:
           - {labels: '{alertname="EarlybirdInboxFilling"}', value: 1}
           - {labels: '{alertname="EarlybirdJobFailed"}', value: 1}
           - {labels: '{alertname="EarlybirdJournalConflict"}', value: 1}
+          - {labels: '{alertname="EarlybirdMailBacklog"}', value: 1}
+          - {labels: '{alertname="EarlybirdMailFaulty"}', value: 1}
           - {labels: '{alertname="EarlybirdNodeDown"}', value: 1}
           - {labels: '{alertname="EarlybirdNodeNotReady"}', value: 1}
           - {labels: '{alertname="EarlybirdOutboxFilling"}', value: 1}

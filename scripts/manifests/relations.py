@@ -13,7 +13,7 @@ def faults(where, documents):
         yield from _workload(f"{where}: StatefulSet {_name(workload)}", workload, of_kind)
     for owner, selector in _selecting(of_kind):
         name = f"{where}: {owner['kind']} {_name(owner)}"
-        chosen = [workload["spec"]["template"] for workload in sets
+        chosen = [workload["spec"]["template"] for workload in sets + of_kind.get("Deployment", [])
                   if selector.items() <= workload["spec"]["template"]["metadata"]["labels"].items()]
         if not chosen:
             yield f"{name}: its selector matches no pod"

@@ -24,7 +24,7 @@ KINDS = {
     "pages": ["*.md", "docs/*"],
     "rust-tests": ["*_tests.rs", "*/tests/*.rs", "node/fuzz/*.rs"],
     "simulation": ["node/sim/src/*", "node/sim/planted-bugs/*", "node/sim/kept-seeds.txt"],
-    "programs": ["*.rs", "persistence/migrations/*", "node/web/dist/*"],
+    "programs": ["*.rs", "persistence/migrations/*", "node/web/dist/*", "node/shop/*"],
     "currencies": ["node/web/src/money.mjs"],
     "web": ["node/web/*"],
     "typescript": ["sdk/typescript/*"],

@@ -231,6 +231,7 @@ impl Names {
                 ..Default::default()
             }),
             Action::Leave(seat) => Wire::LeaveWaitlist(LeaveWaitlistRequest {
+                category: String::new(),
                 performance: performance(),
                 seat: seat.0,
                 buyer_id,

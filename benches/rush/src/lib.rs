@@ -8,6 +8,7 @@
 //! [`session::SessionClient`] is useful on its own.
 
 pub mod answer;
+pub mod ballot;
 mod cashier;
 pub mod check;
 pub mod clock;
@@ -15,6 +16,7 @@ pub mod command;
 pub mod connect;
 pub mod crowd;
 pub mod door;
+pub mod driver;
 mod encoded;
 pub mod ids;
 pub mod ledger;
@@ -24,6 +26,7 @@ pub mod pacing;
 pub mod postpone;
 pub mod progress;
 pub mod report;
+pub mod resale;
 pub mod scenario;
 mod sellout;
 pub mod session;

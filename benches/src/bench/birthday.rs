@@ -44,7 +44,12 @@ fn member(number: usize) -> Member {
     } else {
         format!("{}-{:02}-{:02}", 1950 + number % 50, 3 + number % 10, 1 + number % 28)
     };
-    Member { member_id: format!("member-{number:07}"), grade: "gold".into(), birth_date, update_time: None }
+    Member {
+        member_id: format!("member-{number:07}"),
+        grade: "gold".into(),
+        birth_date,
+        ..Default::default()
+    }
 }
 
 async fn import_members(dialer: &Dialer, members: usize) -> anyhow::Result<Duration> {

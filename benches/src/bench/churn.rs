@@ -6,7 +6,7 @@ use anyhow::{Context, ensure};
 
 use super::{median, quantile_ms};
 use crate::house;
-use crate::load::{Churn, Timing, closed, open};
+use crate::load::{Churn, Tally, Timing, closed, open};
 use crate::peers::earlybird::Earlybird;
 use crate::peers::plain_writer::PlainWriter;
 use crate::row::{Figure, Goal, Row};
@@ -61,7 +61,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let (span, per_second) = (world.span(), most / 2.0);
     let timing = Timing { per_second, warm_up: span.warm_up, measured: span.measured * 2 };
     let (latency, tally, scripts) = open(&node.dialer, scripts, timing).await?;
-    ensure!(tally.failed == 0, "commands failed at {per_second:.0}/s: {tally:?}");
+    let mut tallies = vec![tally];
     // After the short runs, which it would disturb: it needs both cores.
     let mut writer = PlainWriter::open(&database, &world.make_database().await?, &performances).await?;
     let alone = writer.measure_rate(entries).await?;
@@ -78,14 +78,28 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
         let seconds = ENTRIES_BETWEEN_SNAPSHOTS * f64::from(PERFORMANCES) / per_second;
         let timing =
             Timing { per_second, warm_up: world.span().warm_up, measured: Duration::from_secs_f64(seconds) };
-        let row = measure_with_snapshots(&node, scripts, timing).await?;
+        let (row, tally) = measure_with_snapshots(&node, scripts, timing).await?;
+        tallies.push(tally);
         // The node stays, idle: a disk may pause while the system takes its memory back.
         world.postgres()?.execute(&database, "CHECKPOINT").await?;
         let alone = quantile_ms(&writer.measure_latency(timing, entries).await?, 0.99);
         rows.push(row.against(WITHOUT_NODE, Figure::milliseconds(alone)));
     }
     writer.close().await;
+    rows.push(count_shed(per_second, &tallies)?);
     Ok(rows)
+}
+
+/// Holds that the node sheds while its commits are behind are a result. Any other failure is an error.
+fn count_shed(per_second: f64, tallies: &[Tally]) -> anyhow::Result<Row> {
+    ensure!(
+        tallies.iter().all(|tally| tally.failed == tally.shed),
+        "commands failed at {per_second:.0}/s: {tallies:?}"
+    );
+    let all: u64 = tallies.iter().map(Tally::all).sum();
+    let shed: u64 = tallies.iter().map(|tally| tally.shed).sum();
+    let what = format!("churn at {per_second:.0}/s: OVERLOADED, of {all} commands");
+    Ok(Row::new(what, Figure::count(shed as f64), Goal::AtMost(0.0)))
 }
 
 /// The rate of the first row alone, on a node of its own.
@@ -112,16 +126,15 @@ async fn measure_with_snapshots(
     node: &Earlybird,
     scripts: Vec<Churn>,
     timing: Timing,
-) -> anyhow::Result<Row> {
+) -> anyhow::Result<(Row, Tally)> {
     let Timing { per_second, measured, .. } = timing;
     let count = async || anyhow::Ok(read_metric(&node.read_metrics().await?, "earlybird_snapshots_total"));
     let before = count().await?.unwrap_or_default();
     let (latency, tally, _) = open(&node.dialer, scripts, timing).await?;
-    ensure!(tally.failed == 0, "commands failed at {per_second:.0}/s: {tally:?}");
     let snapshots = count().await?.unwrap_or_default() - before;
     ensure!(snapshots >= f64::from(PERFORMANCES), "only {snapshots} snapshots were made in {measured:.0?}");
     let what = format!("churn at {per_second:.0}/s for {measured:.0?}, with {snapshots} snapshots: p99");
-    Ok(Row::new(what, Figure::milliseconds(quantile_ms(&latency, 0.99)), Goal::None))
+    Ok((Row::new(what, Figure::milliseconds(quantile_ms(&latency, 0.99)), Goal::None), tally))
 }
 
 fn read_metric(metrics: &str, name: &str) -> Option<f64> {
@@ -150,6 +163,13 @@ fn entries_per_commit(metrics: &str) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn shed_holds_are_a_result_and_other_failures_an_error() {
+        let shed = Tally { accepted: 7, rejected: 0, failed: 3, shed: 3 };
+        assert!(count_shed(10.0, &[shed, shed]).unwrap().what.ends_with("of 20 commands"));
+        assert!(count_shed(10.0, &[shed, Tally { shed: 2, ..shed }]).is_err());
+    }
 
     #[test]
     fn commits_are_counted() {

@@ -116,6 +116,48 @@ pub(crate) fn measure_rejections(span: Length) -> anyhow::Result<f64> {
     })
 }
 
+/// Offers of a pair of seats while so many groups wait. Each group gives its offer back and joins again, and that is part of the work.
+pub(crate) fn make_offers(groups: u32, is_drawn: bool, batches: u32) -> anyhow::Result<()> {
+    let mut settings = settings();
+    settings.returns.is_drawn = is_drawn;
+    (settings.limits.over_time.unpaid_holds_per_day_max, settings.limits.over_time.commands_per_minute_max) =
+        (0, 0);
+    let (mut state, mut changed) = (state_with(settings), Vec::new());
+    for seat in 2..SEATS {
+        commit(
+            &mut state,
+            NOW,
+            &Action::Block { seats: Seats::from_slice(&[SeatIndex(seat)]) }.into(),
+            &mut changed,
+        )?;
+    }
+    let seats = Seats::from_slice(&[SeatIndex(0), SeatIndex(1)]);
+    commit(&mut state, NOW, &Action::Hold { buyer: buyer(groups), grade: None, seats }.into(), &mut changed)?;
+    let join =
+        |buyer| Command::from(Action::JoinGroup { buyer, grade: None, category: CategoryIndex(0), count: 2 });
+    for number in 0..groups {
+        commit(&mut state, NOW, &join(buyer(number)), &mut changed)?;
+    }
+    let Some(first) = state.holds_of(&buyer(groups)).next() else { bail!("the seats are not held") };
+    let (mut holder, mut hold) = (buyer(groups), first.hold);
+    for round in 0..batches * BATCH {
+        let release = Command {
+            chance: Chance(round.into()),
+            ..Action::ReleaseHold { buyer: holder.clone(), hold }.into()
+        };
+        let Ok(Decision::Commit(entry)) = decide(&state, NOW, &release) else {
+            bail!("an offer was not given back")
+        };
+        let Some(Event::GroupOffered { buyer, offer }) = entry.events.last() else {
+            bail!("no group was offered the seats")
+        };
+        evolve(&mut state, &entry, &mut changed);
+        commit(&mut state, NOW, &join(holder), &mut changed)?;
+        (holder, hold) = (buyer.clone(), offer.hold_id());
+    }
+    Ok(())
+}
+
 /// How often something is done in a second of this thread's own time, when each call does it [`BATCH`] times.
 fn per_second(
     span: Length,
@@ -176,6 +218,10 @@ fn request(number: u64) -> RequestStamp {
 
 /// A house of rows in one category, on sale for ever.
 fn state() -> State {
+    state_with(settings())
+}
+
+fn state_with(settings: Settings) -> State {
     let place = |seat: u32| SeatPlace {
         category: CategoryIndex(0),
         row: RowIndex(seat / SEATS_PER_ROW),
@@ -194,13 +240,17 @@ fn state() -> State {
         seats: (0..SEATS).map(place).collect(),
         ..Layout::default()
     };
+    State::new(Arc::new(layout), Arc::new(settings))
+}
+
+fn settings() -> Settings {
     let phase = SalePhase {
         audience: Audience::General,
         opens_at: NOW,
         closes_at: Timestamp(u64::MAX),
         waitlist_open: true,
     };
-    let settings = Settings {
+    Settings {
         phases: vec![phase],
         limits: Limits::default(),
         price_minor_by_category: vec![99_000],
@@ -212,6 +262,5 @@ fn state() -> State {
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
         extension: None,
-    };
-    State::new(Arc::new(layout), Arc::new(settings))
+    }
 }

@@ -11,7 +11,7 @@ use comfy_table::Table;
 use comfy_table::presets::ASCII_MARKDOWN;
 
 use self::clients::{BURST, Client, Protocol};
-use crate::bench::engine::{BATCH, Length, measure_pairs, measure_rejections};
+use crate::bench::engine::{BATCH, Length, make_offers, measure_pairs, measure_rejections};
 use crate::house;
 use crate::load::{Answered, Churn, Holds, Method};
 use crate::peers::earlybird::Earlybird;
@@ -40,7 +40,7 @@ pub async fn print_counts(world: &World, profiles: Option<&Path>) -> anyhow::Res
     let mut add_row = |name: &str, [rejected, pair]: [f64; 2]| {
         table.add_row([name, &format!("{rejected:.0}"), &format!("{pair:.0}")]);
     };
-    add_row("engine", [count_in_engine(world, false)?, count_in_engine(world, true)?]);
+    add_row("engine", [count_in_engine(world, &[])?, count_in_engine(world, &["--pairs"])?]);
     let program = world.program().await?;
     let ways = [
         ("Session", Protocol::Stream(Method::Session)),
@@ -62,6 +62,14 @@ pub async fn print_counts(world: &World, profiles: Option<&Path>) -> anyhow::Res
         }
     }
     println!("{table}");
+    for (rule, flags) in [("in order", &[][..]), ("by a draw", &["--draw"])] {
+        let count = |groups| count_in_engine(world, &[flags, &["--groups", groups]].concat());
+        println!(
+            "an offer {rule}: {:.0} with 1,000 waiting groups, {:.0} with 100,000",
+            count("1000")?,
+            count("100000")?
+        );
+    }
     Ok(())
 }
 
@@ -74,12 +82,20 @@ pub fn run_engine_work(pairs: bool, batches: u32) -> anyhow::Result<()> {
     if pairs { measure_pairs(length, true) } else { measure_rejections(length) }.map(drop)
 }
 
+/// The same for offers to groups.
+///
+/// # Errors
+/// When the engine answers otherwise than expected.
+pub fn run_offers(groups: u32, is_drawn: bool, batches: u32) -> anyhow::Result<()> {
+    make_offers(groups, is_drawn, batches)
+}
+
 /// The difference between a short and a long run leaves out the start of the process.
-fn count_in_engine(world: &World, pairs: bool) -> anyhow::Result<f64> {
+fn count_in_engine(world: &World, flags: &[&str]) -> anyhow::Result<f64> {
     let count = |batches: u32| {
         let file = world.make_folder()?.join("counts");
         let mut command = under_callgrind(&std::env::current_exe()?, &file);
-        command.args(["engine-work", "--batches", &batches.to_string()]).args(pairs.then_some("--pairs"));
+        command.args(["engine-work", "--batches", &batches.to_string()]).args(flags);
         let output = command.output()?;
         ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         read_total(&file)

@@ -1,19 +1,16 @@
 //! As fast as it goes, with a fixed number of commands in flight.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::ops::Range;
+use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use rush::connect::{Dialer, Wire};
+use rush::driver::Schedule;
 use rush::session::SessionClient;
+use tokio::time::Instant;
 
-use super::{Answered, Script, Tally, meaning};
-
-/// Replies taken at a time, so that sending goes on.
-const REPLIES_PER_WAKE_MAX: usize = 512;
-/// How long the last replies may take.
-const LAST_REPLIES_TIMEOUT: Duration = Duration::from_secs(10);
+use super::measure::measure;
+use super::{Script, Tally};
 
 /// How long a run is.
 #[derive(Clone, Copy, Debug)]
@@ -24,28 +21,9 @@ pub struct Span {
     pub measured: Duration,
 }
 
-/// What the sessions have counted so far.
-#[derive(Default)]
-struct Shared {
-    accepted: AtomicU64,
-    rejected: AtomicU64,
-    failed: AtomicU64,
-    stop: AtomicBool,
-}
-
-impl Shared {
-    fn add(&self, tally: Tally) {
-        self.accepted.fetch_add(tally.accepted, Ordering::Relaxed);
-        self.rejected.fetch_add(tally.rejected, Ordering::Relaxed);
-        self.failed.fetch_add(tally.failed, Ordering::Relaxed);
-    }
-
-    fn read(&self) -> Tally {
-        Tally {
-            accepted: self.accepted.load(Ordering::Relaxed),
-            rejected: self.rejected.load(Ordering::Relaxed),
-            failed: self.failed.load(Ordering::Relaxed),
-        }
+impl Span {
+    pub(super) fn measure_from(self, begin: Instant) -> Range<Instant> {
+        begin + self.warm_up..begin + self.warm_up + self.measured
     }
 }
 
@@ -93,73 +71,14 @@ pub async fn closed_over<S: Script>(
     in_flight: usize,
     span: Span,
 ) -> anyhow::Result<(f64, Tally, Vec<S>)> {
-    let shared = Arc::new(Shared::default());
-    let mut sessions = tokio::task::JoinSet::new();
-    for (number, script) in scripts.into_iter().enumerate() {
-        let session = method.open(&dialer.channel(number)).await?;
-        sessions.spawn(drive_session(session, script, in_flight, Arc::clone(&shared)));
+    let mut sessions = Vec::new();
+    for number in 0..scripts.len() {
+        sessions.push(method.open(&dialer.channel(number)).await?);
     }
-    tokio::time::sleep(span.warm_up).await;
-    let (before, since) = (shared.read(), Instant::now());
-    tokio::time::sleep(span.measured).await;
-    let (tally, took) = (shared.read().less(&before), since.elapsed());
-    shared.stop.store(true, Ordering::Relaxed);
-    let mut scripts = Vec::new();
-    while let Some(script) = sessions.join_next().await {
-        scripts.push(script??);
-    }
+    let counted = span.measure_from(Instant::now());
+    let schedule = Schedule { end: Some(counted.end), ..Schedule::closed(in_flight) };
+    let (_, tally, scripts) = measure(sessions, scripts, counted, |_| schedule).await?;
     ensure!(tally.all() > 0, "no command was answered");
     ensure!(tally.failed * 1_000 <= tally.all(), "too many commands failed: {tally:?}");
-    Ok((tally.all() as f64 / took.as_secs_f64(), tally, scripts))
-}
-
-async fn drive_session<S: Script>(
-    mut session: SessionClient,
-    mut script: S,
-    in_flight_max: usize,
-    shared: Arc<Shared>,
-) -> anyhow::Result<S> {
-    let mut in_flight = 0;
-    loop {
-        while in_flight < in_flight_max
-            && let Some(request) = script.next()
-        {
-            session.push(request);
-            in_flight += 1;
-        }
-        session.flush();
-        in_flight -= take_answers(&mut session, &mut script, &shared).await?;
-        if shared.stop.load(Ordering::Relaxed) {
-            break;
-        }
-    }
-    // Whatever is in flight is answered, so that the script knows what it holds.
-    while in_flight > 0 {
-        let taken =
-            tokio::time::timeout(LAST_REPLIES_TIMEOUT, take_answers(&mut session, &mut script, &shared));
-        in_flight -= taken.await.context("commands were not answered")??;
-    }
-    Ok(script)
-}
-
-async fn take_answers<S: Script>(
-    session: &mut SessionClient,
-    script: &mut S,
-    shared: &Shared,
-) -> anyhow::Result<usize> {
-    let mut tally = Tally::default();
-    let mut failure = None;
-    let received = session.receive(REPLIES_PER_WAKE_MAX, |response| {
-        // A copy of every reply would cost the client more than the server spends on it.
-        if failure.is_none() && meaning(response.result.as_ref()) == Answered::Failed {
-            failure = Some(response.clone());
-        }
-        tally.count(script.take_answer(response));
-    });
-    received.await.context("a session was lost")?;
-    if let Some(failure) = failure.filter(|_| tally.failed > 0) {
-        eprintln!("    a command failed: {:?}", failure.result);
-    }
-    shared.add(tally);
-    Ok(tally.all() as usize)
+    Ok((tally.all() as f64 / span.measured.as_secs_f64(), tally, scripts))
 }

@@ -1,4 +1,4 @@
-//! The one client that drives all servers.
+//! The traffic of the benchmarks, which `rush::driver` sends to all servers.
 //!
 //! A [`Script`] says what is sent next and what an answer means. [`closed`] keeps a fixed number of commands in flight and
 //! so finds the most that a server can do; [`open`] sends at intended moments and so finds how long an answer takes.
@@ -10,6 +10,7 @@ mod holds;
 mod json;
 mod logged;
 mod marker;
+mod measure;
 mod mix;
 mod open;
 mod payment_probe;
@@ -81,6 +82,8 @@ pub struct Tally {
     /// Turned down.
     pub rejected: u64,
     pub failed: u64,
+    /// The failures with `OVERLOADED`. Only an open loop counts them.
+    pub shed: u64,
 }
 
 impl Tally {
@@ -96,14 +99,6 @@ impl Tally {
     #[must_use]
     pub fn all(&self) -> u64 {
         self.accepted + self.rejected + self.failed
-    }
-
-    fn less(&self, earlier: &Self) -> Self {
-        Self {
-            accepted: self.accepted - earlier.accepted,
-            rejected: self.rejected - earlier.rejected,
-            failed: self.failed - earlier.failed,
-        }
     }
 }
 

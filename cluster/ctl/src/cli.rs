@@ -1,9 +1,15 @@
 //! The command line.
 
+mod ballots;
 mod box_office;
 mod codes;
+mod contacts;
 mod counter;
 mod door;
+mod keys;
+mod mail;
+mod postpone;
+mod staff;
 mod tickets;
 mod verify_draw;
 mod waiting_rooms;
@@ -17,14 +23,20 @@ use clap::{ArgGroup, Args, CommandFactory as _, FromArgMatches as _, Parser, Sub
 use clap_complete::Shell;
 use earlybird_proto::v1::Seat;
 
+pub(crate) use self::ballots::{BallotCheck, BallotsCommand};
 pub(crate) use self::box_office::{
     CampaignTerms, CouponsCommand, JobsCommand, OrderFilter, Recipients, RefundTerms, RowLimit, Waiting,
 };
 pub(crate) use self::codes::{CodeTerms, CodesCommand};
+pub(crate) use self::contacts::{ContactFields, ContactsCommand};
 pub(crate) use self::counter::{
     AllotmentsCommand, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
 };
 pub(crate) use self::door::{AtDoor, DoorCommand, PairingTerms, ScanChoice, ScanFilter, TicketChoice};
+pub(crate) use self::keys::KeysCommand;
+pub(crate) use self::mail::MailCommand;
+pub(crate) use self::postpone::PostponeTerms;
+pub(crate) use self::staff::StaffCommand;
 pub(crate) use self::tickets::TicketsCommand;
 pub(crate) use self::waiting_rooms::{RoomChoice, WaitingRoomsCommand};
 use crate::failure::EXIT_CODES;
@@ -71,6 +83,18 @@ impl Cli {
     }
 }
 
+fn parse_domain(text: &str) -> Result<String, &'static str> {
+    let is_label = |label: &str| {
+        (1..=63).contains(&label.len())
+            && label.trim_matches('-') == label
+            && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+    };
+    let is_domain = text.len() <= 245 && text.contains('.') && text.split('.').all(is_label);
+    is_domain.then(|| text.to_ascii_lowercase()).ok_or(
+        "expected a name such as example.com, without https:// or a port; write other letters in the xn-- form",
+    )
+}
+
 /// How to reach the cluster.
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Connection")]
@@ -84,7 +108,7 @@ pub(crate) struct Connection {
         default_value = "http://127.0.0.1:50051"
     )]
     pub(crate) endpoint: String,
-    /// File with an administrator's token; long-running commands reload it
+    /// File with an administrator's API key or token; long-running commands reload it
     #[arg(long, global = true, value_name = "FILE", env = "EARLYBIRD_TOKEN_FILE")]
     pub(crate) token_file: Option<PathBuf>,
     /// CA certificates that verify the node, PEM [default: the system's trust store]
@@ -137,7 +161,19 @@ pub(crate) enum Command {
     /// Pairs scanners, checks tickets in, and shows attendance and conflicts
     #[command(subcommand)]
     Door(DoorCommand),
-    /// Lists and reissues tickets, and rotates their signing key
+    /// Finds and changes the names and addresses of buyers, and exports or erases their data
+    #[command(subcommand)]
+    Contacts(ContactsCommand),
+    /// Lists, previews and resends mail to buyers, and sends announcements and tests
+    #[command(subcommand)]
+    Mail(MailCommand),
+    /// Creates, lists and revokes API keys
+    #[command(subcommand)]
+    Keys(KeysCommand),
+    /// Invites, lists and removes the staff who use the console
+    #[command(subcommand)]
+    Staff(StaffCommand),
+    /// Lists, prints and reissues tickets, and rotates their signing key
     #[command(subcommand)]
     Tickets(TicketsCommand),
     /// Lists and searches orders, newest first
@@ -160,6 +196,15 @@ pub(crate) enum Command {
         /// Folder for hall.csv and sale.toml; it is created if needed [default: the current folder]
         #[arg(value_hint = ValueHint::DirPath)]
         folder: Option<PathBuf>,
+        /// Also writes earlybird.toml, shop.toml and a Caddyfile, for a shop on one machine with PostgreSQL and HTTPS
+        #[arg(long)]
+        live: bool,
+        /// Your domain; the shop is then at tickets.DOMAIN [default: example.com]
+        #[arg(long, requires = "live", value_parser = parse_domain)]
+        domain: Option<String>,
+        /// The payment provider [default: stripe]
+        #[arg(long, requires = "live", value_parser = ["stripe", "toss"])]
+        provider: Option<String>,
     },
     /// Creates or updates a venue, its performances and their show from a sale file; shows the changes first
     Apply {
@@ -212,6 +257,8 @@ pub(crate) enum Command {
         #[command(flatten)]
         seats: SeatChoice,
     },
+    /// Moves a performance to another date, tells the buyers, and opens a period of full refunds
+    Postpone(PostponeTerms),
     /// Cancels a performance, or the future dates of a show: ends the sale and refunds the buyers
     Cancel {
         /// Performance or show, such as swan-lake
@@ -225,7 +272,7 @@ pub(crate) enum Command {
     },
     /// Finds an order, or the orders of a buyer
     Find {
-        /// Order, such as swan-lake/7, or the id of a buyer
+        /// Order, such as swan-lake/7, a buyer id, or a part of a name, an address, a phone number or a booking reference
         what: String,
         /// Maximum number of orders, newest first
         #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
@@ -260,6 +307,23 @@ pub(crate) enum Command {
         /// Prints the sales and refunds of each tax rate as the CSV
         #[arg(long, requires = "csv", conflicts_with = "by_channel")]
         by_tax_rate: bool,
+    },
+    /// Adds up the takings of today, a day or a month by cashier and channel, over all performances
+    CashUp {
+        #[command(flatten)]
+        period: Period,
+        /// Prints CSV
+        #[arg(long, conflicts_with = "output")]
+        csv: bool,
+    },
+    /// Prints the settlement sheet of a performance or show: tickets by type and price, refunds, fees, tax and attendance
+    Settlement {
+        /// Performance or show, such as swan-lake
+        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
+        target: String,
+        /// Prints the tickets as CSV; `report --csv --by-tax-rate` has the tax
+        #[arg(long, conflicts_with = "output")]
+        csv: bool,
     },
     /// Lists payments that differ between the orders and the provider's records, oldest first
     #[command(args_conflicts_with_subcommands = true)]
@@ -364,6 +428,11 @@ pub(crate) enum Command {
     },
     /// Checks the draw of a waiting room against its beacon, offline
     VerifyDraw(DrawCheck),
+    /// Lists, shows and cancels ballots, and saves their records
+    #[command(subcommand)]
+    Ballots(BallotsCommand),
+    /// Repeats the draw of a ballot from its published record, offline
+    VerifyBallot(BallotCheck),
     /// Prints a shell completion script
     Completions {
         /// Shell to print the script for
@@ -387,8 +456,11 @@ impl Command {
                 AllotmentsCommand::List { target: name } | AllotmentsCommand::Release { target: name, .. },
             )
             | Self::Tickets(
-                TicketsCommand::List { parent: name, .. } | TicketsCommand::Reissue { performance: name, .. },
+                TicketsCommand::List { parent: name, .. }
+                | TicketsCommand::Reissue { performance: name, .. }
+                | TicketsCommand::Pdf { order: name, .. },
             )
+            | Self::Mail(MailCommand::Announce { performance: name, .. })
             | Self::Pause { target: name, .. }
             | Self::Resume { target: name }
             | Self::Block { target: name, .. }
@@ -429,7 +501,7 @@ pub(crate) enum MembersCommand {
         /// Member id, which is the buyer id
         member: String,
     },
-    /// Adds members from a CSV or xlsx file, or replaces their grade and birth date; reports and skips invalid rows
+    /// Adds members from a CSV or xlsx file, or replaces their grade, birth date and contact; reports and skips invalid rows
     Import(MemberList),
 }
 

@@ -6,18 +6,23 @@ use std::time::Duration;
 use earlybird_proto::v1::access_codes_client::AccessCodesClient;
 use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::allotments_client::AllotmentsClient;
+use earlybird_proto::v1::api_keys_client::ApiKeysClient;
+use earlybird_proto::v1::ballots_client::BallotsClient;
 use earlybird_proto::v1::box_office_client::BoxOfficeClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::changes_client::ChangesClient;
 use earlybird_proto::v1::check_ins_client::CheckInsClient;
 use earlybird_proto::v1::cluster_client::ClusterClient;
+use earlybird_proto::v1::contacts_client::ContactsClient;
 use earlybird_proto::v1::coupons_client::CouponsClient;
 use earlybird_proto::v1::jobs_client::JobsClient;
+use earlybird_proto::v1::mail_client::MailClient;
 use earlybird_proto::v1::members_client::MembersClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
+use earlybird_proto::v1::staff_client::StaffClient;
 use earlybird_proto::v1::tickets_client::TicketsClient;
 use earlybird_proto::v1::waiting_rooms_client::WaitingRoomsClient;
 use tonic::Request;
@@ -145,6 +150,27 @@ impl Node {
     /// The service of waiting rooms.
     pub(crate) fn waiting_rooms(&self) -> WaitingRoomsClient<Channel> {
         WaitingRoomsClient::new(self.channel.clone())
+    }
+
+    pub(crate) fn ballots(&self) -> BallotsClient<Channel> {
+        BallotsClient::new(self.channel.clone())
+    }
+
+    pub(crate) fn staff(&self) -> StaffClient<Channel> {
+        StaffClient::new(self.channel.clone())
+    }
+
+    pub(crate) fn api_keys(&self) -> ApiKeysClient<Channel> {
+        ApiKeysClient::new(self.channel.clone())
+    }
+
+    /// The export of a buyer can exceed the default limit of a response.
+    pub(crate) fn contacts(&self) -> ContactsClient<Channel> {
+        ContactsClient::new(self.channel.clone()).max_decoding_message_size(usize::MAX)
+    }
+
+    pub(crate) fn mail(&self) -> MailClient<Channel> {
+        MailClient::new(self.channel.clone())
     }
 
     /// A request that is answered soon or never.

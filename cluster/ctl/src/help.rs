@@ -4,12 +4,18 @@ use clap::Command;
 
 /// Headings and their commands. A command that is missing here is listed under the last heading.
 const GROUPS: [(&str, &[&str]); 9] = [
-    ("Selling", &["list", "pause", "resume", "block", "unblock", "allotments", "waiting-rooms", "cancel"]),
-    ("Box office", &["sell", "comp", "exchange", "refund"]),
+    (
+        "Selling",
+        &["list", "pause", "resume", "block", "unblock", "allotments", "waiting-rooms", "postpone", "cancel"],
+    ),
+    ("Box office", &["sell", "comp", "exchange", "refund", "cash-up"]),
     ("Door", &["door", "tickets"]),
-    ("Orders and buyers", &["orders", "find", "history", "members", "coupons", "codes"]),
-    ("Setting up a sale", &["init", "check-plan", "apply", "verify-draw"]),
-    ("Reports and checks", &["report", "differences", "audit", "calls", "jobs"]),
+    ("Orders and buyers", &["orders", "find", "history", "contacts", "mail", "members", "coupons", "codes"]),
+    (
+        "Setting up a sale",
+        &["init", "check-plan", "apply", "staff", "keys", "ballots", "verify-ballot", "verify-draw"],
+    ),
+    ("Reports and checks", &["report", "settlement", "differences", "audit", "calls", "jobs"]),
     ("Change feed", &["changes", "kafka"]),
     (
         "Cluster",

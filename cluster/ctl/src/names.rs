@@ -71,6 +71,28 @@ pub(crate) fn short_channel(channel: SalesChannel) -> &'static str {
     }
 }
 
+pub(crate) fn api_key(text: &str) -> Result<String, String> {
+    resource("apiKeys/", text)
+}
+
+pub(crate) fn staff(text: &str) -> Result<String, String> {
+    resource("staff/", text)
+}
+
+/// A ballot's name for the API, from that or from its id.
+pub(crate) fn ballot(text: &str) -> Result<String, String> {
+    resource("ballots/", text)
+}
+
+/// A message's name for the API, from that or from the form in `mail list`.
+pub(crate) fn mail(text: &str) -> Result<String, String> {
+    match text.strip_prefix(PERFORMANCES).unwrap_or(text) {
+        name if name.contains("/mail/") => Ok(of_performance(name)),
+        name if name.starts_with("mail/") => Ok(name.to_owned()),
+        _ => Err("expected a message as `earlybirdctl mail list` prints it".to_owned()),
+    }
+}
+
 /// A job's name for the API.
 pub(crate) fn job(text: &str) -> Result<String, String> {
     resource("jobs/", text)

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use clap::ValueEnum;
 use comfy_table::presets::UTF8_FULL_CONDENSED;
 use comfy_table::{Cell, CellAlignment, Table};
-use earlybird_tables::{escape_controls, is_terminal_control};
+use earlybird_tables::{escape_controls, is_terminal_control, quote_csv_text};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
@@ -28,13 +28,20 @@ pub(crate) trait Shown: Serialize {
 impl Output {
     /// Prints an outcome on the standard output.
     pub(crate) fn print(self, outcome: &impl Shown) -> Result<(), Failure> {
-        let text = match self {
-            Self::Table => escape_lines(&outcome.text()),
-            Self::Json => escape_json(&serde_json::to_string_pretty(outcome).map_err(Failure::failed)?),
-        };
-        // Not println!, which panics when a pipe is closed.
-        writeln!(std::io::stdout(), "{}", text.trim_end()).map_err(Failure::failed)
+        match self {
+            Self::Table => print_line(&escape_lines(&outcome.text())),
+            Self::Json => Self::print_json(outcome),
+        }
     }
+
+    pub(crate) fn print_json(outcome: &impl Serialize) -> Result<(), Failure> {
+        print_line(&escape_json(&serde_json::to_string_pretty(outcome).map_err(Failure::failed)?))
+    }
+}
+
+fn print_line(text: &str) -> Result<(), Failure> {
+    // Not println!, which panics when a pipe is closed.
+    writeln!(std::io::stdout(), "{}", text.trim_end()).map_err(Failure::failed)
 }
 
 /// Escapes terminal controls in a text of several lines.
@@ -90,6 +97,20 @@ impl<R: Row + Serialize> Shown for Listing<R> {
     fn text(&self) -> String {
         table(&self.rows, self.none)
     }
+}
+
+/// Prints rows for a spreadsheet. A text is never read as a formula, and Excel needs the byte order mark to read UTF-8.
+pub(crate) fn print_csv<R: Row>(rows: &[R]) -> Result<(), Failure> {
+    let write_cell = |(heading, text): (&&str, String)| {
+        if heading.starts_with(' ') { text } else { quote_csv_text(&escape_controls(&text)) }
+    };
+    let headings: Vec<&str> = R::HEADER.iter().map(|heading| heading.trim_start()).collect();
+    let mut csv = format!("\u{feff}{}\n", headings.join(","));
+    for row in rows {
+        csv += &R::HEADER.iter().zip(row.cells()).map(write_cell).collect::<Vec<_>>().join(",");
+        csv.push('\n');
+    }
+    write!(std::io::stdout(), "{csv}").map_err(Failure::failed)
 }
 
 /// A table of rows; a line that says that there are none.

@@ -28,6 +28,17 @@ impl Period {
         self.time_zone.is_none() && (self.day.is_some() || self.month.is_some())
     }
 
+    /// The time zone, if one is given.
+    pub(crate) fn time_zone(&self) -> Option<&str> {
+        self.time_zone.as_deref()
+    }
+
+    /// Today, unless a day or a month is given.
+    pub(crate) fn or_today(self) -> Self {
+        let is_open = self.day.is_none() && self.month.is_none();
+        if is_open { Self { day: Some(jiff::Timestamp::now().to_string()), ..self } } else { self }
+    }
+
     /// The first moment, and the first one after it; none for all time. `venue_zone` applies unless a zone is given.
     pub(crate) fn bounds(&self, venue_zone: &str) -> Result<Option<(Timestamp, Timestamp)>, Failure> {
         let wrong = |option: &str, text: &str, example: &str| {

@@ -231,11 +231,28 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: 'A job of {{ $labels.pod }} failed and is not tried again.'
+        - alert: EarlybirdBallotStalled
+          expr: sum by (namespace) (increase(earlybird_ballot_steps_failed_total{job="earlybird"}[2m])) > 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: A ballot cannot go on, so its applicants wait for their results.
         - alert: EarlybirdWebhooksFailing
           expr: sum by (namespace) (increase(earlybird_deliveries_total{job="earlybird",outcome="stuck"}[20m])) > 0
           labels: {severity: warning}
           annotations:
             summary: A receiver of webhooks has not accepted a change for almost ten minutes or more.
+        - alert: EarlybirdMailBacklog
+          expr: max by (namespace) (earlybird_mail_oldest_seconds{job="earlybird"}) > 300
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: 'Mail to buyers has waited for {{ $value | humanizeDuration }}.'
+        - alert: EarlybirdMailFaulty
+          expr: sum by (namespace) (increase(earlybird_mail_warnings_total{job="earlybird"}[1h])) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: A mail template is broken, a ticket lacks a font, or a change got no mail.
         - alert: EarlybirdAuditViolation
           expr: sum by (namespace, invariant) (increase(earlybird_audit_violations_total{job="earlybird"}[1h])) > 0
           labels: {severity: critical}

@@ -6,13 +6,16 @@
 
 pub mod access_codes;
 pub mod audit;
+pub mod ballots;
 pub mod catalog;
 pub mod changes;
 pub mod cluster;
 pub mod config;
+pub mod contacts;
 pub mod coupons;
 pub mod deliveries;
 pub mod jobs;
+pub mod mail;
 pub mod members;
 pub mod node;
 pub mod payments;

@@ -1,9 +1,12 @@
-//! The draw of a waiting room. The node and `earlybirdctl verify-draw` share this crate, so both compute the same numbers.
+//! The draws of waiting rooms and ballots. The node and `earlybirdctl` share this crate, so both compute the same results.
 
+pub mod ballot;
 pub mod beacon;
+pub mod record;
 mod shuffle;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
+pub mod verify;
 
 pub use shuffle::Shuffle;
 

@@ -104,3 +104,8 @@ fn main() {
         assert!(held <= BYTES_PER_HELD_SEAT_MAX, "a held seat costs {held} bytes");
     }
 }
+
+#[test]
+fn seats_cost_no_more_than_the_design_allows() {
+    main();
+}

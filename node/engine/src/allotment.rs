@@ -4,7 +4,7 @@ use earlybird_text::names::find_name;
 use prost::Message;
 use serde::Serialize;
 
-use crate::{Grade, InvalidSetup, Layout, SeatIndex, Timestamp};
+use crate::{BallotTurn, Grade, InvalidSetup, Layout, SeatIndex, Timestamp};
 
 /// The most allotments of one performance, released ones included.
 pub const ALLOTMENTS_MAX: usize = 32;
@@ -44,6 +44,14 @@ pub struct HoldOrigin {
     #[prost(fixed64, optional, tag = "3")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code_reservation: Option<u64>,
+    /// Set for a long hold of the box office: the deadline that was asked for. From format 10 on.
+    #[prost(uint64, optional, tag = "4")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub long_until_ms: Option<u64>,
+    /// Set for the long hold of a ballot's winner. From format 10 on.
+    #[prost(message, optional, boxed, tag = "5")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ballot: Option<Box<BallotTurn>>,
 }
 
 impl Allotment {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{HoldId, OrderId, RefundId, SeatIndex, Seats, Sequence, Timestamp};
+use crate::{CategoryIndex, HoldId, OrderId, RefundId, SeatIndex, Seats, Sequence, Timestamp, Transfer};
 
 /// The answer to an accepted command. It is remembered, and a repeated request gets it as it was (I8).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,4 +59,10 @@ pub enum Answer {
     TicketIssued { seat: SeatIndex, issued_at: Timestamp },
     /// The terms were changed by this entry, which has them. From format 10 on.
     TermsChanged { sequence: Sequence, revision: u64 },
+    /// The buyer queues as a group. From format 10 on.
+    GroupJoined { category: CategoryIndex, count: u32, position: u32 },
+    /// The buyer queues as a group no more. From format 10 on.
+    GroupLeft,
+    /// Tickets were offered, accepted or given back, or their offer was cancelled. From format 10 on.
+    Transferred(#[serde(with = "crate::event::tagged")] Box<Transfer>),
 }

@@ -4,6 +4,8 @@ mod allotments;
 mod claims;
 mod door;
 mod exchanges;
+mod groups;
+mod handovers;
 mod indexes;
 mod money;
 mod waiting;
@@ -28,10 +30,12 @@ pub fn check_invariants(state: &State) -> Result<(), Vec<Violation>> {
     claims::check(state, &mut findings);
     allotments::check(state, &mut findings);
     waiting::check(state, &mut findings);
+    groups::check(state, &mut findings);
     indexes::check(state, &mut findings);
     money::check(state, &mut findings);
     exchanges::check(state, &mut findings);
     door::check(state, &mut findings);
+    handovers::check(state, &mut findings);
     if findings.0.is_empty() { Ok(()) } else { Err(findings.0) }
 }
 

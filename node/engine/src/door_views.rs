@@ -13,7 +13,9 @@ use crate::{
 pub struct TicketView<'s> {
     pub seat: SeatIndex,
     pub order: OrderId,
+    /// Its holder: the payer of the order, or the recipient of a transfer.
     pub buyer: &'s BuyerId,
+    pub is_transferred: bool,
     /// When the seat was paid, exchanged or reissued. It is later than that of the seat's previous ticket (I18), and so may be a
     /// few milliseconds ahead of its entry.
     pub issued_at: Timestamp,
@@ -53,10 +55,12 @@ impl State {
             return None;
         }
         let charge = order.seats.iter().zip(&order.charges).find(|(other, _)| **other == seat);
+        let recipient = self.recipient_of(id, seat);
         Some(TicketView {
             seat,
             order: id,
-            buyer: &self.buyers.get(order.buyer).name,
+            buyer: recipient.unwrap_or(&self.buyers.get(order.buyer).name),
+            is_transferred: recipient.is_some(),
             issued_at: self.issue_time_in(order, seat),
             ticket_type: charge.map_or("", |(_, charge)| &charge.ticket_type),
             presence: self.door.presence(seat),
@@ -169,7 +173,12 @@ impl State {
         let mut counts =
             DoorCounts { tickets: self.counts().sold, inside: door.inside, exited: door.exited, ..scans };
         // The audit also counts states that a damaged journal has made, where a refund can name an unsold seat.
-        for &seat in self.pending_refunds().flat_map(|refund| refund.seats) {
+        let has_seat =
+            |order, seat| self.orders.find(order).is_none_or(|order| order.resale_of(seat).is_none());
+        for &seat in self
+            .pending_refunds()
+            .flat_map(|refund| refund.seats.iter().filter(move |seat| has_seat(refund.order, **seat)))
+        {
             let presence = door.presence(seat);
             counts.tickets = counts.tickets.saturating_sub(1);
             counts.inside = counts.inside.saturating_sub(u32::from(presence == Presence::Inside));

@@ -7,11 +7,12 @@ use self::v2::EntryV2;
 use self::v3::EntryV3;
 use self::v4::EntryV4;
 use crate::{
-    BuyerId, EntryExtension, Form, HoldId, OrderId, PaymentIntent, RefundId, RequestStamp, Scan, Scanner,
-    SeatIndex, Sequence, Settings, Terms, Timestamp,
+    BallotLock, BuyerId, EntryExtension, Form, FormerStart, GroupOffer, GroupWish, HoldId, Listing, OrderId,
+    PaymentIntent, RefundId, RequestStamp, Scan, Scanner, SeatIndex, Seats, Sequence, Settings, Terms,
+    Timestamp, Transfer,
 };
 
-mod tagged;
+pub(crate) mod tagged;
 pub(crate) mod v1;
 pub(crate) mod v2;
 pub(crate) mod v3;
@@ -44,6 +45,13 @@ impl Entry {
     #[must_use]
     pub fn in_outage_since(self, away_since: Timestamp) -> Self {
         Self { store_away_since: Some(away_since), ..self }.into_written()
+    }
+
+    /// Whether it creates a long hold.
+    #[must_use]
+    pub fn is_long_hold(&self) -> bool {
+        let origin = self.extension.as_ref().and_then(|extension| extension.hold_origin.as_ref());
+        origin.is_some_and(|origin| origin.long_until_ms.is_some())
     }
 
     /// The settings of each event that changes the terms.
@@ -88,9 +96,6 @@ pub fn caller_name(role: &str, name: &str) -> Box<str> {
 
 /// What one decision changes, in order.
 pub(crate) type Events = SmallVec<[Event; 1]>;
-
-/// Seats of an event.
-pub type Seats = SmallVec<[SeatIndex; 4]>;
 
 /// One fact. The buyers that it names are written apart from it, see `written.rs`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -277,6 +282,59 @@ pub enum Event {
     RequestRecorded,
     /// The provider has an object for the payment, which the node confirms next. The order is PAYING on. From format 10 on.
     IntentCreated(#[serde(with = "tagged")] Box<PaymentIntent>),
+    /// The terms of this entry are those of a postponement, and have this record too. From format 10 on.
+    Postponed(#[serde(with = "tagged")] Box<FormerStart>),
+    /// A buyer is last in the queue for so many seats of a category. From format 10 on, as are the events below.
+    GroupJoined {
+        #[serde(skip, default = "BuyerId::nobody")]
+        buyer: BuyerId,
+        #[serde(with = "tagged")]
+        wish: Box<GroupWish>,
+    },
+    /// A buyer has left that queue.
+    GroupLeft {
+        #[serde(skip, default = "BuyerId::nobody")]
+        buyer: BuyerId,
+        #[serde(with = "tagged")]
+        wish: Box<GroupWish>,
+    },
+    /// FREE → HELD by an offer to a group.
+    GroupOffered {
+        #[serde(skip, default = "BuyerId::nobody")]
+        buyer: BuyerId,
+        #[serde(with = "tagged")]
+        offer: Box<GroupOffer>,
+    },
+    /// The payer offers tickets to any buyer who knows the secret.
+    TransferOffered(#[serde(with = "tagged")] Box<Transfer>),
+    /// That offer is withdrawn.
+    TransferCancelled(#[serde(with = "tagged")] Box<Transfer>),
+    /// The buyer holds the tickets from here on. The same entry reissues them.
+    TransferAccepted {
+        #[serde(skip, default = "BuyerId::nobody")]
+        buyer: BuyerId,
+        #[serde(with = "tagged")]
+        transfer: Box<Transfer>,
+    },
+    /// The buyer holds them no more. Unless they are void, the same entry reissues them for the payer.
+    TransferReturned {
+        #[serde(skip, default = "BuyerId::nobody")]
+        buyer: BuyerId,
+        #[serde(with = "tagged")]
+        transfer: Box<Transfer>,
+    },
+    /// SOLD → FREE for resale. The codes are void.
+    Listed(#[serde(with = "tagged")] Box<Listing>),
+    /// FREE, or in the resale delay → SOLD to the seller again, with new codes.
+    ListingEnded(#[serde(with = "tagged")] Box<Listing>),
+    /// The listing of held seats ends if their holds end unpaid.
+    ListingRecalled(#[serde(with = "tagged")] Box<Listing>),
+    /// An earlier event of the entry has sold listed seats, so their seller is owed the payout.
+    Resold(#[serde(with = "tagged")] Box<Listing>),
+    /// Only the winners of a ballot get seats of an allotment from here on.
+    BallotLocked(#[serde(with = "tagged")] Box<BallotLock>),
+    /// That lock ends. Unless the performance is cancelled, the same entry releases the allotment.
+    BallotEnded(#[serde(with = "tagged")] Box<BallotLock>),
 }
 
 /// How it came that a waiter was drawn.
@@ -343,6 +401,8 @@ pub enum RefundReason {
     PaidOutside,
     /// An administrator says that the provider has paid it back already. None is moved, and the provider's record decides. From form 5 on.
     PaidByProvider,
+    /// Another buyer has paid for listed seats. It moves only money. From format 10 on.
+    Resale,
 }
 
 impl RefundReason {
@@ -354,6 +414,12 @@ impl RefundReason {
 }
 
 impl Event {
+    /// Whether it offers seats to a waiter.
+    #[must_use]
+    pub fn is_offer(&self) -> bool {
+        matches!(self, Self::Offered { .. } | Self::GroupOffered { .. })
+    }
+
     /// The buyer whom it names itself.
     pub(crate) fn buyer(&self) -> Option<&BuyerId> {
         match self {
@@ -361,6 +427,11 @@ impl Event {
             | Self::Offered { buyer, .. }
             | Self::WaitlistJoined { buyer, .. }
             | Self::WaitlistLeft { buyer, .. }
+            | Self::GroupJoined { buyer, .. }
+            | Self::GroupLeft { buyer, .. }
+            | Self::GroupOffered { buyer, .. }
+            | Self::TransferAccepted { buyer, .. }
+            | Self::TransferReturned { buyer, .. }
             | Self::Admitted { buyer, .. } => Some(buyer),
             _ => None,
         }
@@ -372,6 +443,11 @@ impl Event {
             | Self::Offered { buyer, .. }
             | Self::WaitlistJoined { buyer, .. }
             | Self::WaitlistLeft { buyer, .. }
+            | Self::GroupJoined { buyer, .. }
+            | Self::GroupLeft { buyer, .. }
+            | Self::GroupOffered { buyer, .. }
+            | Self::TransferAccepted { buyer, .. }
+            | Self::TransferReturned { buyer, .. }
             | Self::Admitted { buyer, .. } => Some(buyer),
             _ => None,
         }
@@ -421,6 +497,20 @@ impl Event {
             Self::Admitted { .. } => "admitted",
             Self::RequestRecorded => "request_recorded",
             Self::IntentCreated(_) => "intent_created",
+            Self::Postponed(_) => "postponed",
+            Self::GroupJoined { .. } => "group_joined",
+            Self::GroupLeft { .. } => "group_left",
+            Self::GroupOffered { .. } => "group_offered",
+            Self::TransferOffered(_) => "transfer_offered",
+            Self::TransferCancelled(_) => "transfer_cancelled",
+            Self::TransferAccepted { .. } => "transfer_accepted",
+            Self::TransferReturned { .. } => "transfer_returned",
+            Self::Listed(_) => "listed",
+            Self::ListingEnded(_) => "listing_ended",
+            Self::ListingRecalled(_) => "listing_recalled",
+            Self::Resold(_) => "resold",
+            Self::BallotLocked(_) => "ballot_locked",
+            Self::BallotEnded(_) => "ballot_ended",
         }
     }
 }

@@ -3,8 +3,11 @@
 mod admissions;
 mod box_office;
 mod door;
+mod groups;
 mod money;
+mod resale;
 mod track;
+mod transfers;
 
 use std::sync::Arc;
 
@@ -39,7 +42,10 @@ pub fn evolve(state: &mut State, entry: &Entry, changed: &mut Vec<SeatIndex>) ->
     let (asked_for, others) = entry.events.split_first().expect("an entry has the event that was asked for");
     let mut answer = application.apply_event(asked_for, found);
     // Before the other events, which may sell the hold.
-    if let (Some(extension), Event::Held { hold, .. }) = (&entry.extension, asked_for) {
+    if let (Some(extension), Event::Held { hold, seats, together, .. }) = (&entry.extension, asked_for) {
+        if let Some(turn) = extension.hold_origin.as_ref().and_then(|origin| origin.ballot.as_deref()) {
+            application.state.record_ballot_turn(turn, seats.len(), *together == Some(true));
+        }
         let slot = application.hold_slot(*hold);
         application.state.holds.get_mut(slot).origin = extension.hold_origin.clone().map(Box::new);
         if let Answer::Held { deadline, .. } = &mut answer {
@@ -158,6 +164,17 @@ impl Application<'_> {
                 Answer::WaitlistJoined { seat: *seat, position: self.state.join_waitlist(*seat, buyer) }
             }
             Event::WaitlistLeft { seat, buyer } => self.waitlist_left(*seat, buyer),
+            Event::GroupJoined { buyer, wish } => self.group_joined(buyer, wish),
+            Event::GroupLeft { buyer, wish } => self.group_left(buyer, wish),
+            Event::GroupOffered { buyer, offer } => self.group_offered(buyer, offer),
+            Event::TransferOffered(transfer) => self.offer_transfer(transfer),
+            Event::TransferCancelled(transfer) => self.close_transfer(transfer),
+            Event::TransferAccepted { buyer, transfer } => self.accept_transfer(buyer, transfer),
+            Event::TransferReturned { transfer, .. } => self.return_transfer(transfer),
+            Event::Listed(listing) => self.list_seats(listing),
+            Event::ListingEnded(listing) => self.end_listing(listing),
+            Event::ListingRecalled(listing) => self.recall_listing(listing),
+            Event::Resold(listing) => self.resell_seats(listing),
             Event::Blocked { seats } => {
                 self.claim_all(seats, Claim::Free, Claim::Blocked);
                 Answer::Blocked
@@ -172,6 +189,7 @@ impl Application<'_> {
             }
             // The entry's time says which are outdated.
             Event::RequestsForgotten | Event::RequestRecorded => Answer::Done,
+            Event::Postponed(_) => Answer::Done,
             Event::OrdersForgotten { orders } => self.forget_orders(orders),
             Event::PerformanceDeleted => {
                 self.state.is_deleted = true;
@@ -194,6 +212,14 @@ impl Application<'_> {
             Event::ScannerCreated { scanner } => self.create_scanner(scanner),
             Event::ScannerRevoked { number } => self.revoke_scanner(*number),
             Event::Admitted { buyer, room, deadline } => self.admit_buyer(buyer, room, *deadline),
+            Event::BallotLocked(lock) => {
+                self.state.ballot_locks.push(lock.as_ref().clone());
+                Answer::Done
+            }
+            Event::BallotEnded(ended) => {
+                self.state.ballot_locks.retain(|lock| lock.allotment != ended.allotment);
+                Answer::Done
+            }
             Event::AllotmentReleased { id } => {
                 self.state.released_allotments.insert(id.to_string(), self.at.0);
                 self.state.update_tags(self.changed);
@@ -287,6 +313,7 @@ impl Application<'_> {
     /// The performance is cancelled: waitlists are emptied before the holds are, so that nobody is left to offer to.
     fn performance_cancelled(&mut self) {
         self.state.cancelled_at = Some(self.at);
+        self.empty_groups();
         let waitlists = self.state.waitlists.iter();
         let waiters: Vec<_> =
             waitlists.flat_map(|(seat, list)| list.iter().map(move |slot| (seat, slot))).collect();

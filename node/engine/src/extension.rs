@@ -15,8 +15,8 @@ use prost::Message;
 use serde::Serialize;
 
 use crate::{
-    Allotment, CouponMinimum, DoorExtensions, HoldOrigin, OrderExtras, OrderOrigin, PaymentFacts, TaxTerms,
-    TicketRules,
+    Allotment, BallotLock, CouponMinimum, DoorExtensions, HoldOrigin, OrderExtras, OrderOrigin, PaymentFacts,
+    ResalePolicy, TaxTerms, TicketRules, TransferPolicy,
 };
 
 /// Fields of a journal entry and of its events.
@@ -92,6 +92,55 @@ pub struct SnapshotExtension {
     /// The number of seats in those holds.
     #[prost(uint64, tag = "33")]
     pub admitted_held_seats: u64,
+    /// None until a group has joined. From format 10 on.
+    #[prost(message, optional, tag = "40")]
+    pub groups: Option<SnapshotGroups>,
+    /// By order and seat. From format 10 on.
+    #[prost(message, repeated, tag = "41")]
+    pub holders: Vec<SnapshotHolder>,
+    /// Oldest first. From format 10 on.
+    #[prost(message, repeated, tag = "42")]
+    pub ballot_locks: Vec<BallotLock>,
+}
+
+/// The recipient of a transferred ticket in a snapshot.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct SnapshotHolder {
+    /// The position of the buyer's id at the start of the body.
+    #[prost(uint32, tag = "1")]
+    pub buyer: u32,
+    #[prost(uint64, tag = "2")]
+    pub order: u64,
+    #[prost(uint32, tag = "3")]
+    pub seat: u32,
+}
+
+/// The queues of groups in a snapshot.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct SnapshotGroups {
+    /// The number of the last group that has joined.
+    #[prost(uint64, tag = "1")]
+    pub joined: u64,
+    /// By category and count, and then in the order of joining.
+    #[prost(message, repeated, tag = "2")]
+    pub waiting: Vec<SnapshotGroup>,
+    /// For each waiter of a seat, in the order of the body: the number of the last group before it.
+    #[prost(uint64, repeated, tag = "3")]
+    pub groups_before: Vec<u64>,
+}
+
+/// A waiting group in a snapshot.
+#[derive(Clone, PartialEq, Eq, Message)]
+pub struct SnapshotGroup {
+    /// The position of the buyer's id at the start of the body.
+    #[prost(uint32, tag = "1")]
+    pub buyer: u32,
+    #[prost(uint32, tag = "2")]
+    pub category: u32,
+    #[prost(uint32, tag = "3")]
+    pub count: u32,
+    #[prost(uint64, tag = "4")]
+    pub number: u64,
 }
 
 /// An admission in a snapshot.
@@ -136,4 +185,46 @@ pub struct TermsExtension {
     /// None if orders record no tax. From format 10 on.
     #[prost(message, optional, tag = "41")]
     pub tax: Option<TaxTerms>,
+    /// Earlier start times, the oldest first. From format 10 on.
+    #[prost(message, repeated, tag = "42")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub former_starts: Vec<FormerStart>,
+    /// For how many hours after the payment a refund step fits, by the position of the step. From format 10 on.
+    #[prost(btree_map = "uint32, uint32", tag = "43")]
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub refund_step_hours: BTreeMap<u32, u32>,
+    /// From format 10 on.
+    #[prost(message, optional, tag = "44")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub transfer_policy: Option<TransferPolicy>,
+    /// From format 10 on.
+    #[prost(message, optional, tag = "45")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub resale_policy: Option<ResalePolicy>,
+}
+
+/// A start time that later terms have replaced.
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
+pub struct FormerStart {
+    #[prost(uint64, tag = "1")]
+    pub start_ms: u64,
+    #[prost(uint64, tag = "2")]
+    pub changed_at_ms: u64,
+    /// None if an ordinary update has replaced it.
+    #[prost(message, optional, tag = "3")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub postponement: Option<Postponement>,
+}
+
+/// The facts of a postponement.
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
+pub struct Postponement {
+    #[prost(uint64, tag = "1")]
+    pub new_start_ms: u64,
+    /// In words for buyers.
+    #[prost(string, tag = "2")]
+    pub reason: String,
+    /// Until then, orders from before the postponement are refunded in full.
+    #[prost(uint64, tag = "3")]
+    pub full_refunds_until_ms: u64,
 }

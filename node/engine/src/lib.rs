@@ -14,6 +14,7 @@
 
 mod allotment;
 mod answer;
+mod ballot_records;
 pub mod best_available;
 mod chance;
 mod charges;
@@ -28,6 +29,8 @@ mod event;
 mod evolve;
 mod extension;
 mod form;
+mod groups;
+mod handover_records;
 mod ids;
 mod layout;
 mod order_extras;
@@ -38,6 +41,7 @@ mod refund_policy;
 mod refund_quote;
 mod rejection;
 mod remaining_seats;
+mod resale;
 mod return_policy;
 mod room_seats;
 mod room_views;
@@ -56,22 +60,32 @@ mod ticket_rules;
 mod tickets;
 mod time;
 mod trailer;
+mod transfers;
 mod views;
 
 pub use allotment::{ALLOTMENTS_MAX, Allotment, HoldOrigin};
 pub use answer::Answer;
+pub use ballot_records::{BallotLock, BallotTurn};
 pub use chance::Chance;
 pub use charges::{ReservedCoupon, apply_coupon};
 pub use check::{Violation, check_invariants};
 pub use codec::{CodecError, decode_entry, decode_snapshot, encode_entry, encode_snapshot, rename_buyer};
+pub use commands::LONG_HOLD_MAX;
 pub use commands::*;
 pub use door::*;
 pub use door_extension::{DoorExtensions, ScanExtension, ScannerExtension};
 pub use door_views::{DoorCounts, TicketView};
 pub use event::*;
 pub use evolve::evolve;
-pub use extension::{EntryExtension, SnapshotAdmission, SnapshotExtension, TermsExtension};
+pub use extension::{
+    EntryExtension, FormerStart, Postponement, SnapshotAdmission, SnapshotExtension, SnapshotGroup,
+    SnapshotGroups, SnapshotHolder, TermsExtension,
+};
 pub use form::Form;
+pub use groups::{GROUPS_MAX, GroupView};
+pub use handover_records::{
+    GroupOffer, GroupWish, Listing, ResaleLine, ResalePolicy, ResaleStage, Transfer, TransferPolicy,
+};
 pub use ids::*;
 pub use layout::*;
 pub use order_extras::*;
@@ -95,4 +109,5 @@ pub use terms::{Terms, TermsInForce};
 pub use tickets::{Chooser, SeatPrice, Ticket, TicketChoice, TicketRules, TicketType};
 pub use time::*;
 pub use trailer::{ExtensionError, decode_extension};
+pub use transfers::TRANSFER_TTL;
 pub use views::*;

@@ -6,7 +6,10 @@ use prost::{Enumeration, Message};
 use serde::Serialize;
 use smallvec::SmallVec;
 
-use crate::{LineTax, ProviderRoute, RequestStamp, SeatIndex, Timestamp};
+use crate::{LineTax, ProviderRoute, RequestStamp, ResaleLine, SeatIndex, Timestamp, Transfer};
+
+/// The most transfers and listings of one order together. Without it, a buyer could fill the journal by beginning and withdrawing them.
+pub const HANDOVERS_PER_ORDER_MAX: u32 = 100;
 
 /// How an order was sold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Enumeration)]
@@ -96,6 +99,14 @@ pub struct OrderExtras {
     /// From format 10 on.
     #[prost(message, optional, boxed, tag = "41")]
     pub payment: Option<Box<PaymentFacts>>,
+    /// The transfers that were offered and neither accepted nor cancelled. From format 10 on, as are the fields below.
+    #[prost(message, repeated, tag = "42")]
+    pub transfers: Vec<Transfer>,
+    #[prost(message, repeated, tag = "43")]
+    pub resales: Vec<ResaleLine>,
+    /// The number of transfers and listings that were begun.
+    #[prost(uint32, tag = "44")]
+    pub handovers: u32,
 }
 
 impl OrderExtras {

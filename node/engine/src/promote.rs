@@ -19,12 +19,17 @@
 //!
 //! Seats of an allotment are not offered before their release, and neither are companion seats.
 //!
+//! Groups compete for the seats first: see `promote/groups.rs`.
+//!
 //! `commands/sale_end.rs` removes the offers again once the last phase has closed.
+
+mod groups;
 
 use foldhash::fast::FixedState;
 use hashbrown::{HashMap, HashSet};
 use smallvec::smallvec;
 
+use self::groups::GroupRound;
 use crate::event::Events;
 use crate::state::slots::BuyerSlot;
 use crate::state::tags::Tags;
@@ -46,7 +51,7 @@ pub(crate) fn give_back(
     former: BuyerSlot,
 ) -> Events {
     let lets_rest = lets_rest(state, seats);
-    if !lets_rest && state.waitlists.waiters() == 0 {
+    if !lets_rest && state.count_waiters() == 0 && state.handovers.is_none() {
         return Events::from_buf([cause]);
     }
     pass_on(Promotion::new(state, now, chance, cause, state.settings()), seats, former, lets_rest)
@@ -61,9 +66,43 @@ pub(crate) fn give_back_refunded(
     seats: &[SeatIndex],
     former: BuyerSlot,
 ) -> Events {
+    let order = if let Event::Refunded { order, .. } = &cause { state.orders.find(*order) } else { None };
+    let freed: Seats = seats
+        .iter()
+        .copied()
+        .filter(|&seat| order.is_none_or(|order| order.resale_of(seat).is_none()))
+        .collect();
     let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
     promotion.is_buyers_refund = reason == RefundReason::Buyer;
-    pass_on(promotion, seats, former, lets_rest(state, seats))
+    promotion.lines_without_seats = (seats.len() - freed.len()) as u32;
+    pass_on(promotion, &freed, former, lets_rest(state, &freed))
+}
+
+/// The events of `cause`, after which fewer seats count for a buyer although none is freed, and of the offers to that buyer.
+pub(crate) fn lower_claims(
+    state: &State,
+    now: Timestamp,
+    chance: Chance,
+    cause: Event,
+    (buyer, count): (BuyerSlot, u32),
+) -> Events {
+    let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
+    promotion.lines_without_seats = count;
+    pass_on(promotion, &[], buyer, false)
+}
+
+/// As [`give_back`], for seats that `seller` lists. They still count for the seller, and are public even if they were allotted.
+pub(crate) fn give_back_listed(
+    state: &State,
+    now: Timestamp,
+    chance: Chance,
+    cause: Event,
+    seats: &[SeatIndex],
+    seller: BuyerSlot,
+) -> Events {
+    let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
+    promotion.tags = Tags::default();
+    pass_on_for_others(promotion, seats, seller)
 }
 
 /// As [`give_back`], where `former` gets as many other seats. They have no fewer seats then, so they become eligible for nothing.
@@ -75,9 +114,12 @@ pub(crate) fn give_back_in_exchange(
     seats: &[SeatIndex],
     former: BuyerSlot,
 ) -> Events {
-    let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
+    pass_on_for_others(Promotion::new(state, now, chance, cause, state.settings()), seats, former)
+}
+
+fn pass_on_for_others(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot) -> Events {
     promotion.former = Some((former, 0));
-    if lets_rest(state, seats) {
+    if lets_rest(promotion.state, seats) {
         promotion.let_rest(seats);
     } else {
         promotion.offer_freed(seats);
@@ -95,22 +137,32 @@ fn lets_rest(state: &State, seats: &[SeatIndex]) -> bool {
 /// Lets the seats that `former` gives back rest, or offers them. Then offers `former` the free seats that they wait for.
 fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot, lets_rest: bool) -> Events {
     let state = promotion.state;
-    promotion.former = Some((former, seats.len() as u32));
-    if lets_rest {
+    promotion.former = Some((former, seats.len() as u32 + promotion.lines_without_seats));
+    let seats = &promotion.keep_for_sellers(seats);
+    if lets_rest && !seats.is_empty() {
         promotion.let_rest(seats);
     } else {
         promotion.offer_freed(seats);
     }
+    promotion.offer_free_to_groups(
+        state.buyers.get(former).groups.iter().map(|wait| wait.category).collect(),
+        false,
+    );
     let waits = state.buyers.get(former).waits.iter().map(|wait| wait.seat);
     // The freed seats are not among these: until now they were claimed by the buyer themselves.
     let find_free = |seat| match state.layout.standing_area_of(seat) {
         Some(area) => {
             let mut places = state.seats.free_map().free_places(area);
             places
-                .find(|&place| !promotion.is_barred(former, place))
+                .find(|&place| {
+                    !promotion.is_barred(former, place) && !promotion.groups.taken.contains(&place)
+                })
                 .filter(|_| !promotion.has_left(former, seat))
         }
-        None => state.seats.is_free(seat).then_some(seat),
+        None => (state.seats.is_free(seat)
+            && !promotion.groups.taken.contains(&seat)
+            && !promotion.has_left(former, seat))
+        .then_some(seat),
     };
     let mut free: Seats = waits.filter_map(find_free).collect();
     free.sort_unstable();
@@ -135,7 +187,8 @@ pub(crate) fn free_and_offer(
     freed: &[SeatIndex],
 ) -> Events {
     let mut promotion = Promotion::new(state, now, chance, cause, state.settings());
-    promotion.offer_freed(freed);
+    let freed = promotion.keep_for_sellers(freed);
+    promotion.offer_freed(&freed);
     promotion.finish()
 }
 
@@ -159,6 +212,7 @@ pub(crate) fn release_and_offer(
 pub(crate) fn limit_and_offer(state: &State, now: Timestamp, cause: Event, settings: &Settings) -> Events {
     let mut promotion = Promotion::new(state, now, Chance::default(), cause, settings);
     promotion.tags = state.tags_under(settings);
+    promotion.offer_free_to_groups(state.groups.iter().map(|(category, ..)| category).collect(), true);
     let waited_for = state.waitlists.iter().flat_map(|(seat, _)| {
         let count = state.layout.standing_area_of(seat).map_or(1, |area| area.capacity);
         (seat.0..seat.0 + count).map(SeatIndex)
@@ -174,6 +228,8 @@ struct Promotion<'s> {
     now: Timestamp,
     chance: Chance,
     seats_per_buyer_max: u32,
+    seats_per_hold_max: u32,
+    groups: GroupRound<'s>,
     deadline: Timestamp,
     /// The allotments of seats after the cause.
     tags: Tags,
@@ -187,6 +243,10 @@ struct Promotion<'s> {
     former: Option<(BuyerSlot, u32)>,
     /// Whether they come back by a refund that their buyer has asked for.
     is_buyers_refund: bool,
+    /// The number of resold or received tickets that stop counting for `former`.
+    lines_without_seats: u32,
+    /// Freed seats that return to their sellers.
+    unsold: Seats,
     /// For each buyer who was offered seats so far, those whose waitlists they have left by it: one for each offer.
     offered: HashMap<BuyerSlot, HashSet<SeatIndex, FixedState>, FixedState>,
     /// Who is still in the draws of a category, once drawing from all of its lots has been in vain.
@@ -205,6 +265,8 @@ impl<'s> Promotion<'s> {
             now,
             chance,
             seats_per_buyer_max: limits.seats_per_buyer_max,
+            seats_per_hold_max: limits.seats_per_hold_max,
+            groups: GroupRound::default(),
             deadline: state.hold_time(now).plus(limits.offer_ttl_ms.min(limits.hold_total_ms_max)),
             tags: state.seats.tags().clone(),
             binds_companions: settings.binds_companions(now),
@@ -212,10 +274,20 @@ impl<'s> Promotion<'s> {
             unoffered_places: Vec::new(),
             former: None,
             is_buyers_refund: false,
+            lines_without_seats: 0,
+            unsold: Seats::new(),
             offered: HashMap::with_hasher(FixedState::with_seed(0)),
             remaining: HashMap::with_hasher(FixedState::with_seed(0)),
             events: smallvec![cause],
         }
+    }
+
+    /// Sets aside the freed seats whose listing is over, and returns the others.
+    fn keep_for_sellers(&mut self, freed: &[SeatIndex]) -> Seats {
+        let others;
+        (self.unsold, others) =
+            freed.iter().copied().partition(|&seat| self.state.returns_to_seller(self.now, seat));
+        others
     }
 
     /// Nobody has the seats for a while, and nobody knows for how long.
@@ -229,6 +301,7 @@ impl<'s> Promotion<'s> {
 
     /// Offers seats that are free from now on, as the performance says.
     fn offer_freed(&mut self, seats: &[SeatIndex]) {
+        self.offer_to_groups(seats, self.state.settings().returns.is_drawn);
         if self.state.waitlists.waiters() == 0 {
             return;
         }
@@ -254,17 +327,25 @@ impl<'s> Promotion<'s> {
         for seats in seats.chunk_by(|&seat, &next| layout.waitlist_of(seat) == layout.waitlist_of(next)) {
             let Some(waitlist) = waitlists.find(layout.waitlist_of(seats[0])) else { continue };
             // Reads at most `waiters_per_seat_max` records, and usually one. The places of a standing area share one walk.
-            let mut waiters = waitlist.iter();
+            let (buyers, ahead_of, key) =
+                (&self.state.buyers, self.groups.ahead_of, layout.waitlist_of(seats[0]));
+            let mut waiters = waitlist.iter().take_while(|&slot| {
+                ahead_of.is_none_or(|group| {
+                    buyers.get(slot).wait_of(key).is_some_and(|wait| wait.groups_before < group)
+                })
+            });
             // Eligible waiters who were barred from an earlier place. They come first for the next one.
             let mut passed_over = Vec::new();
             for &seat in seats {
                 let earlier = passed_over.iter().position(|&slot| !self.is_barred(slot, seat));
                 let first = earlier.map(|position| passed_over.remove(position)).or_else(|| {
-                    waiters.by_ref().filter(|&slot| self.is_eligible(slot)).find(|&slot| {
-                        let is_barred = self.is_barred(slot, seat);
-                        passed_over.extend(is_barred.then_some(slot));
-                        !is_barred
-                    })
+                    waiters.by_ref().filter(|&slot| self.is_eligible(slot) && !self.has_left(slot, key)).find(
+                        |&slot| {
+                            let is_barred = self.is_barred(slot, seat);
+                            passed_over.extend(is_barred.then_some(slot));
+                            !is_barred
+                        },
+                    )
                 });
                 match first {
                     Some(slot) => self.offer(seat, slot, None),
@@ -276,7 +357,10 @@ impl<'s> Promotion<'s> {
     }
 
     fn keep_unoffered(&mut self, seat: SeatIndex) {
-        if self.bars.is_some() && self.state.layout.standing_area_of(seat).is_some() {
+        if self.bars.is_some()
+            && self.groups.ahead_of.is_none()
+            && self.state.layout.standing_area_of(seat).is_some()
+        {
             self.unoffered_places.push(seat);
         }
     }
@@ -290,7 +374,13 @@ impl<'s> Promotion<'s> {
             let unoffered =
                 self.unoffered_places.iter().copied().find(|&place| layout.waitlist_of(place) == seat);
             // The former owner may have become eligible for a place that was free before.
-            let free_before = || seats.free_map().free_places(area).next().filter(|_| self.former.is_some());
+            let free_before = || {
+                seats
+                    .free_map()
+                    .free_places(area)
+                    .find(|place| !self.groups.taken.contains(place))
+                    .filter(|_| self.former.is_some())
+            };
             let Some(place) = unoffered.or_else(free_before) else { continue };
             for slot in waitlist.iter() {
                 if self.is_eligible(slot) && !self.has_left(slot, seat) && self.is_barred(slot, place) {
@@ -298,6 +388,8 @@ impl<'s> Promotion<'s> {
                 }
             }
         }
+        let ended = self.state.group_by_seller(&self.unsold).into_iter();
+        self.events.extend(ended.map(|listing| Event::ListingEnded(Box::new(listing))));
         self.events
     }
 
@@ -410,16 +502,21 @@ impl<'s> Promotion<'s> {
                 .is_some_and(|record| record.barred_seats(self.now, &limits).any(|(other, _)| other == seat))
     }
 
-    /// Whether any waiter may be offered the seat.
+    /// Whether any waiter may still be offered the seat.
     fn is_public(&self, seat: SeatIndex) -> bool {
         self.tags.of(seat).is_none()
+            && !self.groups.taken.contains(&seat)
             && !(self.binds_companions && self.state.layout.companion_of(seat).is_some())
     }
 
     fn is_eligible(&self, slot: BuyerSlot) -> bool {
+        self.count_seats_of(slot) < self.seats_per_buyer_max
+    }
+
+    fn count_seats_of(&self, slot: BuyerSlot) -> u32 {
         let freed = self.former.map_or(0, |(former, count)| if former == slot { count } else { 0 });
         let offered = self.offered.get(&slot).map_or(0, |places| places.len() as u32);
-        self.state.buyers.get(slot).claims - freed + offered < self.seats_per_buyer_max
+        self.state.buyers.get(slot).claims - freed + offered + self.groups.count_seats_of(slot)
     }
 
     fn offer(&mut self, seat: SeatIndex, slot: BuyerSlot, draw: Option<Draw>) {
@@ -427,6 +524,9 @@ impl<'s> Promotion<'s> {
         self.events.push(Event::Offered { hold, buyer, seat, deadline: self.deadline, draw });
         let left = draw.map_or(self.state.layout.waitlist_of(seat), |draw| draw.waited_for);
         self.offered.entry(slot).or_default().insert(left);
+        if self.state.groups.waiters() > 0 {
+            self.groups.taken.insert(seat);
+        }
     }
 
     fn next_hold(&self) -> HoldId {

@@ -1,10 +1,13 @@
 //! What buyers get back. How much that is of an order, `refund_quote.rs` tells.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::{InvalidSetup, Timestamp};
 
 const DAY_S: i64 = 24 * 3_600;
+const HOUR_MS: u64 = 3_600_000;
 
 /// What a buyer may give back, until when and at what cost. An administrator is not bound by it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -111,15 +114,22 @@ pub struct UtcOffset {
 }
 
 impl RefundSchedule {
-    /// The step that counts for a refund at `now` of what was paid at `paid_at`.
-    pub(crate) fn find_step(&self, now: Timestamp, paid_at: Timestamp) -> Option<&RefundStep> {
+    /// The step that counts for a refund at `now` of what was paid at `paid_at`. `hours` is [`crate::Settings::refund_step_hours`].
+    pub(crate) fn find_step(
+        &self,
+        now: Timestamp,
+        paid_at: Timestamp,
+        hours: &BTreeMap<u32, u32>,
+    ) -> Option<&RefundStep> {
         let today = self.clock.day_of(now);
         let (since_payment, until_start) =
             (today - self.clock.day_of(paid_at), self.clock.day_of(self.starts_at) - today);
-        self.steps.iter().find(|step| {
+        let found = (0..).zip(&self.steps).find(|(position, step)| {
             step.days_after_payment_max.is_none_or(|max| since_payment <= i64::from(max))
+                && hours.get(position).is_none_or(|max| now.since(paid_at).0 <= u64::from(*max) * HOUR_MS)
                 && i64::from(step.days_before_start_min) <= until_start.max(0)
-        })
+        });
+        found.map(|(_, step)| step)
     }
 
     pub(crate) fn check(&self) -> Result<(), InvalidSetup> {
@@ -171,7 +181,8 @@ mod tests {
         };
         let steps = vec![step(Some(0), 0, None), step(None, 2, Some(1))];
         let schedule = RefundSchedule { starts_at: hour(4, 10), steps, clock, close: None };
-        let found = |now, paid_at| schedule.find_step(now, paid_at).map(|step| step.basis_points);
+        let found =
+            |now, paid_at| schedule.find_step(now, paid_at, &BTreeMap::new()).map(|step| step.basis_points);
         assert_eq!(found(hour(3, 14), hour(2, 15)), Some(None), "on the day of payment");
         assert_eq!(found(hour(2, 14), hour(1, 0)), Some(Some(1)), "two days before");
         assert_eq!(found(hour(2, 15), hour(1, 0)), None, "a day before");

@@ -7,15 +7,17 @@
 //! Orders remember what was paid for each seat, so the refunds and fees of an order add up to what was charged, to the last unit,
 //! however many refunds it takes (I3).
 
+use std::collections::BTreeMap;
+
 use crate::charges::portion;
 use crate::commands::shape::check_distinct;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
     Form, LimitKind, OrderId, OrderStateName, RefundBy, RefundFee, RefundPolicy, RefundReason, RefundState,
-    RefundStep,
+    RefundStep, ResaleStage,
 };
-use crate::{Rejection, SeatCharge, SeatIndex, SeatList, Seats, State, Timestamp};
+use crate::{FormerStart, Rejection, SeatCharge, SeatIndex, SeatList, Seats, Settings, State, Timestamp};
 
 /// What a refund would give back.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,18 +56,50 @@ impl State {
         if order.state != OrderStateName::Paid {
             return Err(Rejection::OrderState(order.state));
         }
-        let is_foreign = |seat: &SeatIndex| !order.seats_left.contains(seat);
-        let foreign: SeatList = seats.iter().copied().filter(is_foreign).collect();
+        let seats = self.choose_refunded_lines(by, order, seats)?;
+        if let RefundBy::Buyer(_) = by {
+            self.require_unused_tickets(order, &seats)?;
+            if self.cancelled_at.is_none() {
+                self.require_untransferred(now, (id, order), &seats, true)?;
+            }
+        }
+        let paid_minor = self.paid_for(order, &seats)?;
+        let resale_fees_minor = order.sum_resale_fees(&seats);
+        let (fee_minor, reason) =
+            self.fee_and_reason(now, by, (id, order), &seats, paid_minor - resale_fees_minor)?;
+        let fee_minor = fee_minor + resale_fees_minor;
+        Ok(RefundQuote { seats, paid_minor, fee_minor, amount_minor: paid_minor - fee_minor, reason })
+    }
+
+    /// The named seats, or all that are left. A listed line can be refunded only after a cancellation, and a resold one also by an
+    /// administrator, who thereby pays its debt.
+    fn choose_refunded_lines(
+        &self,
+        by: &RefundBy,
+        order: &Order,
+        named: &[SeatIndex],
+    ) -> Result<Seats, Rejection> {
+        let is_open = |seat: &SeatIndex| order.seats_left.contains(seat) || order.resale_of(*seat).is_some();
+        let foreign: SeatList = named.iter().copied().filter(|seat| !is_open(seat)).collect();
         if !foreign.is_empty() {
             return Err(Rejection::SeatNotInOrder(foreign));
         }
-        let seats = if seats.is_empty() { order.seats_left.clone() } else { Seats::from_slice(seats) };
-        if let RefundBy::Buyer(_) = by {
-            self.require_unused_tickets(order, &seats)?;
+        let seats: Seats = if named.is_empty() {
+            order.seats.iter().copied().filter(is_open).collect()
+        } else {
+            named.into()
+        };
+        let is_bound = |seat: &SeatIndex| {
+            order
+                .resale_of(*seat)
+                .is_some_and(|line| line.stage() == ResaleStage::Listed || matches!(by, RefundBy::Buyer(_)))
+        };
+        let bound: SeatList = seats.iter().copied().filter(is_bound).collect();
+        if bound.is_empty() || self.cancelled_at.is_some() {
+            Ok(seats)
+        } else {
+            Err(Rejection::SeatsListed(bound))
         }
-        let paid_minor = self.paid_for(order, &seats)?;
-        let (fee_minor, reason) = self.fee_and_reason(now, by, (id, order), &seats, paid_minor)?;
-        Ok(RefundQuote { seats, paid_minor, fee_minor, amount_minor: paid_minor - fee_minor, reason })
     }
 
     /// The fee and the reason of a refund, if whoever asks may have it.
@@ -111,7 +145,7 @@ impl State {
 
     /// What is kept of what was paid for these seats: by the policy under which the order was begun, or by the present one if that
     /// gives more back. Once the performance has begun, the present one alone counts: who bought when it was to begin later could else
-    /// see it, and then have the money back.
+    /// see it, and then have the money back. Nothing is kept in the period of full refunds after a postponement.
     fn policy_fee(
         &self,
         now: Timestamp,
@@ -124,13 +158,21 @@ impl State {
         let charges = lines.map(|line| line.charge.into_owned()).collect();
         let paid_at = order.paid_at.unwrap_or(order.began_at);
         let returned = ReturnedSeats { charges, paid_minor, paid_at };
-        let fee_by = |policy: &RefundPolicy| policy.fee_of(now, &returned);
-        let present = fee_by(&self.settings().refunds);
+        let fee_by =
+            |settings: &Settings| settings.refunds.fee_of(now, &returned, settings.refund_step_hours());
+        let present = fee_by(self.settings());
         let begins_at = self.terms().and_then(|terms| terms.start_time);
         if begins_at.is_some_and(|begins_at| begins_at <= now) {
             return present;
         }
-        match (fee_by(&self.terms_in_force.promised_to(id).refunds), present) {
+        let opens_full_refund = |former: &FormerStart| {
+            let is_open = former.postponement.as_ref().is_some_and(|it| now.0 < it.full_refunds_until_ms);
+            is_open && order.began_at.0 <= former.changed_at_ms
+        };
+        if self.settings().former_starts().iter().any(opens_full_refund) {
+            return Ok(0);
+        }
+        match (fee_by(self.terms_in_force.promised_to(id)), present) {
             (Ok(promised), Ok(present)) => Ok(promised.min(present)),
             (Ok(promised), Err(_)) => Ok(promised),
             (Err(_), present) => present,
@@ -185,14 +227,19 @@ struct ReturnedSeats {
 
 impl RefundPolicy {
     /// What the policy keeps of what was paid for the seats, if it lets buyers refund now.
-    fn fee_of(&self, now: Timestamp, returned: &ReturnedSeats) -> Result<i64, Rejection> {
+    fn fee_of(
+        &self,
+        now: Timestamp,
+        returned: &ReturnedSeats,
+        step_hours: &BTreeMap<u32, u32>,
+    ) -> Result<i64, Rejection> {
         match self.closes_at {
             _ if !self.buyers_may_refund => return Err(Rejection::RefundNotAllowed),
             Some(closed_at) if now >= closed_at => return Err(Rejection::RefundDeadlinePassed { closed_at }),
             _ => {}
         }
         let ReturnedSeats { charges, paid_minor, paid_at } = returned;
-        let step = self.schedule.as_ref().and_then(|schedule| schedule.find_step(now, *paid_at));
+        let step = self.schedule.as_ref().and_then(|schedule| schedule.find_step(now, *paid_at, step_hours));
         let fee_minor: i64 = match step {
             Some(step) => charges.iter().map(|charge| step.fee_of(charge)).sum(),
             None => self.fee.of(charges, *paid_minor),

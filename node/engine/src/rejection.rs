@@ -214,6 +214,19 @@ pub enum Rejection {
     /// The rules of exchanges forbid this one.
     #[error("{0}")]
     ExchangeNotAllowed(ExchangeRefusal),
+    #[error("{0}")]
+    TransferNotAllowed(TransferRefusal),
+    /// It was accepted or cancelled, or its tickets are void, or it never existed.
+    #[error("no such transfer")]
+    TransferNotFound,
+    /// Another buyer holds the tickets of these seats, or an open transfer offers them.
+    #[error("tickets are transferred")]
+    TicketsTransferred(SeatList),
+    #[error("{0}")]
+    ResaleNotAllowed(ResaleRefusal),
+    /// These seats are listed for resale or resold.
+    #[error("seats are listed for resale")]
+    SeatsListed(SeatList),
     /// The tickets of these of the named seats have entered, so their buyer cannot give them back.
     #[error("tickets were used at the door")]
     TicketUsed(SeatList),
@@ -276,6 +289,11 @@ impl Rejection {
             | Self::OrderState(_)
             | Self::SeatNotInOrder(_)
             | Self::ExchangeNotAllowed(_)
+            | Self::TransferNotAllowed(_)
+            | Self::TransferNotFound
+            | Self::TicketsTransferred(_)
+            | Self::ResaleNotAllowed(_)
+            | Self::SeatsListed(_)
             | Self::TicketUsed(_)
             | Self::TicketNotFound(_)
             | Self::ScanNotUndoable
@@ -340,6 +358,8 @@ pub enum AllotmentRefusal {
     Released,
     /// The buyer has neither one of its grades nor a token that names it.
     NotForBuyer,
+    /// A ballot has locked it.
+    InBallot,
 }
 
 /// Why an exchange is not allowed.
@@ -357,6 +377,39 @@ pub enum ExchangeRefusal {
     /// The order is from an entry of format 2.
     #[error("the order is too old to have a price for each seat")]
     NoCharges,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum TransferRefusal {
+    #[error("the performance does not allow transfers")]
+    Disabled,
+    #[error("the time for transfers is over")]
+    Closed { closed_at: Timestamp },
+    #[error("the transfer has expired")]
+    Expired,
+    #[error("the sender of a transfer cannot accept it")]
+    OwnTickets,
+}
+
+/// The payment provider's record decides `PaymentTooOld` and `Disputed`, so the node finds these two.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ResaleRefusal {
+    #[error("the performance does not allow resale")]
+    Disabled,
+    #[error("the time for resale is over")]
+    Closed { closed_at: Timestamp },
+    #[error("seats can be listed only while their category is sold out")]
+    NotSoldOut,
+    #[error("complimentary tickets cannot be listed")]
+    Complimentary,
+    #[error("the order is too old to have a price for each seat")]
+    NoCharges,
+    #[error("the seats are not listed")]
+    NotListed,
+    #[error("the payment provider will not refund this payment for as long as the resale lasts")]
+    PaymentTooOld,
+    #[error("the payment is disputed")]
+    Disputed,
 }
 
 /// Which limit was reached.
@@ -388,6 +441,10 @@ pub enum LimitKind {
     Scanners,
     /// [`crate::ADMISSIONS_MAX`]
     Admissions,
+    /// [`crate::GROUPS_MAX`]
+    Groups,
+    /// [`crate::HANDOVERS_PER_ORDER_MAX`]
+    Handovers,
 }
 
 /// Which limit of a buyer over time was reached.

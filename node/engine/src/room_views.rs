@@ -131,7 +131,7 @@ impl State {
         let recent =
             self.admissions.iter().rev().take_while(|one| time.since(one.admitted_at) < choosing_span);
         let choosing = recent.filter(|one| !one.has_held && time < one.deadline && one.room == room);
-        let choosing = choosing.filter(|one| self.waits_of(&one.buyer).next().is_none());
+        let choosing = choosing.filter(|one| !self.is_waiting(&one.buyer));
         RoomFigures {
             stage,
             opens_at,

@@ -1,12 +1,14 @@
 //! What a performance is configured with: phases, limits and prices.
 
+use std::collections::BTreeMap;
+
 use earlybird_text::names::find_name;
 use serde::{Deserialize, Serialize};
 
 use crate::allotment::check_allotments;
 use crate::{
-    Allotment, CategoryIndex, Form, Grade, InvalidSetup, Layout, Millis, RefundPolicy, Rejection,
-    ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
+    Allotment, CategoryIndex, Form, FormerStart, Grade, InvalidSetup, Layout, Millis, RefundPolicy,
+    Rejection, ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
 };
 
 /// The rules of one performance. They change by [`crate::Event::TermsChanged`] alone.
@@ -150,15 +152,36 @@ impl Settings {
         self.extension.as_ref().is_some_and(|extension| extension.remaining_seats_must_qualify)
     }
 
+    /// Earlier start times, the oldest first.
+    #[must_use]
+    pub fn former_starts(&self) -> &[FormerStart] {
+        self.extension.as_ref().map_or(&[], |extension| &extension.former_starts)
+    }
+
+    /// For how many hours after the payment a refund step fits, by the position of the step.
+    #[must_use]
+    pub fn refund_step_hours(&self) -> &BTreeMap<u32, u32> {
+        static NONE: BTreeMap<u32, u32> = BTreeMap::new();
+        self.extension.as_ref().map_or(&NONE, |extension| &extension.refund_step_hours)
+    }
+
     /// The oldest format that can store the extension; none without an extension.
     #[must_use]
     pub fn form_of_extension(&self) -> Option<Form> {
         let extension = self.extension.as_ref()?;
-        Some(if extension.remaining_seats_must_qualify || extension.tax.is_some() {
-            Form::V10
-        } else {
-            Form::V9
-        })
+        Some(
+            if extension.remaining_seats_must_qualify
+                || extension.tax.is_some()
+                || !extension.former_starts.is_empty()
+                || !extension.refund_step_hours.is_empty()
+                || extension.transfer_policy.is_some()
+                || extension.resale_policy.is_some()
+            {
+                Form::V10
+            } else {
+                Form::V9
+            },
+        )
     }
 
     /// How long before the start buyers get the codes of their tickets; none for at once.

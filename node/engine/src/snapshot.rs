@@ -1,6 +1,8 @@
 //! The canonical form of a state: equal states have the same one, also if their slots and the seeds of their hashes differ.
 
 mod door;
+mod groups;
+mod handovers;
 pub(crate) mod v1;
 pub(crate) mod v2;
 pub(crate) mod v3;
@@ -20,7 +22,8 @@ use crate::state::track_records::TrackRecord;
 use crate::terms::PastTerms;
 use crate::{
     BuyerId, CouponUse, Form, HoldId, Layout, OrderId, OrderStateName, Receipt, RefundId, SalePause,
-    SeatCharge, SeatIndex, Seats, Sequence, Settings, SnapshotAdmission, SnapshotExtension, Terms,
+    SeatCharge, SeatIndex, Seats, Sequence, Settings, SnapshotAdmission, SnapshotExtension, SnapshotGroups,
+    SnapshotHolder, Terms,
 };
 use crate::{State, Timestamp, check_invariants};
 
@@ -28,7 +31,7 @@ use crate::{State, Timestamp, check_invariants};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshot<Requests = AnsweredRequests> {
     pub(crate) form: Form,
-    /// All buyers that anything refers to, in the order in which orders, holds, waitlists, track records and admissions name them. They
+    /// All buyers that anything refers to, in the order in which orders, holds, waitlists, track records, groups, transfers and admissions name them. They
     /// stand before everything else, as in an entry: the rest stays the same whatever the buyers are called.
     buyers: Vec<BuyerId>,
     sequence: Sequence,
@@ -165,6 +168,8 @@ impl State {
         let track_records = self.track_records.iter(&self.buyers);
         let track_records =
             track_records.map(|(slot, record)| (buyers.number_of(slot), record.clone())).collect();
+        let groups = groups::write(self, &mut buyers);
+        let holders = handovers::write(self, &mut buyers);
         let admissions = self.admissions.iter().map(|admission| buyers.number_admission(admission)).collect();
         let blocked = self.seats.iter().filter(|(_, claim)| *claim == Claim::Blocked);
         Snapshot {
@@ -186,11 +191,16 @@ impl State {
             past_terms: self.terms_in_force.past.iter().map(|past| PastTerms::clone(past)).collect(),
             is_deleted: self.is_deleted,
             last_paused_hold: self.last_paused_hold.0,
-            extension: self.snapshot_extension(admissions),
+            extension: self.snapshot_extension(admissions, groups, holders),
         }
     }
 
-    fn snapshot_extension(&self, admissions: Vec<SnapshotAdmission>) -> Option<Box<SnapshotExtension>> {
+    fn snapshot_extension(
+        &self,
+        admissions: Vec<SnapshotAdmission>,
+        groups: Option<SnapshotGroups>,
+        holders: Vec<SnapshotHolder>,
+    ) -> Option<Box<SnapshotExtension>> {
         let cancelled = self.orders.iter().filter(|(_, order)| order.is_deposit_cancelled);
         let references =
             self.orders.iter().filter_map(|(id, order)| Some((id.0, order.reference.as_deref()?.into())));
@@ -209,6 +219,9 @@ impl State {
             door_extensions: door::collect_extensions(self),
             earliest_issue_ms: (*self.door.earliest_issue_ms).clone(),
             admissions,
+            groups,
+            holders,
+            ballot_locks: self.ballot_locks.clone(),
             admitted_holds: self.admissions.holds,
             admitted_held_seats: self.admissions.held_seats,
         };
@@ -279,6 +292,10 @@ impl State {
             restoration.state.requests.push(answered);
         }
         restoration.add_track_records(snapshot.track_records)?;
+        if let Some(groups) = &extension.groups {
+            restoration.add_groups(groups)?;
+        }
+        restoration.add_holders(&extension.holders)?;
         restoration.add_admissions(&extension)?;
         match check_invariants(&restoration.state) {
             Ok(()) => Ok(restoration.state),
@@ -364,6 +381,7 @@ impl Restoration {
         for (&id, extras) in &extension.order_extras {
             ensure(self.state.orders.find(OrderId(id)).is_some(), "an origin or exchange has no order")?;
             self.state.orders.get_mut(OrderId(id)).extras = Some(Box::new(extras.clone()));
+            self.add_resales(OrderId(id));
         }
         for (&id, reference) in &extension.references {
             ensure(self.state.orders.find(OrderId(id)).is_some(), "a reference has no order")?;
@@ -376,6 +394,7 @@ impl Restoration {
     /// Comes after the holds.
     fn add_allotments(&mut self, extension: &SnapshotExtension) -> Result<(), CorruptSnapshot> {
         self.state.released_allotments.clone_from(&extension.released_allotments);
+        self.state.ballot_locks.clone_from(&extension.ballot_locks);
         self.state.update_tags(&mut Vec::new());
         ensure(
             self.state.released_allotments == extension.released_allotments,

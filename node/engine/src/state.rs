@@ -2,9 +2,12 @@
 
 pub(crate) mod admissions;
 mod allotments;
+mod ballots;
 pub(crate) mod buyers;
 mod door;
 pub(crate) mod free_map;
+pub(crate) mod groups;
+mod handovers;
 pub(crate) mod holds;
 mod key_index;
 mod line_entries;
@@ -29,6 +32,8 @@ use serde::{Deserialize, Serialize};
 use admissions::Admissions;
 use buyers::Buyers;
 use door::Door;
+use groups::Groups;
+use handovers::Handovers;
 use holds::Holds;
 use orders::Orders;
 use requests::Requests;
@@ -42,8 +47,8 @@ pub use orders::RefundState;
 pub use seats::{Counts, SeatStatus};
 
 use crate::{
-    BuyerId, Form, Grade, HoldId, Layout, OrderId, RefundId, Rejection, SalePhase, SeatIndex, Sequence,
-    Settings, Terms, TermsInForce, Timestamp,
+    BallotLock, BuyerId, Form, Grade, HoldId, Layout, OrderId, RefundId, Rejection, SalePhase, SeatIndex,
+    Sequence, Settings, Terms, TermsInForce, Timestamp,
 };
 
 /// Everything that is known of one performance.
@@ -63,6 +68,10 @@ pub struct State {
     pub(crate) buyers: Buyers,
     pub(crate) orders: Orders,
     pub(crate) waitlists: Waitlists,
+    /// From format 10 on.
+    pub(crate) groups: Groups,
+    /// From format 10 on.
+    pub(crate) handovers: Option<Arc<Handovers>>,
     pub(crate) requests: Requests,
     pub(crate) track_records: TrackRecords,
     /// When the performance was cancelled, if it was.
@@ -77,6 +86,8 @@ pub struct State {
     pub(crate) has_withheld_offers: bool,
     /// When allotments of the terms were released, in milliseconds, by id. From format 9 on.
     pub(crate) released_allotments: BTreeMap<String, u64>,
+    /// Oldest first. From format 10 on.
+    pub(crate) ballot_locks: Vec<BallotLock>,
     /// From format 9 on.
     pub(crate) door: Door,
     /// From format 9 on.
@@ -263,6 +274,8 @@ impl State {
             buyers: Buyers::new(seed),
             orders: Orders::new(seed),
             waitlists: Waitlists::new(&layout),
+            groups: Groups::default(),
+            handovers: None,
             requests: Requests::new(seed),
             track_records: TrackRecords::new(),
             cancelled_at: None,
@@ -272,6 +285,7 @@ impl State {
             terms: None,
             has_withheld_offers: false,
             released_allotments: BTreeMap::new(),
+            ballot_locks: Vec::new(),
             door: Door::new(seed),
             admissions: Admissions::new(seed),
             layout,

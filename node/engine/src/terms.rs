@@ -72,6 +72,7 @@ impl TermsInForce {
             && old.booking_fee_minor == self.settings.booking_fee_minor
             && old.tax() == self.settings.tax()
             && old.refunds == self.settings.refunds
+            && old.refund_step_hours() == self.settings.refund_step_hours()
             && old.remaining_seats_must_qualify() == self.settings.remaining_seats_must_qualify();
         if known != (last_hold, last_order) && !is_same {
             let mut settings = Arc::unwrap_or_clone(old);

@@ -67,6 +67,30 @@ pub(crate) struct Stage {
 }
 
 impl Stage {
+    /// Ten seats with these extended terms, on top of `settings`.
+    pub(crate) fn with_extension(settings: Settings, extension: TermsExtension) -> Self {
+        Self::with(layout(&[&[10]]), Settings { extension: Some(Box::new(extension)), ..settings })
+    }
+
+    /// Decides the follow-ups that are due, as the actor does. Returns the kinds of their events.
+    pub(crate) fn follow_up(&mut self) -> Vec<&'static str> {
+        let mut kinds = Vec::new();
+        while self.state.next_follow_up(self.now).is_some_and(|due| due <= self.now) {
+            kinds.extend(self.must(Action::FollowUp).iter().map(Event::kind));
+        }
+        kinds
+    }
+
+    pub(crate) fn assert_snapshot_restores(&self) {
+        let snapshot = decode_snapshot(&encode_snapshot(&self.state.snapshot())).expect("a snapshot");
+        let (layout, settings) = (Arc::clone(&self.state.layout), Arc::new(self.state.settings().clone()));
+        let restored = State::restore(layout, settings, snapshot).expect("a state");
+        assert_eq!(
+            (restored.next_follow_up(self.now), &restored),
+            (self.state.next_follow_up(self.now), &self.state)
+        );
+    }
+
     /// Ten seats in one row, with these limits.
     pub(crate) fn new(limits: Limits) -> Self {
         Self::with(layout(&[&[10]]), settings(limits))

@@ -6,7 +6,7 @@ use crate::state::seats::Claim;
 use crate::state::slots::HoldSlot;
 use crate::{
     BuyerId, CouponUse, Exchange, HoldId, Layout, LineTax, OrderId, OrderLines, OrderOrigin, OrderStateName,
-    PaymentRoute, Receipt, RefundId, RefundReason, RefundState,
+    PaymentRoute, Receipt, RefundId, RefundReason, RefundState, ResaleLine,
 };
 use crate::{
     Counts, Rejection, RequestId, SalePause, SeatIndex, SeatStatus, Sequence, Settings, State, Terms,
@@ -58,6 +58,8 @@ pub struct OrderView<'s> {
     pub origin: Option<&'s OrderOrigin>,
     /// The oldest first.
     pub exchanges: &'s [Exchange],
+    /// The lines that are listed or resold, and not refunded yet.
+    pub resales: &'s [ResaleLine],
     /// The coupon that was used for it, if one was.
     pub coupon: Option<&'s CouponUse>,
     /// Why the provider declined, if it did.
@@ -128,8 +130,8 @@ impl State {
         &self.layout
     }
 
-    /// Whether something is to happen without a caller: a hold lapses, a rest ends, a payment or refund is settled, or an allotment
-    /// is released.
+    /// Whether something is to happen without a caller: a hold lapses, a rest ends, a payment or refund is settled, an allotment
+    /// is released, or a listing ends.
     ///
     /// Without it a performance rests: it leaves the memory, and no start loads it. So all that is to happen by itself counts here.
     /// An admission does not: no entry marks its end, and the snapshot keeps it.
@@ -140,6 +142,7 @@ impl State {
             || !self.orders.paying().is_empty()
             || !self.orders.pending_refunds().is_empty()
             || self.next_release().is_some()
+            || self.next_follow_up(Timestamp(0)).is_some()
     }
 
     /// From when on [`Action::ForgetRequests`](crate::Action::ForgetRequests) is due; none if few requests are remembered. A performance
@@ -152,7 +155,7 @@ impl State {
     /// How many seats are in each status.
     #[must_use]
     pub fn counts(&self) -> Counts {
-        self.seats.counts(self.waitlists.waiters())
+        self.seats.counts(self.count_waiters())
     }
 
     /// The status of a seat, or none if there is no such seat.
@@ -389,7 +392,7 @@ impl State {
         requests
             + holds
             + self.orders.len()
-            + self.waitlists.waiters() as usize
+            + self.count_waiters() as usize
             + track_records
             + self.door.count_scans()
             + self.admissions.len()
@@ -460,6 +463,7 @@ impl State {
             reference: order.reference.as_deref(),
             origin: order.origin(),
             exchanges: order.exchanges(),
+            resales: order.resales(),
             coupon: order.coupon.as_ref(),
             decline_reason: order.decline_reason.as_deref(),
             deposit_deadline: order.deposit_deadline,

@@ -68,6 +68,8 @@ declare_methods! {
         Admin.PauseSale(PauseSaleRequest) -> PauseSaleResponse,
         Admin.ResumeSale(ResumeSaleRequest) -> ResumeSaleResponse,
         Admin.UpdatePerformance(UpdatePerformanceRequest) -> Performance,
+        Admin.PostponePerformance(PostponePerformanceRequest) -> Performance,
+        BoxOffice.CreateLongHold(CreateLongHoldRequest) -> Hold,
         Allotments.ReleaseAllotment(ReleaseAllotmentRequest) -> ReleaseAllotmentResponse,
         BoxOffice.SellHold(SellHoldRequest) -> Order,
         BoxOffice.IssueComplimentary(IssueComplimentaryRequest) -> Order,
@@ -89,6 +91,8 @@ declare_methods! {
         Orders.RefundOrder(RefundOrderRequest) -> Order,
         Orders.CancelDeposit(CancelDepositRequest) -> Order,
         Orders.ExchangeSeats(ExchangeSeatsRequest) -> Order,
+        Orders.ListForResale(ListForResaleRequest) -> Order,
+        Orders.WithdrawFromResale(WithdrawFromResaleRequest) -> Order,
         Seating.HoldSeats(HoldSeatsRequest) -> Hold,
         Seating.HoldBestAvailable(HoldBestAvailableRequest) -> Hold,
         Seating.ExtendHold(ExtendHoldRequest) -> Hold,
@@ -97,6 +101,10 @@ declare_methods! {
         Shows.UpdateShow(UpdateShowRequest) -> Show,
         Shows.DeleteShow(DeleteShowRequest) -> DeleteShowResponse,
         Tickets.ReissueTicket(ReissueTicketRequest) -> IssuedTicket,
+        Tickets.TransferTicket(TransferTicketRequest) -> TicketTransfer,
+        Tickets.AcceptTransfer(AcceptTransferRequest) -> TicketTransfer,
+        Tickets.CancelTransfer(CancelTransferRequest) -> TicketTransfer,
+        Tickets.ReturnTicket(ReturnTicketRequest) -> TicketTransfer,
         Tickets.RotateTicketKey(RotateTicketKeyRequest) -> TicketKey,
         Waitlist.JoinWaitlist(JoinWaitlistRequest) -> WaitlistEntry,
         Waitlist.LeaveWaitlist(LeaveWaitlistRequest) -> LeaveWaitlistResponse,
@@ -111,6 +119,12 @@ declare_methods! {
         Admin.ListAdminCalls(ListAdminCallsRequest) -> ListAdminCallsResponse,
         Admin.GetSaleFigures(GetSaleFiguresRequest) -> SaleFigures,
         Allotments.ListAllotments(ListAllotmentsRequest) -> ListAllotmentsResponse,
+        Ballots.CreateBallot(CreateBallotRequest) -> Ballot,
+        Ballots.UpdateBallot(UpdateBallotRequest) -> Ballot,
+        Ballots.CancelBallot(CancelBallotRequest) -> Ballot,
+        Ballots.Apply(ApplyRequest) -> Application,
+        Ballots.WithdrawApplication(WithdrawApplicationRequest) -> Application,
+        Ballots.GetBallotRecord(GetBallotRecordRequest) -> GetBallotRecordResponse,
         Browsers.CreateBrowserSession(CreateBrowserSessionRequest) -> BrowserSession,
         Catalog.GetVenue(GetVenueRequest) -> Venue,
         Catalog.ListVenues(ListVenuesRequest) -> ListVenuesResponse,
@@ -196,7 +210,9 @@ impl Request {
         let services =
             ["Admin/", "Allotments/", "BoxOffice/", "CheckIns/", "Orders/", "Seating/", "Waitlist/"];
         let is_of_sale = services.iter().any(|service| self.method().starts_with(service));
-        self.id().is_some() && (is_of_sale || matches!(self, Self::ReissueTicket(_)))
+        self.id().is_some()
+            && (is_of_sale
+                || self.method().starts_with("Tickets/") && !matches!(self, Self::RotateTicketKey(_)))
     }
 
     pub(crate) fn is_new_hold(&self) -> bool {
@@ -209,6 +225,7 @@ impl Request {
             self,
             Self::PayHold(_)
                 | Self::RefundOrder(_)
+                | Self::ListForResale(_)
                 | Self::CancelDeposit(_)
                 | Self::EndRefund(_)
                 | Self::CancelPayment(_)

@@ -121,6 +121,7 @@ async fn start_node(
         gateway,
         receivers: Arc::new(OneReceiver(receiver)),
         beacon: None,
+        mailer: None,
     };
     Node::start(config, env).await
 }

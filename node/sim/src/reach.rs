@@ -5,10 +5,30 @@ use std::collections::BTreeSet;
 use earlybird_proto::methods::METHODS;
 
 /// Each with the reason why no client calls it.
-const UNCALLED_METHODS: [(&str, &str); 1] = [(
-    "Browsers/CreateBrowserSession",
-    "it stores nothing, and its token is for the port for browsers, which is not simulated",
-)];
+const UNCALLED_METHODS: [(&str, &str); 16] = [
+    (
+        "Browsers/CreateBrowserSession",
+        "it stores nothing, and its token is for the port for browsers, which is not simulated",
+    ),
+    ("ApiKeys/CreateApiKey", OUTSIDE_THE_SALE),
+    ("ApiKeys/RevokeApiKey", OUTSIDE_THE_SALE),
+    ("Staff/InviteStaff", NEEDS_MAIL),
+    ("Staff/RemoveStaff", OUTSIDE_THE_SALE),
+    ("Staff/BeginStaffSignIn", NEEDS_MAIL),
+    ("Staff/CompleteStaffSignIn", NEEDS_MAIL),
+    ("Contacts/UpdateContact", OUTSIDE_THE_SALE),
+    ("Contacts/RequestErasure", OUTSIDE_THE_SALE),
+    ("Contacts/DismissErasureRequest", OUTSIDE_THE_SALE),
+    ("Mail/ResendMail", NEEDS_MAIL),
+    ("Mail/SendAnnouncement", NEEDS_MAIL),
+    ("Mail/SendTestMail", NEEDS_MAIL),
+    ("SignIn/BeginSignIn", NEEDS_MAIL),
+    ("SignIn/CompleteSignIn", NEEDS_MAIL),
+    ("SignIn/SignInWithIdentity", OUTSIDE_THE_SALE),
+];
+const OUTSIDE_THE_SALE: &str = "it writes one row that no decision about seats or money reads";
+const NEEDS_MAIL: &str =
+    "it changes neither seats nor money, and needs a mail server, which is not simulated";
 
 /// The mutating methods that have neither succeeded nor a reason.
 pub(crate) fn find_unreached_methods(answered: &BTreeSet<String>) -> Vec<&'static str> {

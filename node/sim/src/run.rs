@@ -130,6 +130,12 @@ async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
         Ok((sale, told)) => Crowd::new(&around, sale, told),
         Err(error) => return vec![format!("the sale cannot be set up: {error:#}")],
     };
+    if let Err(error) = crowd.open_market().await {
+        return vec![format!("the market cannot be set up: {error:#}")];
+    }
+    if let Err(error) = crowd.open_ballot().await {
+        return vec![format!("the ballot cannot be set up: {error:#}")];
+    }
     tokio::spawn(run_bank(Arc::clone(&around)));
     let (readers, mut violations) = (crowd.start_readers(), Vec::new());
     for (number, round) in rounds.iter().enumerate() {

@@ -59,6 +59,11 @@ situations! {
     WaiterDrawn: "a seat is offered by a draw",
     OrdersForgotten: "declined orders leave the memory after a day",
 
+    GroupOffered: "a group is offered its seats",
+    PayoutQueued: "a payout waits for another refund of its order",
+    ListingRecalled: "a held seat is withdrawn from resale",
+    TransferVoided: "a received ticket is refunded or cancelled",
+    WinnerOfCancelledDateWins: "the winner of a cancelled date wins a later round",
     // The checks.
     MemoryHoldLost: "a hold that was acknowledged from memory is lost",
     FailoverLosesChange: "a failover of the store loses an acknowledged change",

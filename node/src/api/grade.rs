@@ -53,7 +53,7 @@ impl CodePurpose {
         match action {
             Action::ExchangeSeats(_) => Self::Exchange,
             _ if !grade_matters(action, shard) => Self::Nothing,
-            Action::JoinWaitlist { .. } => Self::Waitlist,
+            Action::JoinWaitlist { .. } | Action::JoinGroup { .. } => Self::Waitlist,
             _ => CountedSeats::of_action(action, shard).map_or(Self::Nothing, Self::Seats),
         }
     }
@@ -97,6 +97,7 @@ fn grade_matters(action: &Action, shard: &Shard) -> bool {
         Action::Hold { .. }
         | Action::HoldBestAvailable { .. }
         | Action::JoinWaitlist { .. }
+        | Action::JoinGroup { .. }
         | Action::ExchangeSeats(_) => shard.asks_for_grade(),
         Action::BeginPayment { hold, tickets, .. } | Action::BeginOutsidePayment { hold, tickets, .. } => {
             !tickets.tickets.is_empty() && {

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use earlybird_core::catalog::{PerformanceInfo, StoredVenue};
 use earlybird_core::sale::shard::Shard;
 use earlybird_core::tickets::{PerformanceHash, PublicTicketKey, TicketClaims};
-use earlybird_engine::{Presence, SeatIndex, TicketView, Timestamp};
+use earlybird_engine::{OrderId, Presence, SeatIndex, TicketView, Timestamp};
 use earlybird_proto::v1;
+use earlybird_text::search::write_booking_reference;
 
 use super::Api;
 use super::errors::{Problem, Reason};
@@ -19,6 +20,7 @@ const SIGNED_HERE_MAX: usize = 16;
 /// A ticket as it is copied under the lock of the state.
 pub(super) struct UnsignedTicket {
     pub(super) seat: SeatIndex,
+    order: OrderId,
     issued_at: Timestamp,
     message: v1::IssuedTicket,
 }
@@ -46,10 +48,11 @@ impl UnsignedTicket {
             ticket_type: ticket.ticket_type.to_owned(),
             issue_time: Some(wire_time(ticket.issued_at)),
             presence: presence.into(),
+            transferred: ticket.is_transferred,
             reference: ticket.reference.unwrap_or_default().to_owned(),
             ..Default::default()
         };
-        Self { seat: ticket.seat, issued_at: ticket.issued_at, message }
+        Self { seat: ticket.seat, order: ticket.order, issued_at: ticket.issued_at, message }
     }
 }
 
@@ -62,11 +65,9 @@ impl Api {
         release: CodeRelease,
     ) -> Result<Vec<v1::IssuedTicket>, Problem> {
         let info = shard.performance();
-        let reveal_time = self.read_durably(shard, |state| {
-            let start = state.terms().map_or(info.spec.start_time, |terms| terms.start_time)?;
-            Some(Timestamp(start.0.saturating_sub(state.settings().reveal_before_start()?.0)))
-        });
-        let reveal_time = reveal_time.await?.filter(|reveal_time| self.node.clock.now() < *reveal_time);
+        let reveal_time = shard.future_reveal_time();
+        self.read_durably(shard, |_| ()).await?;
+        let prefix = self.node.contacts.booking_prefix(&info.id).await?;
         let has_codes = release == CodeRelease::AtOnce
             || (release == CodeRelease::AfterRevealTime && reveal_time.is_none());
         let ring = match tickets.iter().map(|ticket| ticket.issued_at).max() {
@@ -75,7 +76,8 @@ impl Api {
         };
         let (venue, performance) = (self.find_venue_of(info).await?, PerformanceHash::of(info.id.as_str()));
         let is_long = tickets.len() > SIGNED_HERE_MAX;
-        let complete = move |UnsignedTicket { seat, issued_at, message }| v1::IssuedTicket {
+        let complete = move |UnsignedTicket { seat, order, issued_at, message }| v1::IssuedTicket {
+            booking_reference: write_booking_reference(&prefix, order.0),
             seat_label: venue.venue.seat(seat).map(|seat| seat.full_label()).unwrap_or_default(),
             code: ring
                 .as_ref()

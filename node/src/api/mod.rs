@@ -25,6 +25,7 @@ pub mod errors;
 mod forwarding;
 mod grade;
 pub(crate) mod grpc_server;
+mod handover;
 pub mod in_process;
 mod issued_tickets;
 pub(crate) mod listener;
@@ -61,6 +62,14 @@ pub struct Api {
     draining: CancellationToken,
     meters: Meters,
     audits: Audits,
+}
+
+impl Api {
+    /// Refuses data that an older node would neither check nor erase.
+    fn require_format_10(&self, what: &str) -> Result<(), errors::Problem> {
+        let is_begun = self.node.cluster.journal_form().form_to_write() >= earlybird_engine::Form::V10;
+        if is_begun { Ok(()) } else { Err(errors::Problem::needs_format_10(what)) }
+    }
 }
 
 /// One handle that implements every service but `Catalog`.

@@ -12,6 +12,7 @@
 use std::sync::Arc;
 
 use earlybird_core::sale::shard::Shard;
+use earlybird_engine::Action;
 use tokio::time::Instant;
 use tonic::{Request, Response, Status};
 
@@ -123,7 +124,7 @@ impl Api {
         let (buyer, coupon) = (checked.buyer().cloned(), checked.coupon);
         let (name, account) =
             (std::mem::take(&mut checked.name), checked.refund_account().cloned().map(Box::new));
-        let command = checked
+        let mut command = checked
             .into_command(&info.layout)
             .map_err(|rejection| Problem::from_rejection(rejection, &info.name))?;
         shard.figures().count_requests(&command.action);
@@ -138,6 +139,9 @@ impl Api {
         //    holds of a performance that acknowledges them from memory. A coupon is reserved first, and the account for
         //    a refund stored.
         let payments = &self.node.payments;
+        if let Action::Transfer(_) | Action::ListForResale { .. } = command.action {
+            Box::pin(self.prepare_handover(&shard, &mut command, expires_at)).await?;
+        }
         let outcome = match (coupon, account) {
             (Some(coupon), _) => {
                 Box::pin(payments.pay_with_coupon(&shard, command, coupon, expires_at)).await?

@@ -51,6 +51,13 @@ pub(super) struct Filter {
     pub(super) zone: String,
 }
 
+impl Filter {
+    /// The category of a group; none without one.
+    pub(super) fn of_group(category: String) -> Option<Box<Self>> {
+        (!category.is_empty()).then(|| Box::new(Self { category, zone: String::new() }))
+    }
+}
+
 impl CheckedRequest {
     /// Its id, without `performances/`.
     #[must_use]
@@ -170,6 +177,7 @@ impl CheckedRequest {
         match &self.action {
             Action::Hold { buyer, grade: None, .. }
             | Action::HoldBestAvailable { buyer, grade: None, .. }
+            | Action::JoinGroup { buyer, grade: None, .. }
             | Action::JoinWaitlist { buyer, grade: None, .. } => Some(buyer),
             Action::ExchangeSeats(swap) if swap.grade.is_none() => swap.buyer.as_ref(),
             Action::HoldWithAccess { buyer, grade: None, request }
@@ -193,6 +201,7 @@ impl CheckedRequest {
         if let Action::Hold { grade, .. }
         | Action::HoldBestAvailable { grade, .. }
         | Action::HoldWithAccess { grade, .. }
+        | Action::JoinGroup { grade, .. }
         | Action::JoinWaitlist { grade, .. } = &mut self.action
         {
             *grade = known;
@@ -230,11 +239,15 @@ impl CheckedRequest {
     /// [`Rejection::UnknownFilter`] when the layout has no such category or zone.
     #[inline]
     pub(crate) fn into_command(mut self, layout: &Layout) -> Result<Command, Rejection> {
-        if let Some(filter) = &self.filter
-            && let Some((category, zone)) = filter_of(&mut self.action)
-        {
-            *category = find_name(&layout.categories, &filter.category, "category")?.map(CategoryIndex);
-            *zone = find_name(&layout.zones, &filter.zone, "zone")?.map(ZoneIndex);
+        if let Some(filter) = &self.filter {
+            let named = find_name(&layout.categories, &filter.category, "category")?.map(CategoryIndex);
+            if let Action::JoinGroup { category, .. } | Action::LeaveGroup { category, .. } = &mut self.action
+            {
+                *category = named.unwrap_or(*category);
+            } else if let Some((category, zone)) = filter_of(&mut self.action) {
+                *category = named;
+                *zone = find_name(&layout.zones, &filter.zone, "zone")?.map(ZoneIndex);
+            }
         }
         Ok(Command { request: Some(self.stamp), by: self.by, ..self.action.into() })
     }

@@ -47,14 +47,42 @@ pub(crate) fn write_hold(shard: &Shard, buyer: Option<BuyerId>, answer: Answer) 
     })
 }
 
+/// The message of a place that was taken in a waitlist. None for any other answer.
 pub(crate) fn write_waitlist_entry(
     shard: &Shard,
     buyer: Option<BuyerId>,
-    seat: SeatIndex,
-    position: u32,
-) -> v1::WaitlistEntry {
-    let performance = shard.performance().name.to_string();
-    v1::WaitlistEntry { performance, seat: seat.0, buyer_id: wire_buyer(buyer), position }
+    answer: &Answer,
+) -> Option<v1::WaitlistEntry> {
+    let info = shard.performance();
+    let entry = v1::WaitlistEntry {
+        performance: info.name.to_string(),
+        buyer_id: wire_buyer(buyer),
+        ..Default::default()
+    };
+    match *answer {
+        Answer::WaitlistJoined { seat, position } => {
+            Some(v1::WaitlistEntry { seat: seat.0, position, ..entry })
+        }
+        Answer::GroupJoined { category, count, position } => {
+            let category = info.layout.categories.get(usize::from(category.0))?.to_string();
+            Some(v1::WaitlistEntry { category, count, position, ..entry })
+        }
+        _ => None,
+    }
+}
+
+pub(crate) fn wire_transfer(performance: &str, transfer: &earlybird_engine::Transfer) -> v1::TicketTransfer {
+    let is_offer = !transfer.secret.is_empty();
+    v1::TicketTransfer {
+        order: names::of_order(performance, transfer.order_id()),
+        seats: transfer.seats.clone(),
+        token: if is_offer {
+            earlybird_proto::names::of_transfer(transfer.order, &transfer.secret)
+        } else {
+            String::new()
+        },
+        expire_time: is_offer.then(|| wire_time(Timestamp(transfer.deadline_ms))),
+    }
 }
 
 fn wire_buyer(buyer: Option<BuyerId>) -> String {

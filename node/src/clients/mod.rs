@@ -1,5 +1,6 @@
 //! The network clients that the core is given: to other nodes, to the payment provider, to the receivers of webhooks and to the beacon.
 
+pub(crate) mod mailer;
 mod peers;
 mod resolver;
 

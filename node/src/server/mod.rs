@@ -36,9 +36,10 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::api::auth::{BrowserSessions, IssuerClient, TokenKeys, Verifier};
+use crate::api::auth::{BrowserSessions, IssuerClient, StaffTokens, TokenKeys, Verifier};
 use crate::api::running::RunningApi;
 use crate::api::web::{BrowserServer, ConsoleServer};
+use crate::clients::mailer::open_mailer;
 use crate::clients::{PeerConnections, ReceiverConnections, connect_beacon, connect_provider};
 use crate::tls::Tls;
 use api_runtime::ApiRuntime;
@@ -89,6 +90,11 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
     let issuer = IssuerClient::new(&config.auth)?;
     let recorder = metrics::install_recorder()?;
     let tls = Tls::load(&config.tls).await?;
+    let (mailer, mail_faults) = open_mailer(&config.mail)?;
+    for fault in mail_faults {
+        ::metrics::counter!("earlybird_mail_warnings_total").increment(1);
+        tracing::error!("{fault}");
+    }
     if config.auth.enabled && config.tls.cert_file.is_none() && !config.grpc.listen.ip().is_loopback() {
         tracing::warn!(
             "tokens travel in plain text unless a proxy in front of this node terminates TLS: see [tls]"
@@ -126,16 +132,19 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
     let peers = Arc::new(PeerConnections::new(tls.clone(), api_runtime.handle.clone()));
     let receivers = Arc::new(ReceiverConnections);
     let beacon = connect_beacon(&config.waiting_rooms)?;
-    let env = Env { store, machine: RealMachine::shared(), peers, gateway, receivers, beacon };
+    let env = Env { store, machine: RealMachine::shared(), peers, gateway, receivers, beacon, mailer };
     let node = Node::start(&config, env).await?;
     webhooks.set_webhooks(Arc::clone(&node.webhooks));
 
     // 4. It takes calls.
     let verifier = token_keys.map(|keys| Verifier::new(&config.auth, keys, Arc::clone(&node.clock)));
-    let verifier = verifier.map(Arc::new);
+    let verifier =
+        verifier.map(|verifier| Arc::new(verifier.with_staff(StaffTokens::new(&node.ticket_keys))));
     if let Some(verifier) = &verifier {
         let hangups = signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?;
         tasks.spawn(Arc::clone(verifier).watch_files(hangups));
+        tasks.spawn(Arc::clone(verifier).watch_api_keys(node.store.clone()));
+        tasks.spawn(Arc::clone(verifier).watch_staff(node.store.clone()));
         if let Some(issuer) = issuer {
             tasks.spawn(Arc::clone(verifier).watch_issuer(issuer));
         }

@@ -9,7 +9,8 @@
 //! Moments of failure are drawn from a seed that is printed; `EARLYBIRD_CHAOS_SEED` gives another. `EARLYBIRD_CHAOS_ROUNDS` is
 //! the number of on-sales that faults by chance happen to: `make soak` takes many.
 
-mod beacon;
+mod ballot_rush;
+pub(crate) mod beacon;
 mod cancellation;
 mod cluster;
 pub(crate) mod crowd;
@@ -35,6 +36,7 @@ mod postponed;
 mod proxy;
 pub(crate) mod queue;
 mod queue_crowd;
+mod resale_rush;
 mod sale;
 pub(crate) mod server;
 mod standing_sellout;

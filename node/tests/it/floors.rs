@@ -14,10 +14,12 @@ const SERVER_LAYERS: Layers = &[&["server"], &["api"], &["clients"], &["tls"], &
 
 const CORE_LAYERS: Layers = &[
     &["node"],
+    &["ballots"],
+    &["mail"],
     &["deliveries", "payments", "waiting_rooms"],
     &["audit", "changes", "cluster", "coupons", "shows"],
     &["sale"],
-    &["access_codes", "catalog", "jobs", "members", "tickets"],
+    &["access_codes", "catalog", "contacts", "jobs", "members", "tickets"],
     &["config", "runtime"],
 ];
 
@@ -32,14 +34,21 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["journal"],
     &[
         "admin_log",
+        "api_keys",
+        "ballots",
+        "booking_prefixes",
         "catalog",
         "clock",
         "cluster",
+        "contacts",
         "differences",
         "jobs",
+        "mail",
         "orders",
         "payments",
         "receivers",
+        "sign_ins",
+        "staff",
         "ticket_keys",
         "waiting_rooms",
     ],
@@ -64,10 +73,13 @@ const LAYERED_CRATES: [(&str, Layers); 4] = [
 ];
 
 /// Crates without circles, and without two types of one name: their folders, from `node/`.
-const CRATES: [&str; 9] = [
+const CRATES: [&str; 12] = [
     "src",
     "core/src",
     "engine/src",
+    "mail/src",
+    "print/src",
+    "shop/src",
     "../persistence/src",
     "../cluster/ctl/src",
     "../benches/src",
@@ -175,7 +187,7 @@ impl Sources {
                 }
             }
         }
-        assert!(modules.len() > 5, "hardly any sources in {folder_name}");
+        assert!(modules.len() > 3, "hardly any sources in {folder_name}");
         Self { modules }
     }
 

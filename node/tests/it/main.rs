@@ -5,11 +5,13 @@
 mod api;
 mod chaos;
 mod demo;
+mod doctor;
 mod edge;
 mod examples;
 mod faketime;
 mod floors;
 mod identity;
+mod mail;
 mod money;
 mod pages;
 mod payments;

@@ -31,13 +31,14 @@ const REFUSED: [(&str, &str); 1] = [(r#""seats": [10], "request_id""#, "SEAT_TAK
 /// Calls that end when the caller goes.
 const ENDLESS: [&str; 1] = ["earlybird.v1.Waitlist/WatchOffers"];
 /// The pages whose examples share one node, in the order that `docs/start.md` gives.
-const API_PAGES: [&str; 14] = [
+const API_PAGES: [&str; 15] = [
     "docs/start.md",
     "docs/api/seating-plans.md",
     "docs/api/shows.md",
     "docs/api/waitlists.md",
     "docs/api/purchases.md",
     "docs/api/members.md",
+    "docs/api/contacts.md",
     "docs/api/access-codes.md",
     "docs/api/coupons.md",
     "docs/api/jobs.md",

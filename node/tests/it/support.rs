@@ -268,6 +268,12 @@ impl Options {
         self
     }
 
+    /// With mail through the SMTP server at this address.
+    pub(crate) fn mailing_to(self, address: &str) -> Self {
+        self.with("EARLYBIRD_MAIL__SMTP_URL", &format!("smtp://{address}"))
+            .with("EARLYBIRD_MAIL__FROM", "Box office <tickets@hall.example>")
+    }
+
     /// With one more variable.
     pub(crate) fn with(mut self, name: &str, value: &str) -> Self {
         self.environment.push((name.into(), value.into()));
@@ -350,6 +356,13 @@ impl Server {
     /// Where it serves the console: address and port.
     pub(crate) fn console(&self) -> &str {
         self.console.as_deref().expect("a port for the console")
+    }
+
+    /// The value of a series, by its name with its labels.
+    pub(crate) async fn metric(&self, series: &str) -> f64 {
+        let (_, metrics) = self.get("/metrics").await;
+        let value = metrics.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' '));
+        value.expect("there is such a series").parse().expect("a number")
     }
 
     /// A connection, made when it is first used.

@@ -69,9 +69,3 @@ async fn shown(address: &str, trusted: &Authority) -> Option<CertificateDer<'sta
     let chain = stream.get_ref().1.peer_certificates().expect("a server has one");
     Some(chain[0].clone().into_owned())
 }
-
-async fn metric(server: &Server, name: &str) -> f64 {
-    let (_, metrics) = server.get("/metrics").await;
-    let value = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
-    value.expect("it is there from the start").parse().expect("a number")
-}

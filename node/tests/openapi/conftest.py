@@ -4,6 +4,7 @@ import base64
 import hmac
 import json
 import os
+import socket
 import subprocess
 import time
 from contextlib import contextmanager
@@ -67,7 +68,9 @@ def node(tmp_path_factory):
     (folder / "secret").write_bytes(SECRET)
     simulating = ["--listen", "127.0.0.1:0", "--median", "1ms", "--sigma", "0"]
     serving = ["serve", "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0"]
-    with run("toss-sim", simulating, folder, {"RUST_LOG": "error"}) as provider:
+    with run("toss-sim", simulating, folder, {"RUST_LOG": "error"}) as provider, socket.socket() as mail_port:
+        # No server listens there, so all mail waits.
+        mail_port.bind(("127.0.0.1", 0))
         settings = {
             "EARLYBIRD_LOG__LEVEL": "error",
             "EARLYBIRD_STORE__URL": f"sqlite://{folder}/earlybird.db",
@@ -77,6 +80,8 @@ def node(tmp_path_factory):
             "EARLYBIRD_AUTH__HS256_SECRET_FILE": str(folder / "secret"),
             "EARLYBIRD_BROWSERS__LISTEN": "127.0.0.1:0",
             "EARLYBIRD_BROWSERS__ORIGINS": json.dumps([ORIGIN]),
+            "EARLYBIRD_MAIL__SMTP_URL": f"smtp://127.0.0.1:{mail_port.getsockname()[1]}",
+            "EARLYBIRD_MAIL__FROM": "tickets@hall.example",
             "EARLYBIRD_PAYMENTS__GATEWAY": "toss",
             "EARLYBIRD_PAYMENTS__TOSS__BASE_URL": provider["url"],
             "EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY": "test_sk_simulator",

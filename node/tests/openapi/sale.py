@@ -18,6 +18,8 @@ PLAN = {
     "zones": [{"name": "Floor", "position": {"x": 0, "y": 0}, "rows": [{"row_number": "A", "seats": SEATS}]}],
 }
 PRICE = "50000"
+ANNOUNCEMENT = {"subject": "Doors", "text": "They open at six."}
+CONTACT = {"buyerId": "ann", "name": "Ann", "email": "ann@example.com"}
 # Each purpose has its own seat.
 FREE, HELD, SOLD, PAYING, BLOCKED, TAKEN = range(6)
 RESOURCE = re.compile(r"`(?:\w+/\{\w+\}/)?\w+/\{(\w+)\}`")
@@ -51,6 +53,8 @@ class Sale:
             "refundPolicy": {"closeTime": in_days(28)},
             "depositTtl": "3600s",
             "exchangesMax": 1,
+            "transferPolicy": {},
+            "resalePolicy": {},
         }
 
     def describe_campaign(self):
@@ -123,6 +127,43 @@ class Sale:
         self.server.call("WaitingRooms/EnterWaitingRoom", name=name, buyerIds=["ann"])
         return name
 
+    def describe_ballot(self):
+        terms = {"name": self.performance, "allotments": [{"id": "fans", "seats": [BLOCKED]}]}
+        self.change("Admin/UpdatePerformance", performance=terms, updateMask="allotments")
+        return {"displayName": "Fans", "performances": [self.performance], "allotment": "fans", "closeTime": in_days(1)}
+
+    def describe_application(self):
+        return {"seats": 1, "choices": [{"performance": self.performance, "category": "Stalls"}]}
+
+    @cached_property
+    def ballot(self):
+        """An open ballot in which ann has applied."""
+        name = f"ballots/{new_id()}"
+        self.server.call("Ballots/CreateBallot", name=name, ballot=self.describe_ballot())
+        self.server.call("Ballots/Apply", ballot=name, buyerId="ann", **self.describe_application())
+        return name
+
+    @cached_property
+    def token(self):
+        return self.change("Tickets/TransferTicket", order=self.order, buyerId="ann", seats=[SOLD])["token"]
+
+    def offer_ticket_of_bob(self):
+        hold = self.hold_seat(FREE, "bob")
+        order = self.change("Orders/PayHold", hold=hold, buyerId="bob", amountMinor=PRICE, paymentKey=new_id())["name"]
+        return order, self.change("Tickets/TransferTicket", order=order, buyerId="bob", seats=[FREE])["token"]
+
+    @cached_property
+    def key(self):
+        return self.server.call("ApiKeys/CreateApiKey", apiKeyId=new_id(), roles=["bff"])["name"]
+
+    @cached_property
+    def staff(self):
+        return self.server.call("Staff/InviteStaff", email=f"{new_id()}@example.com", role="cashier")["name"]
+
+    @cached_property
+    def message(self):
+        return self.change("Mail/SendAnnouncement", performance=self.performance, **ANNOUNCEMENT)["name"]
+
     @cached_property
     def job(self):
         return self.change("Jobs/StartJob", kind="coupon-expiry")["name"]
@@ -134,9 +175,9 @@ class Sale:
     def prepare(self, method, fields):
         """Brings the sale into a state in which the method can succeed, and returns a request without fresh ids."""
         request = {name: value for name, value in {"buyerId": "ann", "memberId": "ann"}.items() if name in fields}
-        for name in fields.keys() & {"name", "parent", "performance", "hold", "campaign", "node"}:
+        for name in fields.keys() & {"name", "parent", "performance", "hold", "campaign", "node", "order", "ballot"}:
             # The description of such a field begins with its pattern, such as `performances/{performance}`.
-            if resource := RESOURCE.match(fields[name]["description"]):
+            if method != "CreateBallot" and (resource := RESOURCE.match(fields[name]["description"])):
                 request[name] = getattr(self, resource[1])
         return request | self.prepare_special(method)
 
@@ -171,6 +212,38 @@ class Sale:
                 return {"amountMinor": PRICE, "channel": "BOX_OFFICE_CASH"}
             case "IssueComplimentary":
                 return {"seats": [FREE], "note": "press"}
+            case "CreateLongHold":
+                return {"seats": [FREE], "expireTime": in_days(2)}
+            case "ListLongHolds":
+                long_hold = {"buyerId": "ann", "seats": [FREE], "expireTime": in_days(2)}
+                self.change("BoxOffice/CreateLongHold", performance=self.performance, **long_hold)
+            case "GetCashUp":
+                assert self.order
+                return {"fromTime": in_days(-1), "toTime": in_days(1), "timeZone": "Asia/Seoul"}
+            case "PostponePerformance":
+                return {"startTime": in_days(40), "reason": "A storm"}
+            case "CreateBallot":
+                return {"name": f"ballots/{new_id()}", "ballot": self.describe_ballot()}
+            case "UpdateBallot":
+                return {"ballot": {"displayName": "Club", "rounds": 2}, "updateMask": "displayName,rounds"}
+            case "Apply":
+                return self.describe_application()
+            case "ListApplications":
+                return {"ballot": ""}
+            case "TransferTicket" | "ListForResale" | "QuoteResale":
+                return {"seats": [SOLD]}
+            case "GetTransfer" | "CancelTransfer":
+                return {"token": self.token}
+            case "AcceptTransfer":
+                return {"token": self.offer_ticket_of_bob()[1]}
+            case "ReturnTicket":
+                order, token = self.offer_ticket_of_bob()
+                self.change("Tickets/AcceptTransfer", performance=self.performance, token=token, buyerId="ann")
+                return {"order": order}
+            case "WithdrawFromResale":
+                self.change("Orders/ListForResale", name=self.order, buyerId="ann", seats=[SOLD])
+            case "InviteStaff":
+                return {"email": f"{new_id()}@example.com", "role": "cashier"}
             case "ExchangeSeats":
                 return {"oldSeats": [SOLD], "newSeats": [FREE]}
             case "CheckIn":
@@ -200,7 +273,7 @@ class Sale:
                 return {"name": self.pay("Orders/PayHold", PAYING, "sim.virtual-account.")}
             case "ListHolds" | "ListOrders" | "GetSeatMap" | "GetSaleFigures" | "GetReport" | "AuditPerformance":
                 assert self.hold and self.order
-            case "ListTickets":
+            case "ListTickets" | "GetSettlement":
                 assert self.order
             case "ReissueTicket":
                 assert self.order
@@ -216,7 +289,7 @@ class Sale:
                 assert self.show
             case "CreateBrowserSession":
                 return {"origin": self.server.origin}
-            case "ImportVenue":
+            case "ImportVenue" | "PreviewVenue":
                 return {"seatingPlan": self.plan}
             case "UpdateVenue" | "ValidateVenue":
                 return {"venue": {"name": self.venue, "displayName": "Opera"}, "updateMask": "displayName"}
@@ -256,6 +329,29 @@ class Sale:
                 return {"buyerIds": ["ann"]}
             case "IssueCoupons":
                 return {"everyone": True}
+            case "CreateApiKey":
+                return {"roles": ["bff"]}
+            case "UpdateContact":
+                return {"contact": CONTACT}
+            case "GetContact" | "SearchContacts":
+                self.server.call("Contacts/UpdateContact", contact=CONTACT)
+            case "ListBuyerClaims" | "ExportBuyer":
+                assert self.hold and self.order
+            case "GetTicketsPdf":
+                return {"order": self.order}
+            case "SendAnnouncement":
+                return ANNOUNCEMENT
+            case "PreviewMail" | "ResendMail":
+                return {"name": self.message}
+            case "ListMail":
+                assert self.message
+                return {"buyerId": "", "performance": self.performance}
+            case "SendTestMail" | "BeginSignIn" | "BeginStaffSignIn":
+                return {"email": f"{new_id()}@example.com"}
+            case "SignInWithIdentity":
+                return {"issuer": "https://id.example", "subject": new_id()}
+            case "CompleteSignIn" | "CompleteStaffSignIn":
+                return {"email": "ann@example.com", "code": "000000"}
             case "StartJob":
                 return {"kind": "coupon-expiry"}
         return {}
@@ -263,5 +359,5 @@ class Sale:
 
 def new_ids(fields):
     """Values for the fields that must differ between calls."""
-    names = fields.keys() & {"requestId", "paymentKey", "venueId", "performanceId", "showId", "campaignId"}
+    names = fields.keys() & {"requestId", "paymentKey", "venueId", "performanceId", "showId", "campaignId", "apiKeyId"}
     return {name: str(uuid4()) if name == "requestId" else new_id() for name in names}

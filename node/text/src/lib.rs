@@ -1,6 +1,9 @@
 //! Text as people type and save it. The server and `earlybirdctl` share these rules.
 
 pub mod codes;
+pub mod contacts;
 pub mod encoding;
+pub mod file;
 pub mod money;
 pub mod names;
+pub mod search;

@@ -1,4 +1,4 @@
-// Amounts of money for the console, the seat map, the demo page and the shop. Plain JavaScript, because the shop is not built.
+// Amounts of money for the console, the seat map and the demo page.
 //
 // The API counts in the minor units of ISO 4217. `Intl` supplies only symbols and separators: its decimals differ from ISO 4217
 // for currencies such as IDR, HUF and IQD, and between browsers.

@@ -135,7 +135,7 @@ test("house seats and complimentary tickets have their own takings, and orders a
   await photograph(page, "counter-orders");
   await page.getByRole("combobox", { name: "Channel" }).selectOption("Cash");
   await listed(1);
-  await page.getByLabel("Customer or receipt number contains").fill("CRIT");
+  await page.getByLabel("Name, phone, e-mail or reference").fill("CRIT");
   await press("Search");
   await shows("No matching orders.");
   await page.getByRole("combobox", { name: "Channel" }).selectOption("All channels");

@@ -20,7 +20,7 @@ const hold = (number, seats, state = 1) => ({ name: `performances/tonight/holds/
 const answer = async () => ({ holds: [...holds] });
 const api = {
   seating: { listHolds: answer, holdSeats: async ({ seats }) => (holds.push(hold(holds.length + 1, seats)), holds.at(-1)) },
-  waitlist: { listWaitlistEntries: async () => ({ entries: [] }) },
+  waitlist: { listWaitlistEntries: async () => ({ entries: [], groupEntries: [] }) },
 };
 
 beforeEach(() => {

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { Earlybird } from "@earlybird/sdk";
-import { concert, payThrough, sell, start } from "../shop/local.mjs";
+import { concert, payThrough, sell, start } from "./sales.mjs";
 import { findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 
 /** The tests in Rust are left out by the same variable. */

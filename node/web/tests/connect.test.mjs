@@ -20,7 +20,7 @@ import { Cluster } from "../api/earlybird/v1/cluster_pb.js";
 import { Order_State, Orders } from "../api/earlybird/v1/orders_pb.js";
 import { Seating, SeatState } from "../api/earlybird/v1/seating_pb.js";
 import { ErrorInfoSchema, RetryInfoSchema } from "../api/google/rpc/error_details_pb.js";
-import { payThrough, sell, start } from "../shop/local.mjs";
+import { payThrough, sell, start } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { openCluster, skip } from "./cluster.mjs";
 import { eventually, PLANS, PROGRAMS } from "./house.mjs";

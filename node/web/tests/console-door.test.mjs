@@ -98,7 +98,7 @@ test("tickets are found by buyer id, order, reference or seat", async () => {
     assert.deepEqual(await find(typed), seats, typed);
   }
   await find("kim");
-  await shows("<b>Kim</b> · Order 1 · R-100");
+  await shows(/<b>Kim<\/b> · \w{4}-1 · Order 1 · R-100/);
   assert.deepEqual(page.faults, []);
 });
 
@@ -145,7 +145,7 @@ test("lost replies do not scan twice, and a ticket that entered meanwhile is ref
 test("a scanner is paired once by its QR code, shows its contact, and is revoked", async () => {
   await open({ colorScheme: "dark" });
   await press("Pair a scanner");
-  await page.getByLabel("Name").fill("<i>North</i> door");
+  await page.getByLabel("Name", { exact: true }).fill("<i>North</i> door");
   await page.getByLabel("Floor").check();
   await page.getByLabel("Online only").check();
   await page.getByLabel("Valid for").selectOption("3 days");
@@ -204,7 +204,7 @@ test("conflicts are explained, also on a phone and in Korean, and the history ha
   const address = page.url();
 
   await page.getByRole("link", { name: "Live sale" }).click();
-  await page.getByLabel("Search by seat").fill("#1");
+  await page.getByLabel("Search by name, reference, seat or order").fill("#1");
   await page.keyboard.press("Enter");
   await press("Order history");
   for (const text of ["Checked in", "Scan conflict", "Entered twice", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
@@ -254,7 +254,10 @@ test("the door list has a byte order mark, no codes and no formulas", async () =
   assert.equal(download.suggestedFilename(), "door-list-matinee.csv");
   const bytes = await readFile(await download.path());
   assert.deepEqual([...bytes.subarray(0, 3)], [0xef, 0xbb, 0xbf]);
-  assert.deepEqual(Papa.parse(bytes.subarray(3).toString(), { skipEmptyLines: true }).data, [
+  const rows = Papa.parse(bytes.subarray(3).toString(), { skipEmptyLines: true }).data;
+  assert.deepEqual(rows[0].slice(9), ["Name", "Booking reference"]);
+  assert.match(rows[1][10], /^\w{4}-1$/);
+  assert.deepEqual(rows.map(row => row.slice(0, 9)), [
     ["Zone", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status"],
     ["Stalls", "A", "1", "", "", "<b>Kim</b>", "1", "R-100", "Not arrived"],
     ["Stalls", "A", "2", "", "", "<b>Kim</b>", "1", "R-100", "Not arrived"],
@@ -332,7 +335,7 @@ test("one pairing serves several dates, warns if it will not last, and is revoke
   const terms = { displayName: "Encore", venue, currencyCode, prices, startTime: inDays(10), phases: [{ kind: 2, openTime: inDays(-1), closeTime: inDays(9) }] };
   const { name: encore } = await catalog.createPerformance({ performanceId: "encore", performance: terms, requestId: randomUUID() });
   await press("Pair a scanner");
-  await page.getByLabel("Name").fill("North");
+  await page.getByLabel("Name", { exact: true }).fill("North");
   await page.getByLabel(/Encore/).check();
   for (const warning of ["The pairing expires before", "Safari deletes the pairing"]) await shows(warning);
   await checkPage(page);

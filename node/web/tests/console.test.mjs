@@ -84,6 +84,7 @@ test("an operator watches a sale, takes a seat out of it, and refunds another on
   await places("Sold").getByText("1").waitFor();
 
   await page.getByRole("link", { name: "All performances" }).click();
+  await page.getByRole("link", { name: "Activity" }).click();
   await page.getByRole("cell", { name: "RefundOrder" }).waitFor();
   await page.getByRole("cell", { name: "BlockSeats" }).waitFor();
   assert.deepEqual(page.faults, []);
@@ -131,14 +132,15 @@ test("an operator blocks a seat in a burst of holds, while a buyer looks at it",
 test("the console speaks Korean", async () => {
   const page = await openPage(browser, house.console);
   await page.getByRole("link", { name: "한국어" }).click();
-  await page.getByRole("heading", { name: "관리자 작업 이력" }).waitFor();
+  await page.getByRole("heading", { name: "오늘" }).waitFor();
   await checkPage(page);
   await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByRole("searchbox", { name: "좌석, 구매자 ID, 주문 번호 검색" }).waitFor();
+  await page.getByRole("searchbox", { name: "이름, 예매번호, 좌석, 주문 번호 검색" }).waitFor();
   await page.locator(".places div", { hasText: "잔여" }).waitFor();
   await checkPage(page);
   await page.getByRole("link", { name: "전체 공연" }).click();
   await page.getByRole("link", { name: "English" }).click();
+  await page.getByRole("link", { name: "Activity" }).click();
   await page.getByRole("heading", { name: "Admin log" }).waitFor();
   assert.deepEqual(page.faults, []);
 });
@@ -160,8 +162,10 @@ test("a sale is shown with its own money, refusals and demand", async () => {
   assert.ok(payableMinor < amountMinor, "the coupon takes something off");
   await orders.payHold({ hold, buyerId: "flora", coupon, amountMinor: payableMinor, paymentKey: randomUUID(), requestId: randomUUID() });
   const beside = await openPage(browser, `${house.console}/#/${other}`);
+  await beside.getByRole("button", { name: /^Show latency/ }).click();
   await beside.getByRole("cell", { name: "No rejections" }).waitFor();
   const page = await openPage(browser, `${house.console}/#/${name}`);
+  await page.getByRole("button", { name: /^Show latency/ }).click();
   await page.locator(".strips > div", { hasText: "Sales after refunds" }).getByText(`₩${payableMinor.toLocaleString("en")}`).waitFor();
 
   let isSeen = false;
@@ -203,6 +207,9 @@ test("the console shows who waits, how fast the node answers and each price, als
   const waitlist = createClient(Waitlist, createGrpcWebTransport({ baseUrl: house.console }));
   await waitlist.joinWaitlist({ performance: name, seat: 0, buyerId: "waiter", requestId: randomUUID() });
   await strip("Waitlist").getByText("1 person").waitFor();
+  assert.ok(await strip("Median latency").isHidden());
+  await page.getByRole("button", { name: "Show latency, rejections and nodes" }).click();
+  await page.getByRole("cell", { name: /\(owner\)/ }).waitFor();
   await eventually("latency", async () => {
     await assert.rejects(buy("late", [0], { of: name }));
     return /\d ms, p99 \d/.test(await strip("Median latency").textContent());
@@ -275,7 +282,7 @@ test("the first page searches upcoming and past performances by name, id and ven
   await checkPage(page);
   await search.fill("");
   await lateSet.waitFor();
-  await page.getByRole("heading", { name: "Admin log" }).waitFor();
+  await page.getByRole("heading", { name: "Today" }).waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
@@ -444,8 +451,10 @@ test("sales that nobody has counted are not sold out, and those that are over ca
   const tour = page.getByRole("link", { name: /^tour-/ });
   await eventually("list", async () => (await tour.count()) === 51);
   assert.deepEqual((await tour.allTextContents()).filter(text => /Sold out/.test(text)), []);
+  await page.getByRole("link", { name: "Activity" }).click();
   await page.getByText("Issue coupons for campaign welcome").waitFor();
   await checkPage(page);
+  await page.getByRole("link", { name: "All performances" }).click();
   await page.getByRole("heading", { name: "Past performances" }).waitFor();
   await page.getByRole("link", { name: /^premiere/ }).click();
   await page.getByRole("heading", { name: "premiere" }).waitFor();
@@ -488,8 +497,9 @@ test("an operator cancels a performance, which is asked once more, and watches t
   await checkPage(page);
   assert.equal((await house.api.orders.getOrder({ name: order.name })).state, REFUNDED);
   await page.getByRole("link", { name: "All performances" }).click();
-  await page.getByText("Refund orders for late-set").first().waitFor();
   await page.getByRole("link", { name: /Late set.*Cancelled/ }).waitFor();
+  await page.getByRole("link", { name: "Activity" }).click();
+  await page.getByText("Refund orders for late-set").first().waitFor();
   assert.deepEqual(page.faults, []);
 });
 

@@ -16,7 +16,7 @@ import { Catalog } from "../api/earlybird/v1/catalog_pb.js";
 import { Orders } from "../api/earlybird/v1/orders_pb.js";
 import { Seating } from "../api/earlybird/v1/seating_pb.js";
 import { Waitlist } from "../api/earlybird/v1/waitlist_pb.js";
-import { concert, giveCoupons, openHouse as openWithShop, sell, start } from "../shop/local.mjs";
+import { concert, giveCoupons, openHouse as openWithShop, sell, start } from "./sales.mjs";
 
 const ROOT = new URL("../../../", import.meta.url);
 /** The folder of the programs that are tested. */

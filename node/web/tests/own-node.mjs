@@ -1,16 +1,11 @@
 // Starts a node that asks for tokens, and the shop as a program with its variables.
 
-import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { createHmac } from "node:crypto";
-import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { after } from "node:test";
-import { fileURLToPath } from "node:url";
-import { payThrough, start } from "../shop/local.mjs";
+import { payThrough, start, startShop } from "./sales.mjs";
 import { PROGRAMS } from "./house.mjs";
 
 const SECRET = "a secret of more than thirty-two bytes";
@@ -53,14 +48,8 @@ export async function openNode(shopUrl) {
   return node;
 }
 
-/** Starts the shop, and waits until it says that it is open. */
-export async function openShop(settings, program = "main.mjs", ...args) {
-  const shop = spawn(process.execPath, [fileURLToPath(new URL(`../shop/${program}`, import.meta.url)), ...args], { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, ...settings } });
-  const exit = once(shop, "exit");
-  opened.push(() => {
-    shop.kill();
-    return exit;
-  });
-  const [said] = await Promise.race([once(createInterface(shop.stdout), "line"), exit.then(([code]) => [`ended with ${code}`])]);
-  assert.match(said, /^The shop is open/);
+export async function openShop(settings, program = "earlybird-shop", ...args) {
+  const shop = await startShop(join(PROGRAMS, program), args, settings);
+  opened.push(() => shop.stop());
+  return shop;
 }

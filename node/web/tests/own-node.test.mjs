@@ -1,11 +1,11 @@
-// The shop before a node that asks for tokens, started with its variables, as whoever copies it does.
+// The shop before a node that asks for tokens, started with its variables, as `make own-shop` does.
 
 import assert from "node:assert/strict";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Earlybird } from "@earlybird/sdk";
-import { concert, sell } from "../shop/local.mjs";
+import { concert, sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { findFreePort, PLANS } from "./house.mjs";
 import { opened, openNode, openShop, sign } from "./own-node.mjs";
@@ -19,7 +19,7 @@ test("the shop sells what a node of one's own has", async () => {
   await openShop({
     NODE: `http://${node.grpc}`, BROWSERS: `http://${node.browsers}`, TOKEN: sign("web", "bff"), SHOP_URL: url,
     HOST: "0.0.0.0", PORT: String(port), TIME_ZONE: "Asia/Seoul", PICTURES: "https://pictures.example",
-  });
+  }, "earlybird-shop", "--simulate-payments");
   const [outside] = Object.values(networkInterfaces()).flat().filter(({ family, internal }) => family === "IPv4" && !internal);
   const answer = await fetch(`http://${outside?.address ?? "127.0.0.1"}:${port}/`);
   assert.match(answer.headers.get("content-security-policy"), /img-src 'self' https:\/\/pictures\.example;/);
@@ -53,5 +53,6 @@ test("the console asks who is there, and tells who did what", async () => {
   await page.getByLabel("Access token").fill(sign("lee", "admin"));
   await page.getByRole("button", { name: "Sign in" }).click();
   await page.getByText("Late set at the club").first().waitFor();
+  await page.getByRole("link", { name: "Activity" }).click();
   await page.getByRole("row", { name: /kim.*CreatePerformance/ }).waitFor();
 });

@@ -1,10 +1,12 @@
 // Paying in the provider's own window, with a stand-in for its script.
 
 import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { MoneyOutcome } from "../api/earlybird/v1/orders_pb.js";
-import { sell } from "../shop/local.mjs";
+import { sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, openShopHouse, PLANS } from "./house.mjs";
 
@@ -39,12 +41,12 @@ const SCRIPT = `window.TossPayments = () => ({ widgets() {
   };
 } });`;
 
-async function openWithWindow(url) {
+async function openWithWindow(url, { provider } = house) {
   const page = await openPage(browser, url);
   await page.route("https://js.tosspayments.com/**", route => route.fulfill({ contentType: "text/javascript", body: SCRIPT }));
   // The provider refuses payments that were opened for another order or amount.
   await page.exposeFunction("openSession", async session => {
-    const opened = await fetch(`${house.provider}/sim/sessions`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(session) });
+    const opened = await fetch(`${provider}/sim/sessions`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(session) });
     assert.ok(opened.ok, await opened.text());
   });
   return page;
@@ -106,4 +108,25 @@ test("whoever does not pay in the provider's window hears why, and can try again
   await pay("");
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   assert.deepEqual(page.faults, []);
+});
+
+test("the provider's window opens only once the shop has the guest's address", async context => {
+  const folder = await mkdtemp(join(tmpdir(), "earlybird-secret-"));
+  await writeFile(join(folder, "secret"), "s".repeat(32));
+  const shop = await openShopHouse({ tossClientKey: "test_ck_stand_in", config: `sign_in = "optional"\nsecret_file = "${folder}/secret"` });
+  context.after(() => shop.close().then(() => rm(folder, { recursive: true })));
+  const page = await openWithWindow(`${shop.url}/performances/late-set`, shop);
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
+  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.getByLabel("Name", { exact: true }).fill("Ann");
+  const payAs = async email => {
+    await page.getByLabel("E-mail for the tickets").fill(email);
+    await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  };
+  await payAs("ann");
+  await page.getByRole("alert").getByText("Please enter an e-mail address").waitFor();
+  await payAs("ann@example.com");
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
+  assert.equal((await shop.api.contacts.searchContacts({ email: "ann@example.com" })).contacts[0].name, "Ann");
+  await page.context().close();
 });

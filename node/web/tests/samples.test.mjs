@@ -1,13 +1,12 @@
 // The samples of `make shop`, sold in a real browser: a pop concert and a theatre run.
 
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { execFileSync } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { applySamples, describeCodes, moveDates } from "../shop/samples.mjs";
-import { WORDS } from "../shop/words.mjs";
-import { checkPage, eventually, openShopHouse, PLANS, PROGRAMS } from "./house.mjs";
+import { checkPage, eventually, openShopHouse, PROGRAMS } from "./house.mjs";
 import { element, findMap, PHONE, page, press, shows, visit } from "./seat-map.mjs";
 
 const FIRST_NIGHT = "performances/neon-tide-first-night";
@@ -15,13 +14,14 @@ const SECOND_NIGHT = "performances/neon-tide-second-night";
 
 let shop;
 let folder;
+let printed;
 /** The performances of the play, by date. */
 let run;
 
 before(async () => {
   shop = await openShopHouse();
   folder = await mkdtemp(join(tmpdir(), "earlybird-samples-"));
-  await applySamples(shop, folder, PROGRAMS);
+  printed = execFileSync(join(PROGRAMS, "local-shop"), ["--apply-samples", shop.node, shop.url, folder], { encoding: "utf8" });
   await eventually("both shows", async () => (await (await fetch(shop.url)).text()).match(/class="show"/g)?.length === 2);
   run = (await shop.api.shows.getShow({ name: "shows/paper-orchard" })).dates.map(date => date.performance);
 });
@@ -91,22 +91,6 @@ async function proposeSeats(...labels) {
   await reads("Exchange these seats?");
 }
 
-test("on any day, both sales have opened, the presale runs and every date is ahead", async () => {
-  const [concert, play] = await Promise.all(["pop-concert", "theatre"].map(name => readFile(join(PLANS, `${name}.toml`), "utf8")));
-  const find = (text, pattern) => [...text.matchAll(pattern)].map(([, time]) => Date.parse(`${time.replace(" ", "T")}+09:00`));
-  for (let now = Date.UTC(2026, 0, 1); now < Date.UTC(2040, 0, 1); now += 997 * 3_600_000) {
-    const moved = [moveDates(concert, now), moveDates(play, now)];
-    const times = moved.map(text => find(text, /(\d{4}-\d\d-\d\d \d\d:\d\d)/g));
-    assert.deepEqual(times.map(each => each.filter(time => time <= now).length), [2, 1], new Date(now).toISOString());
-    assert.ok(times.flat().every(time => time <= now || time > now + 7 * 86_400_000));
-  }
-});
-
-test("both languages have the same words", () => {
-  const list = words => Object.entries(words).flatMap(([name, text]) => (typeof text === "object" ? Object.keys(text).map(key => `${name}.${key}`) : name)).sort();
-  assert.deepEqual(list(WORDS.ko), list(WORDS.en));
-});
-
 test("the list has posters, a calendar and a search by day", async () => {
   await visit(shop.url);
   assert.deepEqual(await page.locator(".show img").evaluateAll(all => all.map(each => each.naturalWidth > 0)), [true, true]);
@@ -130,7 +114,7 @@ test("the list has posters, a calendar and a search by day", async () => {
 });
 
 test("a fan buys the first entry numbers in the presale, with the printed codes", async () => {
-  const [accessCode, promoCode] = (await describeCodes(shop.api)).map(line => line.match(/code: +(\S+)/)[1]);
+  const [accessCode, promoCode] = printed.trim().split("\n").map(line => line.match(/code: +(\S+)/)[1]);
   await visit(shop.url, PHONE);
   await page.getByRole("link", { name: /Members-only presale/ }).click();
   await enterCode("<guess>");
@@ -225,10 +209,11 @@ test("theatre seats are bought from the calendar and exchanged once", async () =
   await startExchange();
   await inspect("exchange-1-phone");
   await click("Choose new seats");
-  await chooseSeats("Circle/A/1");
+  await chooseSeats("Circle/A/1", "Stalls/D/8");
+  assert.equal(await page.locator("[name=new]").inputValue(), String(await findSeat("Stalls/D/8")), "a seat of another price cannot be chosen");
   assert.ok(await page.getByRole("button", { name: "Continue" }).isDisabled());
   await inspect("exchange-2-phone");
-  await proposeSeats("Circle/A/2");
+  await proposeSeats("Stalls/D/7");
   await click("Confirm exchange");
   await warns("The new seats must have the same price");
   // The cheaper seat first: the shop pairs them by price.

@@ -6,7 +6,7 @@ import { createServer, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Earlybird } from "@earlybird/sdk";
-import { sell, start } from "../shop/local.mjs";
+import { sell, start } from "./sales.mjs";
 import { openPage } from "./browser.mjs";
 import { eventually, findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 

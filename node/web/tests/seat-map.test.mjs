@@ -156,9 +156,9 @@ test("who loses a seat hears of it, takes another of the row, or is offered it w
   await press("Join the waitlist");
   await shows("Waitlist position #1");
   await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
-  await shows("A waitlist seat is available");
+  await shows("An offer from the waitlist");
   await press("Decline offer");
-  await panel().getByText("A waitlist seat is available").waitFor({ state: "detached" });
+  await panel().getByText("An offer from the waitlist").waitFor({ state: "detached" });
 });
 
 test("an offer is taken and paid for", async () => {
@@ -176,7 +176,7 @@ test("an offer is taken and paid for", async () => {
   await house.orders.payHold({ hold: offer.hold, buyerId: "ann", amountMinor: BigInt(offer.amountMinor), paymentKey: randomUUID(), requestId: randomUUID() });
   await element().evaluate(map => map.refresh());
   await shows("Your tickets");
-  assert.equal(await panel().getByText("A waitlist seat is available").count(), 0);
+  assert.equal(await panel().getByText("An offer from the waitlist").count(), 0);
 });
 
 test("in a draw nobody is told of a place in line", async () => {
@@ -189,7 +189,7 @@ test("in a draw nobody is told of a place in line", async () => {
   await shows("Leave the waitlist");
   assert.equal(await panel().getByText("Waitlist position #1").count(), 0);
   await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
-  await shows("A waitlist seat is available");
+  await shows("An offer from the waitlist");
 });
 
 test("a taken seat is waited for from the list as well, and given up", async () => {

@@ -8,7 +8,7 @@ import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { Admin } from "../api/earlybird/v1/admin_pb.js";
 import { SalePhase_Kind } from "../api/earlybird/v1/catalog_pb.js";
-import { sell } from "../shop/local.mjs";
+import { sell } from "./sales.mjs";
 import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
 import { element, findMap, page, press, shows, visit } from "./seat-map.mjs";
 

@@ -1,24 +1,14 @@
-// Lists the routes and variables of the example shop, to record them for a release.
+// Lists the routes and variables of the shop, to record them for a release.
 
-import { readFileSync } from "node:fs";
-import { FILES, ROUTES } from "../shop/server.mjs";
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { PROGRAMS } from "./house.mjs";
 
-/** @type {(pattern: RegExp) => string} */
-const writeTemplate = ({ source }) => source.replaceAll("\\/", "/").replace(/(\w+)s\/(\[\^\/\]|\\d)\+/g, "$1s/{$1}").replace(/[$^()]/g, "");
+const ask = flag => execFileSync(join(PROGRAMS, "earlybird-shop"), [flag], { encoding: "utf8" });
 
-/** @type {(program: string) => string[]} */
-function listVariables(program) {
-  const source = readFileSync(new URL(`../shop/${program}`, import.meta.url), "utf8");
-  return source.match(/process\.env\.\w+|\{.+\} = process\.env/g).flatMap(read => read.match(/\b[A-Z_]+\b/g));
-}
-
-/**
- * Returns lines such as `route GET /orders`. A variable follows the `make` target that reads it.
- * @type {() => string[]}
- */
+/** Returns lines such as `route GET /orders`. A variable follows the `make` target that reads it. */
 export const listShopNames = () => [
-  ...ROUTES.map(([method, pattern]) => `route ${method} ${writeTemplate(pattern)}`),
-  ...Object.keys(FILES).map(path => `route GET ${path}`),
-  ...listVariables("main.mjs").map(name => `variable own-shop ${name}`),
-  ...listVariables("local.mjs").map(name => `variable shop ${name}`),
+  ...ask("--list-routes").trim().split("\n").map(route => `route ${route}`),
+  ...ask("--help").split("These variables")[1].match(/\b[A-Z_]{4,}\b/g).map(name => `variable own-shop ${name}`),
+  ...["ORIGIN", "PORT", "PROGRAMS", "STRIPE"].map(name => `variable shop ${name}`),
 ];

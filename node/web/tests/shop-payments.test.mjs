@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Order_State } from "../api/earlybird/v1/orders_pb.js";
-import { sell } from "../shop/local.mjs";
+import { sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
 
@@ -134,3 +134,16 @@ for (const [language, cancel, question, cancelled] of [
     await page.context().close();
   });
 }
+
+test("an order that awaited a deposit stays in the list when its event is cancelled", async () => {
+  const performance = await open("called-off", "KRW", 1_000n, { depositTtl: { seconds: 3_600n, nanos: 0 } });
+  const page = await holdTwoSeats(performance, "₩2,000");
+  await page.getByLabel(/bank transfer/).check();
+  await press(page, "Pay ₩2,000");
+  await reads(page, "Awaiting your bank transfer");
+  await house.api.admin.cancelPerformance({ name: performance, reason: "storm" });
+  await reads(page, "Order cancelled");
+  await page.getByRole("link", { name: "My tickets" }).click();
+  await page.getByRole("link", { name: /Order cancelled.*Reason: storm/ }).waitFor();
+  await page.context().close();
+});

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { before, test } from "node:test";
 import { Earlybird, timestampFromDate } from "@earlybird/sdk";
 import { readReleasedNames, recordNames } from "../../../sdk/typescript/tests/released.mjs";
-import { concert, sell } from "../shop/local.mjs";
+import { concert, sell } from "./sales.mjs";
 import { findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 import { openNode, openShop, sign } from "./own-node.mjs";
 import { listShopNames } from "./shop-names.mjs";
@@ -97,7 +97,7 @@ test("every released variable of make own-shop has its effect", async () => {
 
 test("make shop sells a hall of one's own, and every released variable has its effect", async () => {
   const [PORT, ORIGIN] = [String(await findFreePort()), "https://page.example"];
-  await openShop({ PROGRAMS, PORT, ORIGIN }, "local.mjs", join(PLANS, "club.json"));
+  await openShop({ PROGRAMS, PORT, ORIGIN }, "local-shop", join(PLANS, "club.json"));
   const answer = await fetch(`http://127.0.0.1:${PORT}/`);
   const [, browsers] = /connect-src 'self' ([^;]+)/.exec(answer.headers.get("content-security-policy"));
   const preflight = await fetch(`${browsers}/earlybird.v1.Seating/HoldSeats`, { method: "OPTIONS", headers: { origin: ORIGIN, "access-control-request-method": "POST" } });

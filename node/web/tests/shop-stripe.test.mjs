@@ -3,25 +3,16 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { sell } from "../shop/local.mjs";
+import { sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, openShopHouse, PLANS } from "./house.mjs";
+import { STRIPE_SCRIPT } from "./stripe-script.mjs";
 
 let browser;
 before(async () => {
   browser = await openBrowser();
 });
 after(() => browser?.close());
-
-const SCRIPT = `window.Stripe = () => ({
-  elements: options => ({
-    options,
-    create: () => ({ mount(place) { place.textContent = "Card number"; } }),
-    update(changes) { Object.assign(options, changes); },
-    submit: async () => (window.isComplete ? {} : { error: { message: "Your card number is incomplete." } }),
-  }),
-  createConfirmationToken: async ({ elements }) => ({ confirmationToken: { id: "ctoken_" + elements.options.currency + elements.options.amount } }),
-});`;
 
 const press = (page, name) => page.getByRole("button", { name }).click();
 const reads = (page, name) => page.getByRole("heading", { name }).waitFor();
@@ -35,7 +26,7 @@ async function holdTwoSeats(context, key) {
     currencyCode: "EUR", prices: cost(prices, 10_000n), ticketTypes: [{ name: "child", prices: cost(prices, 1_999n) }], taxRates: [{ name: "VAT <19%>", basisPoints: 1_900 }],
   }));
   const page = await openPage(browser, `${house.url}/${performance}`);
-  await page.route("https://js.stripe.com/**", route => route.fulfill({ contentType: "text/javascript", body: SCRIPT }));
+  await page.route("https://js.stripe.com/**", route => route.fulfill({ contentType: "text/javascript", body: STRIPE_SCRIPT }));
   await press(page, "Find the best 2 seats");
   await press(page, "Pay €200");
   await page.getByText("€31.94").waitFor();

@@ -71,7 +71,7 @@ async function decodeScreen() {
 function decodeSheet({ data, width, height }) {
   const stepPx = Math.floor(height / 24);
   const bands = range(0, 19).map(step => ({ data: data.subarray(step * stepPx * width * 4, (step + 6) * stepPx * width * 4), width, height: 6 * stepPx }));
-  return [...new Set(bands.flatMap(band => decode(band)?.data ?? []))];
+  return [...new Set(bands.flatMap(band => decode(band)?.data || []))];
 }
 
 async function downloadEvent() {
@@ -205,8 +205,37 @@ test("a cancelled performance has no tickets, and the page says why", async () =
   const { performance } = await buy([0]);
   await house.api.admin.cancelPerformance({ name: performance, reason: "storm" });
   await page.reload();
-  await page.getByText("This event has been cancelled.").waitFor();
+  await page.getByText("This event has been cancelled. Reason: storm").waitFor();
   assert.equal(await page.locator(".ticket-qr").count(), 0);
+  await page.getByRole("link", { name: "Order details" }).click();
+  await page.getByText("Reason: storm").waitFor();
+});
+
+test("a moved date is on the ticket and the order, with the date that they were bought for", async () => {
+  const { performance, order } = await buy([0]);
+  const moveBy = days => house.api.admin.updatePerformance({ performance: { name: performance, startTime: { seconds: START.seconds + days * 86_400n } }, updateMask: { paths: ["start_time"] } });
+  await moveBy(1n);
+  await moveBy(2n);
+  await house.api.admin.updatePerformance({ performance: { name: performance, displayName: "Renamed" }, updateMask: { paths: ["display_name"] } });
+  for (const path of [`tickets/${order}`, order, "orders"]) {
+    await page.goto(`${house.url}/${path}`);
+    await page.getByText("It was Wednesday, 14 November 2046 at 19:30. It is now Friday, 16 November 2046 at 19:30.").waitFor();
+  }
+  await page.goto(`${house.url}/${order}?language=ko`);
+  await page.getByText("변경 전: 2046년 11월 14일 수요일 오후 7:30").waitFor();
+  await moveBy(0n);
+  await page.reload();
+  assert.equal(await page.locator(".status").count(), 0);
+});
+
+test("a ticket that cannot be refunded says so at checkout, and has no refund button", async () => {
+  const { performance, order, buyerId } = await buy([0], { terms: { refundPolicy: { buyersForbidden: true } } });
+  const { name: hold } = await house.api.seating.holdSeats({ performance, buyerId, seats: [1] });
+  for (const path of [`pay/${hold}`, order]) {
+    await page.goto(`${house.url}/${path}`);
+    await page.getByText("These tickets are non-refundable.").waitFor();
+  }
+  assert.equal(await page.locator("main :is(button, input)").count(), 0);
 });
 
 test("only the owner gets tickets and calendar file, and no cache may keep them", async () => {
@@ -227,7 +256,8 @@ test("the calendar file has the time, the seats and no code, and a later one rep
     return file.event.duration.toSeconds() === 5_400 && file;
   });
   assert.deepEqual([event.summary, event.location, event.startDate.toUnixTime()], ["Neon Tide", "Annex", Number(START.seconds)]);
-  assert.equal(event.description, `Order number 1\nBlock Stalls, Row A, Seat 1\nStanding area Floor, Entry number 1\n${page.url()}`);
+  const { bookingReference } = await house.api.orders.getOrder({ name: order });
+  assert.equal(event.description, `Booking reference ${bookingReference}\nBlock Stalls, Row A, Seat 1\nStanding area Floor, Entry number 1\n${page.url()}`);
   for (const code of await listCodes(order)) assert.ok(!text.replaceAll("\r\n ", "").includes(code));
   await house.api.orders.exchangeSeats({ name: order, buyerId, oldSeats: [0], newSeats: [4] });
   const later = await eventually("higher sequence", async () => {

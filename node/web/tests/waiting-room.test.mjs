@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { sell, sellThroughRoom } from "../shop/local.mjs";
+import { sell, sellThroughRoom } from "./sales.mjs";
 import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
 import { findMap, PHONE, page, press, setHidden, shows, visit } from "./seat-map.mjs";
 

@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { readdir, readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { formatTime as formatTimeOfShop } from "../shop/words.mjs";
 import { load } from "./sources.mjs";
 
 const { formatTime } = await load("element/describe.ts");
@@ -12,6 +11,8 @@ const { WORDS: CONSOLE } = await load("console/words.ts");
 const { COUNTER_WORDS } = await load("console/counter-words.ts");
 const { DOOR_WORDS } = await load("console/door-words.ts");
 const { ROOM_WORDS } = await load("console/room-words.ts");
+const { OFFICE_WORDS } = await load("console/office-words.ts");
+const { SET_UP_WORDS } = await load("console/set-up-words.ts");
 const API = new URL("../../../proto/earlybird/v1/", import.meta.url);
 /** The outcome is unknown, or the page itself is at fault: all that one can say is that it did not work. */
 const WORDLESS = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "INVALID_ARGUMENT"];
@@ -59,16 +60,11 @@ test("every refusal that the API names for what the console calls has words in e
   }
 });
 
-test("the seat map and the shop around it write a time in the same way", () => {
-  const seconds = 1_800_000_000;
-  for (const [venue, hour] of [[{ timeZone: "Asia/Seoul" }, 17], [{ timeZone: "" }, 9]]) {
-    for (const language of ["en", "ko"]) {
-      const settings = { language, timeZone: "Europe/Berlin" };
-      const time = formatTimeOfShop({ seconds: BigInt(seconds) }, settings, venue);
-      assert.equal(formatTime({ ...settings, sale: { venue } }, seconds * 1000), time);
-      if (language === "en") assert.match(time, new RegExp(`15 January 2027.* ${String(hour).padStart(2, "0")}:00`));
-    }
-  }
+test("the seat map writes a time by the venue's clocks, and a Korean time in Korean", () => {
+  const write = (language, timeZone) => formatTime({ language, timeZone: "Europe/Berlin", sale: { venue: { timeZone } } }, 1_800_000_000_000);
+  assert.match(write("en", "Asia/Seoul"), /15 January 2027.* 17:00/);
+  assert.match(write("en", ""), /15 January 2027.* 09:00/);
+  assert.deepEqual([write("ko", "Asia/Seoul"), write("ko", "")], ["2027년 1월 15일 금요일 오후 5:00", "2027년 1월 15일 금요일 오전 9:00"]);
 });
 
 test("a time is read as it was written, also on days on which clocks are set", async () => {
@@ -105,4 +101,6 @@ test("the console has the same words in each language", () => {
   assert.deepEqual(list(COUNTER_WORDS.ko), list(COUNTER_WORDS.en));
   assert.deepEqual(list(DOOR_WORDS.ko), list(DOOR_WORDS.en));
   assert.deepEqual(list(ROOM_WORDS.ko), list(ROOM_WORDS.en));
+  assert.deepEqual(list(OFFICE_WORDS.ko), list(OFFICE_WORDS.en));
+  assert.deepEqual(list(SET_UP_WORDS.ko), list(SET_UP_WORDS.en));
 });

@@ -6,7 +6,8 @@
 WITH page AS (
     SELECT commit_number, performance_id, sequence, length(body) AS size
     FROM journal
-    WHERE commit_number > 0 AND commit_number >= $1 AND commit_number < $4
+    -- SQLite starts its search of the index at the first lower bound. The second one only selects that partial index.
+    WHERE commit_number >= $1 AND commit_number > 0 AND commit_number < $4
         AND (commit_number > $1 OR (performance_id, sequence) > ($2, $3))
         AND ($2 = '' OR EXISTS (
             SELECT 1 FROM journal AS known

@@ -1,7 +1,5 @@
 //! What administrators have changed through the API.
 
-pub(crate) mod queries;
-
 use std::fmt::Debug;
 
 use async_trait::async_trait;

@@ -86,7 +86,12 @@ macro_rules! additions {
             "code_reservations",
             "crashes",
             "promotions",
-            "provider_rates"
+            "provider_rates",
+            "api_keys",
+            "contacts",
+            "mail",
+            "staff",
+            "ballots"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -5,6 +5,7 @@ pub(crate) mod disk_error;
 pub(crate) mod error;
 pub(crate) mod form;
 pub(crate) mod ids;
+pub(crate) mod json_rows;
 pub(crate) mod options;
 pub(crate) mod requests;
 pub(crate) mod wait;

@@ -1,7 +1,5 @@
 //! Payments about which the orders and the provider's books differ.
 
-pub(crate) mod queries;
-
 use std::fmt::Debug;
 
 use async_trait::async_trait;

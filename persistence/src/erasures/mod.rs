@@ -83,7 +83,7 @@ pub trait ErasureStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn erasures(&self, performance: &PerformanceId) -> Result<u64, StoreError>;
 
-    /// Erases what is kept of a person beside performances: the member, whose coupons they were, what administrators have done about them, what
+    /// Erases what is kept of a person beside performances: the member, contacts, addresses and mail, whose coupons they were, what administrators have done about them, what
     /// jobs were for them, and the arguments of this job, also where another one has had them.
     ///
     /// # Errors

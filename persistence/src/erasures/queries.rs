@@ -89,6 +89,11 @@ macro_rules! erasure_queries {
                 .bind(buyer)
                 .bind(alias);
             orders.execute(&mut *transaction).await.map_err(store_error)?;
+            for table in ["mail", "waitlist_buyer"] {
+                let sql = format!("DELETE FROM {table} WHERE buyer_id = $1 AND performance_id = $2");
+                let delete = sqlx::query(&sql).bind(buyer).bind(performance);
+                delete.execute(&mut *transaction).await.map_err(store_error)?;
+            }
             transaction.commit().await.map_err(store_error)?;
             Ok(true)
         }
@@ -182,6 +187,14 @@ macro_rules! erasure_queries {
             let mut transaction = connection.begin().await.map_err(store_error)?;
             let member = sqlx::query(include_str!("../../sql/shared/delete_member.sql")).bind(person);
             execute_with_cause(&mut transaction, member, &job.as_cause()).await?;
+            let sign_ins = sqlx::query(include_str!("../../sql/shared/forget_sign_ins_of_buyer.sql"));
+            sign_ins.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
+            for table in ["contact", "erasure_request", "mail", "sign_in_address", "waitlist_buyer"] {
+                let sql = format!("DELETE FROM {table} WHERE buyer_id = $1");
+                sqlx::query(&sql).bind(person).execute(&mut *transaction).await.map_err(store_error)?;
+            }
+            let applications = sqlx::query(include_str!("../../sql/shared/unlink_applications.sql"));
+            applications.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
             let claims = sqlx::query(include_str!("../../sql/shared/forget_claims_of_member.sql"));
             claims.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
             let coupons = include_str!("../../sql/shared/rename_member_of_coupons.sql");

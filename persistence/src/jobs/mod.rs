@@ -6,8 +6,6 @@
 //!                      └──┘ take, from the cursor on
 //! ```
 
-pub(crate) mod queries;
-
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::time::Duration;

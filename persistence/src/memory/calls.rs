@@ -67,6 +67,15 @@ impl MemoryStore {
         self.write_or_refuse(name, |_| false, statement).await
     }
 
+    /// A write that needs no time and cannot fail in the database.
+    pub(super) async fn change<T: Send>(
+        &self,
+        name: &'static str,
+        statement: impl FnOnce(&mut Tables) -> T + Send,
+    ) -> Result<T, StoreError> {
+        self.write(name, |tables, _| Ok(statement(tables))).await
+    }
+
     /// A write that can say no without an error. `is_refusal` recognises that answer.
     pub(super) async fn write_or_refuse<T: Send, E: CallError>(
         &self,

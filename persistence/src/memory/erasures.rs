@@ -72,11 +72,15 @@ impl Tables {
                 order.buyer = alias.clone();
             }
         }
+        self.mail.forget_buyer(buyer, Some(performance));
         Ok(true)
     }
 
     fn erase_person(&mut self, person: &BuyerId, alias: &BuyerId, job: &JobId, now: UnixMillis) {
         self.delete_member(person, now, &job.as_cause());
+        self.contacts.forget_buyer(person);
+        self.ballots.unlink_buyer(person);
+        self.mail.forget_buyer(person, None);
         self.coupons.rename_member(person, alias);
         self.codes.rename_buyer(person, alias);
         self.outbox.rename_member(person, alias);

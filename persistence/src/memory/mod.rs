@@ -10,12 +10,15 @@
 mod access_codes;
 mod admin_changes;
 mod admin_log;
+mod api_keys;
+mod ballots;
 mod calls;
 mod campaigns;
 mod catalog;
 mod cluster;
 mod code_reservations;
 mod commits;
+mod contacts;
 mod coupons;
 mod differences;
 mod erasures;
@@ -24,6 +27,7 @@ mod journal;
 mod journal_rows;
 mod link;
 mod locks;
+mod mail;
 mod members;
 mod orders;
 mod outbox;
@@ -33,6 +37,7 @@ mod receivers;
 mod seals;
 mod shows;
 mod snapshots;
+mod staff;
 mod ticket_keys;
 mod waiting_rooms;
 
@@ -46,6 +51,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use crate::admin_log::AdminCallRow;
+use crate::api_keys::ApiKeyRow;
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, JobId, OrderId, PerformanceId, ReceiverId, Seat, Sequence, UnixMillis};
 use crate::base::options::StoreOptions;
@@ -55,6 +61,7 @@ use crate::jobs::JobRow;
 use crate::members::MemberRow;
 use crate::orders::OrderRow;
 use crate::seals::{JournalHead, Seal};
+use crate::staff::StaffRow;
 use crate::store::Store;
 use crate::ticket_keys::TicketKeyRow;
 
@@ -87,6 +94,11 @@ struct Tables {
     receivers: BTreeMap<ReceiverId, receivers::StoredReceiver>,
     seals: BTreeMap<u64, (Seal, Vec<JournalHead>)>,
     shows: shows::ShowTables,
+    api_keys: BTreeMap<String, ApiKeyRow>,
+    staff: BTreeMap<String, StaffRow>,
+    ballots: ballots::BallotTables,
+    contacts: contacts::ContactTables,
+    mail: mail::MailTables,
     promotions: u64,
 }
 

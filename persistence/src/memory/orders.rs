@@ -32,12 +32,18 @@ impl Tables {
         if list.is_search() {
             search_end = rows.get(SEARCHED_MAX - 1).copied();
             rows.truncate(SEARCHED_MAX);
-            rows.retain(|row| matches_search(filter, &list, row));
+            rows.retain(|row| matches_search(filter, row) && self.has_text(&list, row));
         }
         let is_full = rows.len() > limit;
         rows.truncate(limit);
         let next = if is_full { rows.last().copied() } else { search_end };
         OrderPage { orders: rows.into_iter().cloned().map(Ok).collect(), next: next.map(OrderCursor::from) }
+    }
+
+    fn has_text(&self, list: &OrderList<'_>, row: &OrderRow) -> bool {
+        let texts = [row.buyer.as_str(), row.performance.as_str()].into_iter();
+        list.matches_text(texts.chain(row.payment_key.as_deref()).chain(row.reference.as_deref()))
+            || list.search.as_ref().is_some_and(|search| self.contacts.finds_order(search, row))
     }
 }
 
@@ -47,17 +53,16 @@ fn list_key(row: &OrderRow) -> (UnixMillis, &PerformanceId, OrderId) {
 
 fn matches_indexes(filter: &OrderFilter, row: &OrderRow) -> bool {
     filter.performance.as_ref().is_none_or(|performance| *performance == row.performance)
+        && filter.order.is_none_or(|order| order == row.order)
         && filter.buyer.as_ref().is_none_or(|buyer| *buyer == row.buyer)
         && (filter.reference.is_none() || filter.reference == row.reference)
 }
 
-fn matches_search(filter: &OrderFilter, list: &OrderList<'_>, row: &OrderRow) -> bool {
+fn matches_search(filter: &OrderFilter, row: &OrderRow) -> bool {
     let allows = |wanted: &[&str], value: &str| wanted.is_empty() || wanted.contains(&value);
-    let texts = [row.buyer.as_str(), row.performance.as_str()].into_iter();
     row.performance.as_str().starts_with(filter.performance_prefix.as_deref().unwrap_or_default())
         && allows(&filter.states, &row.state)
         && allows(&filter.channels, row.details.channel.as_deref().unwrap_or("ONLINE"))
-        && list.matches_text(texts.chain(row.payment_key.as_deref()).chain(row.reference.as_deref()))
 }
 
 /// Goes through the columns, so that the code of the real stores makes the summary.

@@ -66,6 +66,22 @@ pub struct OrderDetails {
     /// That provider's id of the payment; empty until there is one.
     #[serde(skip_serializing_if = "str::is_empty")]
     pub payment_intent: Box<str>,
+    /// The seats whose tickets another buyer holds, ascending.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub transferred_seats: Vec<u32>,
+    /// The seats that are listed or resold, and not refunded yet.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub resales: Vec<ResaleDetails>,
+}
+
+/// A seat that its order has put on sale again.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ResaleDetails {
+    pub seat: u32,
+    /// In minor units of the currency.
+    pub payout_minor: i64,
+    /// Whether the next buyer has paid.
+    pub resold: bool,
 }
 
 /// The tax of one line of an order, or of its booking fee, in minor units of the currency.

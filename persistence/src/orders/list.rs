@@ -11,7 +11,9 @@
 use std::borrow::Cow;
 
 use earlybird_text::names::{Matching, comparison_key};
+use earlybird_text::search::BuyerSearch;
 
+use crate::base::columns::saturating;
 use crate::base::ids::{OrderId, UnixMillis};
 use crate::orders::{OrderCursor, OrderFilter};
 
@@ -35,8 +37,9 @@ pub(crate) struct OrderList<'f> {
     is_oldest_first: bool,
     indexed: Conditions<'f>,
     searched: Conditions<'f>,
-    /// The comparison key of the filter's text.
-    text_key: Option<String>,
+    pub(crate) search: Option<BuyerSearch>,
+    /// The condition under which the text is in an order's contact or booking reference.
+    linked_sql: String,
 }
 
 /// Conditions with the texts that they compare with.
@@ -68,6 +71,10 @@ impl<'f> OrderList<'f> {
             let number = indexed.add_text(FIXED_PARAMETERS, performance.as_str());
             indexed.sql += &format!(" AND performance_id{unindexed} = ${number}");
         }
+        if let Some(order) = filter.order {
+            let number = indexed.add_text(FIXED_PARAMETERS, saturating(order.0).to_string());
+            indexed.sql += &format!(" AND order_id = CAST(${number} AS BIGINT)");
+        }
         if let Some(buyer) = &filter.buyer {
             let number = indexed.add_text(FIXED_PARAMETERS, buyer.as_str());
             indexed.sql += &format!(" AND buyer_id{unindexed} = ${number}");
@@ -88,9 +95,16 @@ impl<'f> OrderList<'f> {
             searched.sql +=
                 &format!(" AND COALESCE(details ->> 'channel', 'ONLINE') IN ({})", numbers.join(", "));
         }
-        let text_key = filter.text.as_deref().map(|text| comparison_key(text, Matching::Search));
-        if let Some(text) = &text_key {
-            let number = searched.add_text(before, pattern(text));
+        let (search, mut linked_sql) = (filter.text.as_deref().map(BuyerSearch::new), "false".to_owned());
+        if let Some(search) = &search {
+            let number = searched.add_text(before, pattern(&search.key));
+            let phone = searched.add_text(before, pattern(&search.phone_key));
+            linked_sql =
+                format!(include_str!("../../sql/shared/has_contact_with.sql"), text = number, phone = phone);
+            if search.reference_part().is_some() {
+                linked_sql +=
+                    &format!(include_str!("../../sql/shared/or_booking_reference_with.sql"), text = number);
+            }
             // Each column is written out: an order without a payment has no key, and no text would be in a sum with it.
             let is_in =
                 TEXT_COLUMNS.map(|column| format!("lower({column}) LIKE lower(${number}) ESCAPE '\\'"));
@@ -98,20 +112,21 @@ impl<'f> OrderList<'f> {
             // spaces; any other buyer or reference is a candidate, which `matches_text` decides.
             let is_candidate = ["buyer_id", "reference"]
                 .map(|column| format!("octet_length({column}) > length({column}) OR {column} LIKE '%  %'"));
-            searched.sql += &format!(" AND ({} OR {})", is_in.join(" OR "), is_candidate.join(" OR "));
+            searched.sql +=
+                &format!(" AND ({} OR {} OR {linked_sql})", is_in.join(" OR "), is_candidate.join(" OR "));
         }
         let after = after.cloned().unwrap_or(first);
-        Self { after, until, is_oldest_first: filter.oldest_first, indexed, searched, text_key }
+        Self { after, until, is_oldest_first: filter.oldest_first, indexed, searched, search, linked_sql }
     }
 
     /// How many rows to read with one [`Self::sql`], for a page that needs `wanted` orders.
     pub(crate) fn rows_per_read(&self, wanted: usize) -> usize {
-        if self.text_key.is_some() { wanted.max(CANDIDATES_MIN) } else { wanted }
+        if self.search.is_some() { wanted.max(CANDIDATES_MIN) } else { wanted }
     }
 
-    /// Whether a row of [`Self::sql`] belongs to the list, given the values of its [`TEXT_COLUMNS`].
+    /// Whether a row of [`Self::sql`] belongs to the list by the values of its [`TEXT_COLUMNS`].
     pub(crate) fn matches_text<'r>(&self, mut values: impl Iterator<Item = &'r str>) -> bool {
-        let Some(key) = &self.text_key else { return true };
+        let Some(BuyerSearch { key, .. }) = &self.search else { return true };
         values.any(|value| comparison_key(value, Matching::Search).contains(key.as_str()))
     }
 
@@ -139,6 +154,7 @@ impl<'f> OrderList<'f> {
         let filter = format!("{}{}", self.indexed.sql, self.searched.sql);
         format!(
             include_str!("../../sql/shared/list_orders.sql"),
+            linked = self.linked_sql,
             after = after,
             until = until,
             way = way,
@@ -221,9 +237,8 @@ mod tests {
         );
         assert!(!list.end_sql().contains("$9"), "{}", list.end_sql());
         assert_eq!(list.indexed_texts().collect::<Vec<_>>(), ["ann"]);
-        assert_eq!(
-            list.texts().collect::<Vec<_>>(),
-            ["ann", "blue--%", "PAID", "REFUNDED", "%50\\%\\_\\\\%"]
-        );
+        // The text is bound twice: as it is typed, and as a phone number.
+        let text = "%50\\%\\_\\\\%";
+        assert_eq!(list.texts().collect::<Vec<_>>(), ["ann", "blue--%", "PAID", "REFUNDED", text, text]);
     }
 }

@@ -2,7 +2,6 @@
 
 pub(crate) mod details;
 pub(crate) mod list;
-pub(crate) mod queries;
 pub(crate) mod rows;
 
 use std::borrow::Cow;
@@ -74,6 +73,8 @@ pub struct OrderFilter {
     pub performance: Option<PerformanceId>,
     /// Orders of performances whose ids begin so: with `a-z`, `0-9` and `-` alone. They have to be looked for, as those of a state.
     pub performance_prefix: Option<Box<str>>,
+    /// The order of this number alone; needs `performance`.
+    pub order: Option<OrderId>,
     /// Orders of this buyer alone.
     pub buyer: Option<BuyerId>,
     /// Orders with exactly this reference.
@@ -86,7 +87,8 @@ pub struct OrderFilter {
     pub states: Vec<&'static str>,
     /// Orders of one of these sales channels, in the API's words; none of them for all.
     pub channels: Vec<&'static str>,
-    /// Orders that have this text, ignoring case, accents and width, in their buyer, performance, payment key or reference.
+    /// Orders that have this text, ignoring case, accents and width, in their buyer, performance, payment key, reference or booking
+    /// reference, or in a contact of their buyer: see [`BuyerSearch`](earlybird_text::search::BuyerSearch).
     pub text: Option<Box<str>>,
     /// Whether the oldest come first, and not the newest.
     pub oldest_first: bool,

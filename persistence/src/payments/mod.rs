@@ -1,7 +1,5 @@
 //! What a store keeps of payments beside the orders: the provider's words, and the accounts that buyers pay into.
 
-pub(crate) mod queries;
-
 use std::fmt::Debug;
 
 use async_trait::async_trait;

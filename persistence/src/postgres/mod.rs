@@ -20,7 +20,7 @@ mod erasures;
 mod errors;
 mod indexes;
 mod lanes;
-mod open;
+pub(crate) mod open;
 mod pooler;
 mod session;
 mod snapshots;

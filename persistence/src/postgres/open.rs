@@ -62,6 +62,47 @@ async fn is_shared(
     Ok(is_shared)
 }
 
+/// Makes the checks of [`migrate`] without changing the database. Returns the server's major version.
+pub(crate) async fn inspect(address: &PgConnectOptions, options: &StoreOptions) -> Result<i64, OpenError> {
+    let unavailable = |source| OpenError::Unavailable { source };
+    let mut connection = connect(address, options).await.map_err(unavailable)?;
+    if is_shared(&mut connection, address, options).await.map_err(unavailable)? {
+        return Err(OpenError::SharedSessions);
+    }
+    let read = async {
+        let sql = "SELECT current_setting('server_version_num')::bigint, to_regclass('earlybird_schema') IS NOT NULL,
+            coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AND NOT pg_is_in_recovery()";
+        let (server, has_schema, can_create): (i64, bool, bool) =
+            sqlx::query_as(sql).fetch_one(&mut connection).await?;
+        let sql = if has_schema {
+            "SELECT coalesce(max(version), 0) FROM earlybird_schema"
+        } else {
+            "SELECT 0::bigint"
+        };
+        let schema: i64 = sqlx::query_scalar(sql).fetch_one(&mut connection).await?;
+        Ok((server, Form::of_schema(schema), can_create))
+    };
+    let read = answer_within(options.call_timeout, read).await.map_err(unavailable)?;
+    let (server, found, can_create) = read.map_err(Cause::Database).map_err(unavailable)?;
+    let _ = answer_within(options.connect_timeout, connection.close()).await;
+    require_usable(server, found, options.form_max)?;
+    if !can_create {
+        let what = "the user cannot create tables there; use the primary server, and make the user the database's owner";
+        return Err(OpenError::Option { option: "url", what: what.to_owned() });
+    }
+    Ok(server / 10_000)
+}
+
+fn require_usable(server: i64, found: Form, known: Form) -> Result<(), OpenError> {
+    if server < SERVER_VERSION_MIN {
+        return Err(OpenError::ServerTooOld { found: server / 10_000, oldest: SERVER_VERSION_MIN / 10_000 });
+    }
+    if found > known {
+        return Err(OpenError::TooNew { found, known });
+    }
+    Ok(())
+}
+
 /// Returns the era of the numbers of commits, see `commit_copies.sql`.
 pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) -> Result<u64, OpenError> {
     let unavailable = |source| OpenError::Unavailable { source };
@@ -74,12 +115,7 @@ pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) 
         .await
         .map_err(unavailable)?;
     let (server, found) = migrated.map_err(Cause::Database).map_err(unavailable)?;
-    if server < SERVER_VERSION_MIN {
-        return Err(OpenError::ServerTooOld { found: server / 10_000, oldest: SERVER_VERSION_MIN / 10_000 });
-    }
-    if found > known {
-        return Err(OpenError::TooNew { found, known });
-    }
+    require_usable(server, found, known)?;
     let era = sqlx::query_scalar("SELECT era FROM commit_era").fetch_one(&mut connection);
     let era = answer_within(options.call_timeout, era).await.map_err(unavailable)?;
     let era: i64 = era.map_err(Cause::Database).map_err(unavailable)?;

@@ -6,8 +6,6 @@
 //!                             the seal before ───┴─► SHA-256 ──► the seal
 //! ```
 
-pub(crate) mod queries;
-
 use std::fmt::Debug;
 
 use async_trait::async_trait;

@@ -2,21 +2,117 @@
 
 use async_trait::async_trait;
 
+use crate::base::columns::{corrupt, page_limit, readable, request_id, saturating, store_error, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{JobId, NodeId, UnixMillis};
-use crate::base::requests::CreateOutcome;
-use crate::jobs::queries;
-use crate::jobs::{JobCursor, JobEnd, JobRow, JobStore, NewJob};
+use crate::base::requests::{CreateOutcome, Fingerprint};
+use crate::jobs::{JobCursor, JobEnd, JobProgress, JobRow, JobState, JobStore, NewJob};
 
-for_both_stores!(
+type JobColumns = (
+    String,
+    String,
+    String,
+    String,
+    Option<String>,
+    i64,
+    i64,
+    String,
+    i64,
+    Option<i64>,
+    Option<String>,
+    bool,
+    Option<Vec<u8>>,
+    Option<i64>,
+    i64,
+    i64,
+);
+
+fn read_job(columns: JobColumns) -> Result<JobRow, StoreError> {
+    let (id, kind, arguments, state, holder, attempt, lease_until, cursor, done, total, ..) = columns;
+    let (.., error, cancel_requested, request, fingerprint, created_at, updated_at) = columns;
+    let request = request.zip(fingerprint).map(|(request, fingerprint)| {
+        request_id(&request, &id).map(|request| (request, Fingerprint(fingerprint.cast_unsigned())))
+    });
+    let number = |number| unsigned(number, &id);
+    let progress =
+        JobProgress { cursor: cursor.into(), done: number(done)?, total: total.map(number).transpose()? };
+    let job = NewJob {
+        kind: kind.into(),
+        arguments: arguments.into(),
+        request: request.transpose()?,
+        created_at: UnixMillis(number(created_at)?),
+        id: id.as_str().into(),
+    };
+    Ok(JobRow {
+        job,
+        state: self::state(&state, &id)?,
+        holder: holder.map(Into::into),
+        attempt: number(attempt)?,
+        lease_until: UnixMillis(number(lease_until)?),
+        progress,
+        error: error.map(Into::into),
+        cancel_requested,
+        updated_at: UnixMillis(number(updated_at)?),
+    })
+}
+
+fn state(text: &str, of: &str) -> Result<JobState, StoreError> {
+    Ok(match text {
+        "PENDING" => JobState::Pending,
+        "RUNNING" => JobState::Running,
+        "SUCCEEDED" => JobState::Succeeded,
+        "FAILED" => JobState::Failed,
+        "CANCELLED" => JobState::Cancelled,
+        _ => return Err(corrupt(of, format_args!("has the state {text:?}"))),
+    })
+}
+
+/// State and error of an ended job.
+fn end_columns(end: &JobEnd) -> (&'static str, Option<&str>) {
+    match end {
+        JobEnd::Succeeded => ("SUCCEEDED", None),
+        JobEnd::Failed(why) => ("FAILED", Some(why)),
+        JobEnd::Cancelled => ("CANCELLED", None),
+    }
+}
+
+with_own_statements!(
     #[async_trait]
     impl JobStore for SqlStore {
-        async fn create_job(&self, job: &NewJob) -> Result<CreateOutcome<JobRow>, StoreError> {
-            on!(self.workers, |connection| queries::create_job(connection, job))
+        async fn create_job(&self, new: &NewJob) -> Result<CreateOutcome<JobRow>, StoreError> {
+            on!(self.workers, |connection| async {
+                let done = sqlx::query(include_str!("../../sql/shared/create_job.sql"))
+                    .bind(new.id.as_str())
+                    .bind(&*new.kind)
+                    .bind(&*new.arguments)
+                    .bind(new.request.map(|(request, _)| request.0.to_vec()))
+                    .bind(new.request.map(|(_, fingerprint)| fingerprint.0.cast_signed()))
+                    .bind(saturating(new.created_at.0))
+                    .execute(&mut *connection)
+                    .await
+                    .map_err(store_error)?;
+                if done.rows_affected() == 1 {
+                    return Ok(CreateOutcome::Created);
+                }
+                let Some((request, fingerprint)) = new.request else {
+                    return Ok(CreateOutcome::AlreadyExists);
+                };
+                let query = sqlx::query_as(include_str!("../../sql/shared/job_by_request.sql"))
+                    .bind(request.0.to_vec());
+                let earlier = query.fetch_optional(connection).await.map_err(store_error)?;
+                let same =
+                    [fingerprint, fingerprint.shortened()].map(|fingerprint| Some((request, fingerprint)));
+                Ok(match earlier.map(read_job).transpose()? {
+                    Some(row) if same.contains(&row.job.request) => CreateOutcome::Replayed(row),
+                    Some(_) => CreateOutcome::RequestIdReused,
+                    None => CreateOutcome::AlreadyExists,
+                })
+            })
         }
 
         async fn job(&self, id: &JobId) -> Result<Option<JobRow>, StoreError> {
-            on!(self.readers, |connection| queries::job(connection, id))
+            let query = sqlx::query_as(include_str!("../../sql/shared/job.sql")).bind(id.as_str());
+            run!(self.readers, query.fetch_optional)?.map(read_job).transpose()
         }
 
         async fn list_jobs(
@@ -24,15 +120,26 @@ for_both_stores!(
             after: Option<&JobCursor>,
             limit: usize,
         ) -> Result<Vec<JobRow>, StoreError> {
-            on!(self.readers, |connection| queries::list_jobs(connection, after, limit))
+            let query = sqlx::query_as(include_str!("../../sql/shared/list_jobs.sql"))
+                .bind(after.map_or(i64::MAX, |cursor| saturating(cursor.created_at.0)))
+                .bind(after.map_or("", |cursor| cursor.id.as_str()))
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)?.into_iter().map(read_job).collect()
         }
 
         async fn begun_jobs(&self) -> Result<Vec<JobRow>, StoreError> {
-            on!(self.readers, |connection| queries::begun_jobs(connection))
+            let query = sqlx::query_as(include_str!("../../sql/shared/begun_jobs.sql"))
+                .bind(page_limit(crate::base::columns::PAGE_ROWS_MAX));
+            Ok(readable(run!(self.readers, query.fetch_all)?.into_iter().map(read_job)))
         }
 
         async fn count_open_jobs(&self, kind: &str, arguments_start: &str) -> Result<u64, StoreError> {
-            on!(self.readers, |connection| queries::count_open_jobs(connection, kind, arguments_start))
+            on!(self.readers, |connection| async {
+                let query = sqlx::query_scalar(include_str!("../../sql/shared/count_open_jobs.sql"))
+                    .bind(kind)
+                    .bind(arguments_start);
+                query.fetch_one(connection).await.map(i64::unsigned_abs).map_err(store_error)
+            })
         }
 
         async fn take_job(
@@ -43,14 +150,15 @@ for_both_stores!(
             lease_until: UnixMillis,
             lapsed: Option<&JobRow>,
         ) -> Result<Option<JobRow>, StoreError> {
-            on!(self.workers, |connection| queries::take_job(
-                connection,
-                kinds,
-                holder,
-                now,
-                lease_until,
-                lapsed
-            ))
+            let query = sqlx::query_as(include_str!("../../sql/shared/take_job.sql"))
+                .bind(holder.as_str())
+                .bind(saturating(now.0))
+                .bind(saturating(lease_until.0))
+                .bind(format!(",{},", kinds.join(",")))
+                .bind(lapsed.map(|lapsed| lapsed.job.id.as_str()))
+                .bind(lapsed.map(|lapsed| saturating(lapsed.attempt)))
+                .bind(lapsed.map(|lapsed| saturating(lapsed.lease_until.0)));
+            run!(self.workers, query.fetch_optional)?.map(read_job).transpose()
         }
 
         async fn keep_job(
@@ -59,11 +167,29 @@ for_both_stores!(
             now: UnixMillis,
             lease_until: UnixMillis,
         ) -> Result<Option<JobRow>, StoreError> {
-            on!(self.workers, |connection| queries::keep_job(connection, held, now, lease_until))
+            let query = sqlx::query_as(include_str!("../../sql/shared/keep_job.sql"))
+                .bind(held.job.id.as_str())
+                .bind(saturating(held.attempt))
+                .bind(saturating(lease_until.0))
+                .bind(&*held.progress.cursor)
+                .bind(saturating(held.progress.done))
+                .bind(held.progress.total.map(saturating))
+                .bind(held.error.as_deref())
+                .bind(saturating(now.0))
+                .bind(held.holder.as_ref().map(NodeId::as_str));
+            run!(self.workers, query.fetch_optional)?.map(read_job).transpose()
         }
 
         async fn end_job(&self, held: &JobRow, end: &JobEnd, now: UnixMillis) -> Result<bool, StoreError> {
-            on!(self.workers, |connection| queries::end_job(connection, held, end, now))
+            let (state, error) = end_columns(end);
+            let query = sqlx::query(include_str!("../../sql/shared/end_job.sql"))
+                .bind(held.job.id.as_str())
+                .bind(saturating(held.attempt))
+                .bind(state)
+                .bind(error)
+                .bind(saturating(now.0))
+                .bind(held.holder.as_ref().map(NodeId::as_str));
+            Ok(run!(self.workers, query.execute)?.rows_affected() > 0)
         }
 
         async fn yield_job(
@@ -73,15 +199,29 @@ for_both_stores!(
             until: UnixMillis,
             now: UnixMillis,
         ) -> Result<(), StoreError> {
-            on!(self.workers, |connection| queries::yield_job(connection, held, to, until, now))
+            let query = sqlx::query(include_str!("../../sql/shared/yield_job.sql"))
+                .bind(held.job.id.as_str())
+                .bind(saturating(held.attempt))
+                .bind(saturating(until.0))
+                .bind(held.error.as_deref())
+                .bind(saturating(now.0))
+                .bind(held.holder.as_ref().map(NodeId::as_str))
+                .bind(to.map(NodeId::as_str));
+            run!(self.workers, query.execute).map(drop)
         }
 
         async fn cancel_job(&self, id: &JobId, now: UnixMillis) -> Result<Option<JobRow>, StoreError> {
-            on!(self.workers, |connection| queries::cancel_job(connection, id, now))
+            let query = sqlx::query_as(include_str!("../../sql/shared/cancel_job.sql"))
+                .bind(id.as_str())
+                .bind(saturating(now.0));
+            run!(self.workers, query.fetch_optional)?.map(read_job).transpose()
         }
 
         async fn prune_jobs(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {
-            on!(self.workers, |connection| queries::prune_jobs(connection, before, limit))
+            let query = sqlx::query(include_str!("../../sql/shared/prune_jobs.sql"))
+                .bind(saturating(before.0))
+                .bind(page_limit(limit));
+            Ok(run!(self.workers, query.execute)?.rows_affected())
         }
     }
 );

@@ -321,3 +321,34 @@ pub(crate) async fn a_damaged_row_of_the_outbox_is_named(fixture: &Fixture) {
     }
     store.close().await;
 }
+
+#[tokio::test]
+async fn poll_at_the_end_of_the_feed_does_not_scan_the_journal_on_sqlite() {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicU64, Ordering};
+
+    use sqlx::Connection as _;
+
+    const COMMITS: u64 = 300;
+    let fixture = Fixture::sqlite().await.unwrap();
+    let writer = fixture.writer(1023).await;
+    for sequence in 1..=COMMITS {
+        fixture.store.append(&writer.batch("a", sequence, sequence)).await.unwrap();
+    }
+    let next = fixture.store.next_commit().await.unwrap() as i64;
+    fixture.store.close().await;
+
+    let mut database = sqlx::SqliteConnection::connect(&fixture.url).await.unwrap();
+    let steps = Arc::new(AtomicU64::new(0));
+    let counted = Arc::clone(&steps);
+    sqlx::query("SELECT 1 FROM journal LIMIT 1").execute(&mut database).await.unwrap();
+    database.lock_handle().await.unwrap().set_progress_handler(1, move || {
+        counted.fetch_add(1, Ordering::Relaxed);
+        true
+    });
+    let poll = sqlx::query(include_str!("../../sql/shared/committed_rows.sql"));
+    assert!(
+        poll.bind(next).bind("").bind(0).bind(next + 1).fetch_all(&mut database).await.unwrap().is_empty()
+    );
+    assert!(steps.load(Ordering::Relaxed) < COMMITS, "{steps:?}");
+}

@@ -4,11 +4,14 @@
 
 mod access_codes;
 mod admin_changes;
+mod api_keys;
 mod append;
+mod ballots;
 mod catalog;
 mod cluster;
 mod code_reservations;
 mod commits;
+mod contacts;
 mod coupon_orders;
 mod coupons;
 mod erasures;
@@ -16,6 +19,7 @@ mod fence;
 mod forms;
 mod jobs;
 mod journal_rows;
+mod mail;
 mod members;
 mod memory_links;
 mod opening;
@@ -36,8 +40,10 @@ mod rest;
 mod seals;
 mod seats;
 mod shows;
+mod sign_ins;
 mod snapshots;
 mod sqlite_faults;
+mod staff;
 mod storage_faults;
 mod support;
 mod ticket_keys;
@@ -89,6 +95,29 @@ conformance! {
             a_performance_is_created_or_its_venue_deleted,
             a_campaign_changes_unless_somebody_was_faster,
             a_coupon_is_revoked_unless_a_payment_has_it,
+        },
+        ballots::{
+            list_has_exactly_the_applications_that_were_accepted_around_the_close,
+            wins_stay_when_erasure_unlinks_the_buyer_of_a_finished_ballot,
+        },
+        staff::{
+            address_has_one_account_and_is_free_after_its_removal,
+        },
+        api_keys::{
+            key_is_added_once_and_keeps_its_first_revocation,
+        },
+        contacts::{
+            contacts_are_replaced_listed_and_erased,
+            orders_are_found_by_their_contact_and_booking_reference,
+        },
+        mail::{
+            rows_are_queued_once_and_only_with_the_stored_cursor,
+            lease_hides_rows_and_only_its_holder_settles_them,
+            racing_senders_lease_each_row_once,
+        },
+        sign_ins::{
+            of_racing_attempts_one_is_stored,
+            address_has_one_buyer_until_an_import_or_an_erasure,
         },
         append::{
             entries_come_back_in_order,

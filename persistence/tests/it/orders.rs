@@ -49,6 +49,8 @@ fn full_details() -> OrderDetails {
         deposit_deadline_ms: Some(9),
         settle_by_ms: Some(10),
         captured_late: true,
+        transferred_seats: vec![7],
+        resales: vec![earlybird_persistence::ResaleDetails { seat: 8, payout_minor: 90, resold: true }],
         paid_at_ms: Some(4),
         merchant_account: "shop".into(),
         receipt_url: "https://receipts.example/1".into(),

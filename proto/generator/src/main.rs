@@ -14,7 +14,7 @@ use protox::prost_reflect::DescriptorPool;
 
 use crate::names::in_rust;
 
-const FILES: [&str; 21] = [
+const FILES: [&str; 27] = [
     "catalog",
     "shows",
     "seating",
@@ -35,6 +35,12 @@ const FILES: [&str; 21] = [
     "tickets",
     "check_ins",
     "waiting_rooms",
+    "ballots",
+    "api_keys",
+    "staff",
+    "mail",
+    "contacts",
+    "sign_in",
     "reason",
 ];
 

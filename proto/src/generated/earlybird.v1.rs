@@ -180,6 +180,16 @@ pub struct ImportVenueRequest {
     #[prost(uint32, tag = "9")]
     pub header_line: u32,
 }
+/// Response of `PreviewVenue`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PreviewVenueResponse {
+    /// The venue as it would be imported, with its `import_report` and without a `name`.
+    #[prost(message, optional, tag = "1")]
+    pub venue: ::core::option::Option<Venue>,
+    /// All its seats, as `ListSeats` would return them.
+    #[prost(message, repeated, tag = "2")]
+    pub seats: ::prost::alloc::vec::Vec<Seat>,
+}
 /// Request of `GetVenue`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetVenueRequest {
@@ -410,6 +420,31 @@ pub struct Performance {
     /// The name of the rate of booking fees; empty for the rate of each fee's ticket.
     #[prost(string, tag = "30")]
     pub fee_tax_rate: ::prost::alloc::string::String,
+    /// The last ten values that `start_time` had before, the oldest first. Recorded from format version 10 on. Set by the server.
+    #[prost(message, repeated, tag = "31")]
+    pub former_starts: ::prost::alloc::vec::Vec<FormerStart>,
+    /// Lets buyers give tickets to other buyers; not set for no transfers. Needs format version 10.
+    #[prost(message, optional, tag = "32")]
+    pub transfer_policy: ::core::option::Option<TransferPolicy>,
+    /// Lets buyers resell seats at the organiser's price; not set for no resale. Needs format version 10.
+    #[prost(message, optional, tag = "33")]
+    pub resale_policy: ::core::option::Option<ResalePolicy>,
+}
+/// A start that `UpdatePerformance` or `PostponePerformance` has replaced.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FormerStart {
+    /// When the performance was to start.
+    #[prost(message, optional, tag = "1")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When that was changed. Orders from before this time were bought for the former start.
+    #[prost(message, optional, tag = "2")]
+    pub change_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The reason of a postponement, in words for buyers; may be empty.
+    #[prost(string, tag = "3")]
+    pub reason: ::prost::alloc::string::String,
+    /// Set for a postponement: until then, orders from before it are refunded in full, whatever the refund policy says.
+    #[prost(message, optional, tag = "4")]
+    pub full_refund_close_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// Seats that the public cannot hold until they are released. The public sees a free one as `BLOCKED`. A seat that comes back returns
 /// to its allotment.
@@ -530,6 +565,9 @@ pub struct RefundStep {
     /// Whether the booking fee goes back as well.
     #[prost(bool, tag = "5")]
     pub booking_fee_returned: bool,
+    /// It fits until so many hours after the payment; 0 has no such end. Needs format version 10.
+    #[prost(uint32, tag = "6")]
+    pub hours_after_payment_max: u32,
 }
 /// A time of the day at the venue, so many days before the day of the performance.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -808,6 +846,29 @@ pub struct ValidatePerformanceRequest {
 /// Response of `ValidatePerformance`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ValidatePerformanceResponse {}
+/// The rules of `Tickets.TransferTicket`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TransferPolicy {
+    /// How long before `start_time` transfers end: 0 to 365 days.
+    #[prost(message, optional, tag = "1")]
+    pub close_before_start: ::core::option::Option<::prost_types::Duration>,
+}
+/// The rules of `Orders.ListForResale`. Without a resale delay and a draw in `return_policy`, a seller can pass a seat to a partner.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResalePolicy {
+    /// How long before `start_time` unsold seats return to their sellers: 0 to 365 days. They do so at the end of the last phase at the latest.
+    #[prost(message, optional, tag = "1")]
+    pub close_before_start: ::core::option::Option<::prost_types::Duration>,
+    /// Whether a seat can be listed only while its category has no other free public seat.
+    #[prost(bool, tag = "2")]
+    pub only_when_sold_out: bool,
+    /// The part of a seat's price after its discount that the seller does not get back, in hundredths of a per cent.
+    #[prost(uint32, tag = "3")]
+    pub fee_basis_points: u32,
+    /// A further fee for each seat, in minor units.
+    #[prost(int64, tag = "4")]
+    pub fee_per_seat_minor: i64,
+}
 /// When the reply to a hold leaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -958,6 +1019,33 @@ pub mod catalog_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("earlybird.v1.Catalog", "ImportVenue"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Reads a file as `ImportVenue` does, and stores nothing. It needs the role `admin`, and ignores `venue_id` and `request_id`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn preview_venue(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ImportVenueRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PreviewVenueResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Catalog/PreviewVenue",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Catalog", "PreviewVenue"));
             self.inner.unary(req, path, codec).await
         }
         /// Returns a venue without its seats. `NOT_FOUND` (`VENUE_NOT_FOUND`).
@@ -1708,7 +1796,7 @@ pub mod shows_client {
         }
     }
 }
-/// A place in the queue of a seat.
+/// A place in the queue of a seat, or in that of a group.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WaitlistEntry {
     /// `performances/{performance}`.
@@ -1720,9 +1808,15 @@ pub struct WaitlistEntry {
     /// Who waits.
     #[prost(string, tag = "3")]
     pub buyer_id: ::prost::alloc::string::String,
-    /// 1 for the first.
+    /// 1 for the first. A group's position is among those with the same `category` and `count`.
     #[prost(uint32, tag = "4")]
     pub position: u32,
+    /// The category that a group waits for; empty for a seat. Then `seat` means nothing.
+    #[prost(string, tag = "5")]
+    pub category: ::prost::alloc::string::String,
+    /// The number of seats that the group waits for.
+    #[prost(uint32, tag = "6")]
+    pub count: u32,
 }
 /// Request of `JoinWaitlist`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1745,6 +1839,12 @@ pub struct JoinWaitlistRequest {
     /// An access code, as in `HoldSeatsRequest`.
     #[prost(string, tag = "6")]
     pub access_code: ::prost::alloc::string::String,
+    /// In place of `seat`: waits for `count` seats of this category, side by side or in one standing area. A buyer has one such place in a category.
+    #[prost(string, tag = "7")]
+    pub category: ::prost::alloc::string::String,
+    /// With `category`: from 1 to `seats_per_hold_max`.
+    #[prost(uint32, tag = "8")]
+    pub count: u32,
 }
 /// Request of `LeaveWaitlist`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1761,6 +1861,9 @@ pub struct LeaveWaitlistRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+    /// In place of `seat`: the category of the buyer's group.
+    #[prost(string, tag = "5")]
+    pub category: ::prost::alloc::string::String,
 }
 /// Response of `LeaveWaitlist`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1777,6 +1880,9 @@ pub struct GetWaitlistEntryRequest {
     /// Who waits.
     #[prost(string, tag = "3")]
     pub buyer_id: ::prost::alloc::string::String,
+    /// In place of `seat`: the category of the buyer's group.
+    #[prost(string, tag = "4")]
+    pub category: ::prost::alloc::string::String,
 }
 /// Request of `ListWaitlistEntries`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1794,6 +1900,9 @@ pub struct ListWaitlistEntriesResponse {
     /// The places, by seat.
     #[prost(message, repeated, tag = "1")]
     pub entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
+    /// The places as a group, by category.
+    #[prost(message, repeated, tag = "2")]
+    pub group_entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
 }
 /// Request of `WatchOffers`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1836,7 +1945,7 @@ pub struct Offer {
     /// `performances/{performance}/holds/{hold}`.
     #[prost(string, tag = "1")]
     pub hold: ::prost::alloc::string::String,
-    /// The seat.
+    /// The seat; the first one for a group. `GetHold` has all.
     #[prost(uint32, tag = "2")]
     pub seat: u32,
     /// When it lapses.
@@ -1874,6 +1983,9 @@ pub mod waitlist_client {
     /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
     /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
     /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
+    ///
+    /// A group queues for a `count` of seats together in a `category`, and is offered them as one hold. All waiters share one order: the earliest
+    /// whose wish the seats satisfy gets them.
     ///
     /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
     /// `UpdatePerformance` reopens the sale.
@@ -1957,7 +2069,8 @@ pub mod waitlist_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Queues for a seat that is taken.
+        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such seats together, and with
+        /// `OLDER_NODES` before format version 10.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
         /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
@@ -1983,7 +2096,7 @@ pub mod waitlist_client {
                 .insert(GrpcMethod::new("earlybird.v1.Waitlist", "JoinWaitlist"));
             self.inner.unary(req, path, codec).await
         }
-        /// Stops queueing for a seat. `NOT_FOUND` (`NOT_WAITING`).
+        /// Stops queueing for a seat, or as a group. `NOT_FOUND` (`NOT_WAITING`).
         pub async fn leave_waitlist(
             &mut self,
             request: impl tonic::IntoRequest<super::LeaveWaitlistRequest>,
@@ -2196,6 +2309,18 @@ pub struct Order {
     /// Set while the payment waits for the buyer. Only `PayHold` and `GetOrder` return it, and only to a caller who may act for the buyer.
     #[prost(message, optional, tag = "34")]
     pub next_action: ::core::option::Option<NextAction>,
+    /// A short name that is unique across performances and never changes, such as `CMRT-17`. It is not a secret.
+    #[prost(string, tag = "35")]
+    pub booking_reference: ::prost::alloc::string::String,
+    /// The name of the buyer's contact. Only `ListOrders` with `with_names` sets it.
+    #[prost(string, tag = "36")]
+    pub buyer_name: ::prost::alloc::string::String,
+    /// The seats of `seats_left` whose tickets another buyer holds.
+    #[prost(uint32, repeated, tag = "37")]
+    pub transferred_seats: ::prost::alloc::vec::Vec<u32>,
+    /// The seats that are listed or resold, and not refunded yet. They are not in `seats_left`.
+    #[prost(message, repeated, tag = "38")]
+    pub resales: ::prost::alloc::vec::Vec<ResaleSeat>,
 }
 /// Nested message and enum types in `Order`.
 pub mod order {
@@ -2400,6 +2525,8 @@ pub mod refund {
         PaidOutside = 6,
         /// The provider had paid it back already, and an administrator has booked it here: `RefundOrder.paid_by_provider`.
         PaidByProvider = 7,
+        /// The next buyer has paid for listed seats.
+        Resale = 8,
     }
     impl Reason {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -2416,6 +2543,7 @@ pub mod refund {
                 Self::DepositReverted => "DEPOSIT_REVERTED",
                 Self::PaidOutside => "PAID_OUTSIDE",
                 Self::PaidByProvider => "PAID_BY_PROVIDER",
+                Self::Resale => "RESALE",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -2429,6 +2557,7 @@ pub mod refund {
                 "DEPOSIT_REVERTED" => Some(Self::DepositReverted),
                 "PAID_OUTSIDE" => Some(Self::PaidOutside),
                 "PAID_BY_PROVIDER" => Some(Self::PaidByProvider),
+                "RESALE" => Some(Self::Resale),
                 _ => None,
             }
         }
@@ -2673,8 +2802,9 @@ pub struct ListOrdersRequest {
     /// Only orders that are in one of these states; all when empty.
     #[prost(enumeration = "order::State", repeated, tag = "7")]
     pub states: ::prost::alloc::vec::Vec<i32>,
-    /// Only orders with this text in `buyer_id`, `payment_key`, `reference` or the `{performance}`; at most 200 characters. Letter case,
-    /// accents and character width are ignored.
+    /// Only orders with this text in `buyer_id`, `payment_key`, `reference`, `booking_reference` or the `{performance}`, or in the name,
+    /// address or phone number of the buyer's contact; at most 200 characters. Letter case, accents and character width are ignored, and so is
+    /// the punctuation of a phone number. A whole booking reference finds only its own order, with an index.
     #[prost(string, tag = "8")]
     pub text: ::prost::alloc::string::String,
     /// Whether the oldest come first, and not the newest.
@@ -2689,6 +2819,9 @@ pub struct ListOrdersRequest {
     /// Only orders that were sold in one of these ways; all when empty. A page may have fewer than asked for, as in a search.
     #[prost(enumeration = "SalesChannel", repeated, tag = "12")]
     pub channels: ::prost::alloc::vec::Vec<i32>,
+    /// Whether to set `buyer_name`.
+    #[prost(bool, tag = "13")]
+    pub with_names: bool,
 }
 /// Response of `ListOrders`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2766,7 +2899,8 @@ pub struct ExchangeSeatsRequest {
     #[prost(uint32, repeated, tag = "3")]
     pub old_seats: ::prost::alloc::vec::Vec<u32>,
     /// A free seat for each of `old_seats`, in the same order. The box office may name seats of any allotment. A buyer may name public seats,
-    /// and seats of the allotment that the old seat is in.
+    /// and seats of the allotment that the old seat is in. A seat in both lists stays, with its ticket: moving 4 and 5 to 5 and 6 exchanges 4
+    /// for 6.
     #[prost(uint32, repeated, tag = "4")]
     pub new_seats: ::prost::alloc::vec::Vec<u32>,
     /// The buyer's grade, as in `HoldSeatsRequest`.
@@ -2819,6 +2953,86 @@ pub struct QuoteRefundResponse {
     /// The tax that would go back, by rate; empty if the order has no `taxes`.
     #[prost(message, repeated, tag = "7")]
     pub taxes: ::prost::alloc::vec::Vec<TaxAmount>,
+}
+/// A seat that its order has put on sale again.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResaleSeat {
+    /// The seat.
+    #[prost(uint32, tag = "1")]
+    pub seat: u32,
+    /// The amount that the order gets back for it, in minor units.
+    #[prost(int64, tag = "2")]
+    pub payout_minor: i64,
+    /// Whether the next buyer has paid. The payout is then due, pending or has failed: see `Order.refunds`.
+    #[prost(bool, tag = "3")]
+    pub resold: bool,
+}
+/// Request of `ListForResale`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListForResaleRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The payer of the order.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// At least one of its `seats_left`.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// The account for the payout. Required if the order was paid by deposit.
+    #[prost(message, optional, tag = "4")]
+    pub refund_account: ::core::option::Option<RefundAccount>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "5")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `QuoteResale`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct QuoteResaleRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The payer of the order.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// At least one of its `seats_left`.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+}
+/// Response of `QuoteResale`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QuoteResaleResponse {
+    /// The seats with their payouts.
+    #[prost(message, repeated, tag = "1")]
+    pub seats: ::prost::alloc::vec::Vec<ResaleSeat>,
+    /// The sum of the payouts, in minor units.
+    #[prost(int64, tag = "2")]
+    pub payout_minor: i64,
+    /// ISO 4217 code of the payouts.
+    #[prost(string, tag = "3")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// When unsold seats return to the seller.
+    #[prost(message, optional, tag = "4")]
+    pub close_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether `ListForResale` needs a `refund_account`.
+    #[prost(bool, tag = "5")]
+    pub refund_account_required: bool,
+}
+/// Request of `WithdrawFromResale`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WithdrawFromResaleRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The payer of the order; empty for an administrator.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The seats; empty for all listed ones.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
 }
 /// How an order was sold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -3304,6 +3518,82 @@ pub mod orders_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("earlybird.v1.Orders", "ExchangeSeats"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Puts seats of a paid order on sale again, under the performance's `resale_policy`. Their codes are void at once. When the next buyer has
+        /// paid, the order gets a refund with the reason `RESALE`.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`RESALE_NOT_ALLOWED`, `SEAT_LISTED`, `TICKET_TRANSFERRED`, `TICKET_USED`, `REFUND_NOT_ALLOWED`,
+        /// `REFUND_ACCOUNT_REQUIRED`, `ORDER_STATE`); `UNAVAILABLE` (`PROVIDER_UNAVAILABLE`).
+        pub async fn list_for_resale(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListForResaleRequest>,
+        ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Orders/ListForResale",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Orders", "ListForResale"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Tells the payout of a listing, or why there would be none. It does not ask the payment provider, as `ListForResale` does.
+        pub async fn quote_resale(
+            &mut self,
+            request: impl tonic::IntoRequest<super::QuoteResaleRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::QuoteResaleResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Orders/QuoteResale",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Orders", "QuoteResale"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Takes listed seats back, with new codes. A seller cannot withdraw a seat that another buyer holds. For an administrator, such a seat
+        /// returns if its hold ends unpaid.
+        ///
+        /// Errors: `ABORTED` (`SEAT_TAKEN`); `FAILED_PRECONDITION` (`RESALE_NOT_ALLOWED`).
+        pub async fn withdraw_from_resale(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WithdrawFromResaleRequest>,
+        ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Orders/WithdrawFromResale",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Orders", "WithdrawFromResale"));
             self.inner.unary(req, path, codec).await
         }
     }
@@ -4362,11 +4652,34 @@ pub struct UpdatePerformanceRequest {
     pub performance: ::core::option::Option<Performance>,
     /// Which fields to change: `display_name`, `start_time`, `prices`, `ticket_types`, `seat_prices`, `booking_fee_minor`, `phases`, `limits`,
     /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`, `reveal_before_start`,
-    /// `tax_rates`, `default_tax_rate`, `fee_tax_rate`. Each is replaced as a whole; what is not set in it gets its default.
+    /// `tax_rates`, `default_tax_rate`, `fee_tax_rate`, `transfer_policy`, `resale_policy`. Each is replaced as a whole; what is not set in it gets its default.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `PostponePerformance`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PostponePerformanceRequest {
+    /// `performances/{performance}`, which must have a `start_time`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The new start. It must be in the future, and differ from the present one.
+    #[prost(message, optional, tag = "2")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Why, in words for buyers; at most 200 characters.
+    #[prost(string, tag = "3")]
+    pub reason: ::prost::alloc::string::String,
+    /// The end of the full refunds: in the future, and at most the new start. The default is 14 days from now, or the new start if that is
+    /// earlier.
+    #[prost(message, optional, tag = "4")]
+    pub full_refund_close_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// If it is set, nothing is changed unless it is still the `etag` of the performance.
+    #[prost(string, tag = "5")]
+    pub etag: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "6")]
     pub request_id: ::prost::alloc::string::String,
 }
 /// Request of `DeletePerformance`.
@@ -4756,6 +5069,36 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("earlybird.v1.Admin", "UpdatePerformance"));
             self.inner.unary(req, path, codec).await
         }
+        /// Moves a performance to another date. Tickets stay valid, their holders get a mail, and orders from before the call are refunded in full
+        /// until `full_refund_close_time`. These times move by the same span as the start:
+        ///
+        /// - the close of the last sale phase, and changes between general phases from one day before the former start on;
+        /// - the release of each allotment that is still to come, and `companion_release_time`;
+        /// - the close of refunds.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
+        /// (`PERFORMANCE_CANCELLED`, `OLDER_NODES`).
+        pub async fn postpone_performance(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PostponePerformanceRequest>,
+        ) -> std::result::Result<tonic::Response<super::Performance>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Admin/PostponePerformance",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Admin", "PostponePerformance"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Ends the sale of a performance that will not take place, for good: holds are released, waitlists are emptied, and
         /// whoever wants seats is told `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`). A job then refunds every order in full, at a
         /// bounded rate; orders that are being paid are settled first. To cancel what is cancelled changes nothing and returns the
@@ -4876,6 +5219,25 @@ pub struct Member {
     /// When this was written last. Set by the server.
     #[prost(message, optional, tag = "4")]
     pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// For `ImportMembers` only; `Contacts.GetContact` reads it.
+    #[prost(message, optional, tag = "5")]
+    pub contact: ::core::option::Option<MemberContact>,
+}
+/// The fields of a member's `Contact` for the house. An empty field keeps its stored value.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MemberContact {
+    /// As in `Contact`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// As in `Contact`. From now on this address, and no other, signs in as the member.
+    #[prost(string, tag = "2")]
+    pub email: ::prost::alloc::string::String,
+    /// As in `Contact`.
+    #[prost(string, tag = "3")]
+    pub phone: ::prost::alloc::string::String,
+    /// As in `Contact`.
+    #[prost(string, tag = "4")]
+    pub language: ::prost::alloc::string::String,
 }
 /// A message of `ImportMembers`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4899,6 +5261,12 @@ pub struct ImportMembersResponse {
     /// What is wrong with rows of this message; at most 100.
     #[prost(message, repeated, tag = "4")]
     pub faults: ::prost::alloc::vec::Vec<MemberFault>,
+    /// Contacts that are new or differ from the stored ones.
+    #[prost(uint64, tag = "5")]
+    pub contacts_written: u64,
+    /// Invalid fields of contacts in this message; at most 100. Only the field is left out, and not its member.
+    #[prost(message, repeated, tag = "6")]
+    pub contact_faults: ::prost::alloc::vec::Vec<MemberFault>,
 }
 /// A row that was left out.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4906,7 +5274,7 @@ pub struct MemberFault {
     /// Which one: counted from 1 over all messages of the call.
     #[prost(uint64, tag = "1")]
     pub row: u64,
-    /// `member_id`, `grade` or `birth_date`.
+    /// `member_id`, `grade`, `birth_date`, or a field of `MemberContact`.
     #[prost(string, tag = "2")]
     pub field: ::prost::alloc::string::String,
     /// What is wrong with it.
@@ -6451,6 +6819,89 @@ pub struct ReportComparison {
     /// to agree only if this is empty.
     #[prost(string, repeated, tag = "5")]
     pub gaps: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Orders whose money moved within the period without a provider, so that nothing was compared: those of the box office and of
+    /// `BeginPayment`.
+    #[prost(uint64, tag = "6")]
+    pub outside_orders: u64,
+}
+/// Request of `GetSettlement`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetSettlementRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// The figures of one performance, from its creation until now.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Settlement {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// ISO 4217 code.
+    #[prost(string, tag = "2")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// The number of its seats and standing places.
+    #[prost(uint32, tag = "3")]
+    pub capacity: u32,
+    /// Valid tickets that have entered, also those that have left again.
+    #[prost(uint32, tag = "4")]
+    pub attendance: u32,
+    /// By category, ticket type and price. Complimentary tickets come last.
+    #[prost(message, repeated, tag = "5")]
+    pub lines: ::prost::alloc::vec::Vec<SettlementLine>,
+    /// As in `Report`.
+    #[prost(message, repeated, tag = "6")]
+    pub taxes: ::prost::alloc::vec::Vec<ReportTax>,
+    /// As in `Report`.
+    #[prost(string, repeated, tag = "7")]
+    pub damaged_orders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The tickets of one category and type that were sold at one price.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SettlementLine {
+    /// As in `ReportLine`.
+    #[prost(string, tag = "1")]
+    pub category: ::prost::alloc::string::String,
+    /// Empty for ordinary tickets.
+    #[prost(string, tag = "2")]
+    pub ticket_type: ::prost::alloc::string::String,
+    /// The price of one ticket before fees and discounts, in minor units.
+    #[prost(int64, tag = "3")]
+    pub unit_price_minor: i64,
+    /// Whether the tickets were given away.
+    #[prost(bool, tag = "4")]
+    pub complimentary: bool,
+    /// The sums.
+    #[prost(message, optional, tag = "5")]
+    pub sums: ::core::option::Option<SalesSums>,
+}
+/// Sales and refunds, in minor units. The fields are those of `ReportLine`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SalesSums {
+    /// Seats that were sold.
+    #[prost(uint64, tag = "1")]
+    pub seats_sold: u64,
+    /// Seats that came back.
+    #[prost(uint64, tag = "2")]
+    pub seats_returned: u64,
+    /// Prices of the sold seats.
+    #[prost(int64, tag = "3")]
+    pub price_minor: i64,
+    /// Booking fees on top of them.
+    #[prost(int64, tag = "4")]
+    pub fee_minor: i64,
+    /// What coupons took off.
+    #[prost(int64, tag = "5")]
+    pub discount_minor: i64,
+    /// What went back.
+    #[prost(int64, tag = "6")]
+    pub refunded_minor: i64,
+    /// What is kept.
+    #[prost(int64, tag = "7")]
+    pub kept_minor: i64,
+    /// Of that, what was kept of returned seats as a fee.
+    #[prost(int64, tag = "8")]
+    pub refund_fee_minor: i64,
 }
 /// Request of `Reconcile`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6855,6 +7306,29 @@ pub mod payments_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("earlybird.v1.Payments", "GetReport"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the figures with which a performance is settled: its tickets by type and price, tax, and attendance. The sums are those of
+        /// `GetReport`.
+        pub async fn get_settlement(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetSettlementRequest>,
+        ) -> std::result::Result<tonic::Response<super::Settlement>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Payments/GetSettlement",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Payments", "GetSettlement"));
             self.inner.unary(req, path, codec).await
         }
         /// Lists the differences with the provider's books that are for people, oldest first. They were found by the comparisons that
@@ -7805,7 +8279,7 @@ pub struct IssuedTicket {
     /// `performances/{performance}/orders/{order}`.
     #[prost(string, tag = "1")]
     pub order: ::prost::alloc::string::String,
-    /// The owner of the order.
+    /// Its holder: the payer of the order, or the recipient of a transfer.
     #[prost(string, tag = "2")]
     pub buyer_id: ::prost::alloc::string::String,
     /// The seat or standing place.
@@ -7835,6 +8309,15 @@ pub struct IssuedTicket {
     /// The `reference` of the order.
     #[prost(string, tag = "11")]
     pub reference: ::prost::alloc::string::String,
+    /// The `booking_reference` of the order.
+    #[prost(string, tag = "12")]
+    pub booking_reference: ::prost::alloc::string::String,
+    /// The name of the buyer's contact. Only `ListTickets` with `with_names` sets it.
+    #[prost(string, tag = "13")]
+    pub buyer_name: ::prost::alloc::string::String,
+    /// Whether `buyer_id` has received it by a transfer.
+    #[prost(bool, tag = "14")]
+    pub transferred: bool,
 }
 /// Nested message and enum types in `IssuedTicket`.
 pub mod issued_ticket {
@@ -7905,7 +8388,7 @@ pub struct ListTicketsRequest {
     /// `performances/{performance}` or `performances/{performance}/orders/{order}`.
     #[prost(string, tag = "1")]
     pub parent: ::prost::alloc::string::String,
-    /// Only the tickets of this buyer; empty for all.
+    /// Only the tickets that this buyer holds; empty for all. Of an order, "all" has transferred tickets only for the roles `cashier` and `admin`.
     #[prost(string, tag = "2")]
     pub buyer_id: ::prost::alloc::string::String,
     /// The most tickets in the page; 1,000 when 0, never more than 5,000.
@@ -7917,6 +8400,9 @@ pub struct ListTicketsRequest {
     /// Whether to leave the codes out, as for a door list.
     #[prost(bool, tag = "5")]
     pub without_codes: bool,
+    /// Whether to set `buyer_name`.
+    #[prost(bool, tag = "6")]
+    pub with_names: bool,
 }
 /// Response of `ListTickets`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -7927,6 +8413,32 @@ pub struct ListTicketsResponse {
     /// Asks for the next page; empty when this is the last.
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `GetTicketsPdf`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetTicketsPdfRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+    /// The language of the labels, as in `Contact`. The default is that of the buyer's contact.
+    #[prost(string, tag = "2")]
+    pub language: ::prost::alloc::string::String,
+    /// The buyer whose tickets are printed, such as the recipient of a transfer; empty for the payer.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// The tickets of an order as a file.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TicketsPdf {
+    /// The PDF file.
+    #[prost(bytes = "vec", tag = "1")]
+    pub content: ::prost::alloc::vec::Vec<u8>,
+    /// A name for the file, such as `tickets-CMRT-17.pdf`.
+    #[prost(string, tag = "2")]
+    pub file_name: ::prost::alloc::string::String,
+    /// The scripts, such as `Hangul`, for which the node has no font. Their characters are left out.
+    #[prost(string, repeated, tag = "3")]
+    pub missing_scripts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Request of `ReissueTicket`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7959,6 +8471,113 @@ pub struct RotateTicketKeyRequest {
     pub start_after: ::core::option::Option<::prost_types::Duration>,
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Tickets of one order that change their holder.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TicketTransfer {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+    /// Their seats.
+    #[prost(uint32, repeated, tag = "2")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// A secret: any buyer who has it can accept. It fits into a URL. Empty in the response of `ReturnTicket`.
+    #[prost(string, tag = "3")]
+    pub token: ::prost::alloc::string::String,
+    /// Until when it can be accepted: for 72 hours, or until transfers close.
+    #[prost(message, optional, tag = "4")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `TransferTicket`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TransferTicketRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+    /// The payer of the order.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// At least one of its seats.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+    /// An address to which the node mails the link, which needs the setting `mail.transfer_url`; empty if the buyer passes it on.
+    #[prost(string, tag = "5")]
+    pub recipient_email: ::prost::alloc::string::String,
+}
+/// Request of `GetTransfer`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetTransferRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The `token` of the transfer.
+    #[prost(string, tag = "2")]
+    pub token: ::prost::alloc::string::String,
+}
+/// Request of `ListTransfers`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListTransfersRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+}
+/// Response of `ListTransfers`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListTransfersResponse {
+    /// The oldest first.
+    #[prost(message, repeated, tag = "1")]
+    pub transfers: ::prost::alloc::vec::Vec<TicketTransfer>,
+}
+/// Request of `AcceptTransfer`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcceptTransferRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The `token` of the transfer.
+    #[prost(string, tag = "2")]
+    pub token: ::prost::alloc::string::String,
+    /// The recipient.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `CancelTransfer`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CancelTransferRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The `token` of the transfer.
+    #[prost(string, tag = "2")]
+    pub token: ::prost::alloc::string::String,
+    /// The payer of the order; empty for an administrator.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `ReturnTicket`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReturnTicketRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+    /// The holder of the tickets.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Their seats; empty for all that the buyer has of the order.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
@@ -8091,6 +8710,31 @@ pub mod tickets_client {
                 .insert(GrpcMethod::new("earlybird.v1.Tickets", "ListTickets"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the valid tickets of an order as a PDF file with one page for each, as the confirmation mail has it. The permissions are those
+        /// of `ListTickets`.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`, `TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`TICKETS_NOT_REVEALED`).
+        pub async fn get_tickets_pdf(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetTicketsPdfRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketsPdf>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/GetTicketsPdf",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "GetTicketsPdf"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Voids the code of a ticket, such as a lost or leaked one, and issues a new one. The new ticket is outside, even if the old code has
         /// entered, but its buyer can then still not refund or exchange it. A retry gets the first answer, or `TICKET_NOT_FOUND` if that ticket
         /// has become void.
@@ -8115,6 +8759,149 @@ pub mod tickets_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("earlybird.v1.Tickets", "ReissueTicket"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Offers tickets to another buyer, under the performance's `transfer_policy`. They stay valid until a buyer accepts with the `token`.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`TRANSFER_NOT_ALLOWED`, `TICKET_TRANSFERRED`, `TICKET_USED`, `SEAT_LISTED`, `SEAT_BLOCKED`, `ORDER_STATE`,
+        /// `MAIL_OFF`).
+        pub async fn transfer_ticket(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TransferTicketRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/TransferTicket",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "TransferTicket"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a transfer that can be accepted now. The errors are those of `AcceptTransfer`.
+        pub async fn get_transfer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetTransferRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/GetTransfer",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "GetTransfer"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the open transfers of an order for its payer.
+        pub async fn list_transfers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListTransfersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTransfersResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/ListTransfers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ListTransfers"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Makes the buyer the holder of a transfer's tickets, which get new codes. They count against `seats_per_buyer_max` of both buyers.
+        ///
+        /// Errors: `NOT_FOUND` (`TRANSFER_NOT_FOUND`); `FAILED_PRECONDITION` (`TRANSFER_NOT_ALLOWED`, `TICKET_USED`); `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`).
+        pub async fn accept_transfer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AcceptTransferRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/AcceptTransfer",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "AcceptTransfer"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Withdraws a transfer that is not accepted yet. `NOT_FOUND` (`TRANSFER_NOT_FOUND`).
+        pub async fn cancel_transfer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CancelTransferRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/CancelTransfer",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "CancelTransfer"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Gives received tickets back to the payer of their order, with new codes.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`TRANSFER_NOT_ALLOWED`, `TICKET_USED`).
+        pub async fn return_ticket(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReturnTicketRequest>,
+        ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Tickets/ReturnTicket",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ReturnTicket"));
             self.inner.unary(req, path, codec).await
         }
         /// Lists the public keys that verify codes.
@@ -9005,6 +9792,18 @@ pub struct Change {
     /// Of `PAID` and `REFUNDED`: the tax that is charged or returned, by rate. Empty if the order has no `taxes`.
     #[prost(message, repeated, tag = "26")]
     pub taxes: ::prost::alloc::vec::Vec<TaxAmount>,
+    /// Of `POSTPONED`: when the performance was to start.
+    #[prost(message, optional, tag = "27")]
+    pub former_start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Of `POSTPONED`: when it starts now.
+    #[prost(message, optional, tag = "28")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Of a group's `WAITING` and `LEFT`: the category.
+    #[prost(string, tag = "29")]
+    pub category: ::prost::alloc::string::String,
+    /// Of a group's `WAITING`, `LEFT` and `OFFERED`: the number of its seats.
+    #[prost(uint32, tag = "30")]
+    pub count: u32,
 }
 /// Nested message and enum types in `Change`.
 pub mod change {
@@ -9042,7 +9841,7 @@ pub mod change {
         Unspecified = 0,
         /// A buyer holds `seats` until `expire_time`.
         Held = 1,
-        /// A seat came free and is held until `expire_time` for the first in its line, or for one who was drawn: see `waited_for`. The place in line
+        /// `seats` came free and are held until `expire_time` for the first in its line, or for one who was drawn: see `waited_for`. The place in line
         /// is over.
         Offered = 2,
         /// A hold lives until a new `expire_time`.
@@ -9067,9 +9866,9 @@ pub mod change {
         Refunded = 12,
         /// A refund was refused, for this `reason`; its seats stay sold.
         RefundFailed = 13,
-        /// A buyer queues for a seat.
+        /// A buyer queues for a seat, or as a group for `count` seats of a `category`.
         Waiting = 14,
-        /// A buyer does not queue for a seat any more.
+        /// A buyer does not queue any more.
         Left = 15,
         /// Seats were taken out of the sale.
         Blocked = 16,
@@ -9120,6 +9919,23 @@ pub mod change {
         CheckInUndone = 38,
         /// An offline scanner decided a `scan` otherwise than the node. `scan.conflict` says how.
         ScanConflict = 39,
+        /// `PostponePerformance` has moved the start from `former_start_time` to `start_time`, for this `reason`. Earlier orders are refunded in
+        /// full until `expire_time`. It follows the `UPDATED` of the same call.
+        Postponed = 40,
+        /// The payer of an `order` offers the tickets of `seats` to another buyer, until `expire_time`. No change tells that the offer has expired.
+        TransferOffered = 41,
+        /// That offer was withdrawn.
+        TransferCancelled = 42,
+        /// `buyer_id` holds the tickets of `seats` from now on. `TICKET_REISSUED` follows for each, with the `reason` `TRANSFER`.
+        Transferred = 43,
+        /// `buyer_id` has given the tickets back, and `TICKET_REISSUED` follows likewise. With the `reason` `VOID`, they were refunded or cancelled.
+        TransferReturned = 44,
+        /// The payer of an `order` has listed `seats` for a payout of `amount_minor`. They have come back, and their codes are void.
+        Listed = 45,
+        /// Listed `seats` are sold to their `order` again, with new codes. If they were `RESTING`, no `FREED` follows for them.
+        ListingEnded = 46,
+        /// Listed `seats` were paid by the next buyer, so their `order` is owed `amount_minor`. Its `REFUNDING` and `REFUNDED` free no seat.
+        Resold = 47,
     }
     impl Type {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -9168,6 +9984,14 @@ pub mod change {
                 Self::ScanRefused => "SCAN_REFUSED",
                 Self::CheckInUndone => "CHECK_IN_UNDONE",
                 Self::ScanConflict => "SCAN_CONFLICT",
+                Self::Postponed => "POSTPONED",
+                Self::TransferOffered => "TRANSFER_OFFERED",
+                Self::TransferCancelled => "TRANSFER_CANCELLED",
+                Self::Transferred => "TRANSFERRED",
+                Self::TransferReturned => "TRANSFER_RETURNED",
+                Self::Listed => "LISTED",
+                Self::ListingEnded => "LISTING_ENDED",
+                Self::Resold => "RESOLD",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -9213,6 +10037,14 @@ pub mod change {
                 "SCAN_REFUSED" => Some(Self::ScanRefused),
                 "CHECK_IN_UNDONE" => Some(Self::CheckInUndone),
                 "SCAN_CONFLICT" => Some(Self::ScanConflict),
+                "POSTPONED" => Some(Self::Postponed),
+                "TRANSFER_OFFERED" => Some(Self::TransferOffered),
+                "TRANSFER_CANCELLED" => Some(Self::TransferCancelled),
+                "TRANSFERRED" => Some(Self::Transferred),
+                "TRANSFER_RETURNED" => Some(Self::TransferReturned),
+                "LISTED" => Some(Self::Listed),
+                "LISTING_ENDED" => Some(Self::ListingEnded),
+                "RESOLD" => Some(Self::Resold),
                 _ => None,
             }
         }
@@ -10553,6 +11385,118 @@ pub struct IssueComplimentaryRequest {
     #[prost(string, tag = "9")]
     pub request_id: ::prost::alloc::string::String,
 }
+/// Request of `CreateLongHold`. It has either `seats` or `count`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateLongHoldRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The customer. `Contacts.UpdateContact` stores the name.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The seats, each once; at most 100.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// The number of best available seats; at most 100.
+    #[prost(uint32, tag = "4")]
+    pub count: u32,
+    /// With `count`: only this category; empty for any.
+    #[prost(string, tag = "5")]
+    pub category: ::prost::alloc::string::String,
+    /// With `count`: only this zone; empty for any.
+    #[prost(string, tag = "6")]
+    pub zone: ::prost::alloc::string::String,
+    /// The id of the allotment to take the seats from; empty for the public sale.
+    #[prost(string, tag = "7")]
+    pub allotment: ::prost::alloc::string::String,
+    /// When the hold lapses; within 14 days.
+    #[prost(message, optional, tag = "8")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "9")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `ListLongHolds`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListLongHoldsRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The most holds in the page; 200 when 0, never more than 1,000.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListLongHolds`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListLongHoldsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub long_holds: ::prost::alloc::vec::Vec<LongHold>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// A long hold with the contact of its customer.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LongHold {
+    /// The hold.
+    #[prost(message, optional, tag = "1")]
+    pub hold: ::core::option::Option<Hold>,
+    /// The customer's name; may be empty.
+    #[prost(string, tag = "2")]
+    pub buyer_name: ::prost::alloc::string::String,
+    /// The customer's phone number; may be empty.
+    #[prost(string, tag = "3")]
+    pub buyer_phone: ::prost::alloc::string::String,
+}
+/// Request of `GetCashUp`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCashUpRequest {
+    /// The first moment of the period. Required.
+    #[prost(message, optional, tag = "1")]
+    pub from_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The first moment after it, at most 366 days later. Required.
+    #[prost(message, optional, tag = "2")]
+    pub to_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The IANA time zone whose calendar days the lines have, such as `Asia/Seoul`. Required.
+    #[prost(string, tag = "3")]
+    pub time_zone: ::prost::alloc::string::String,
+}
+/// The takings of a period. Money counts when it moves: a refund of a counter sale when it is handed back.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CashUp {
+    /// By day, currency, channel and cashier.
+    #[prost(message, repeated, tag = "1")]
+    pub lines: ::prost::alloc::vec::Vec<CashUpLine>,
+    /// As in `Report`.
+    #[prost(string, repeated, tag = "2")]
+    pub damaged_orders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The money that one cashier has moved on one day in one channel.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CashUpLine {
+    /// Such as `2027-05-01`.
+    #[prost(string, tag = "1")]
+    pub day: ::prost::alloc::string::String,
+    /// The subject of the token that has sold or handed back, such as `staff/ann`. Empty for online sales, and if no tokens were checked.
+    #[prost(string, tag = "2")]
+    pub cashier: ::prost::alloc::string::String,
+    /// The `display_name` of that staff account; may be empty.
+    #[prost(string, tag = "3")]
+    pub cashier_name: ::prost::alloc::string::String,
+    /// How the seats were sold.
+    #[prost(enumeration = "SalesChannel", tag = "4")]
+    pub channel: i32,
+    /// ISO 4217 code.
+    #[prost(string, tag = "5")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// The sums.
+    #[prost(message, optional, tag = "6")]
+    pub sums: ::core::option::Option<SalesSums>,
+}
 /// Generated client implementations.
 pub mod box_office_client {
     #![allow(
@@ -10692,6 +11636,80 @@ pub mod box_office_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "IssueComplimentary"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Keeps free seats for a customer who pays later, such as one on the telephone. It is a hold with `box_office` that lasts up to 14 days,
+        /// is always durable, and cannot be extended. `SellHold` sells it, and `Seating.ReleaseHold` ends it.
+        ///
+        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`; `FAILED_PRECONDITION` (`HOLD_EXPIRED`:
+        /// `expire_time` has passed; `OLDER_NODES`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `hold_total_max`).
+        pub async fn create_long_hold(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateLongHoldRequest>,
+        ) -> std::result::Result<tonic::Response<super::Hold>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.BoxOffice/CreateLongHold",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "CreateLongHold"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the live long holds of a performance, the next to lapse first.
+        pub async fn list_long_holds(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListLongHoldsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListLongHoldsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.BoxOffice/ListLongHolds",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "ListLongHolds"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Adds up the takings of a period by day, cashier and channel, over all performances that the caller may see. The sums are those of
+        /// `Payments.GetReport`. A caller without the role `admin` gets only the lines of cash and card terminals.
+        pub async fn get_cash_up(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCashUpRequest>,
+        ) -> std::result::Result<tonic::Response<super::CashUp>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.BoxOffice/GetCashUp",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "GetCashUp"));
             self.inner.unary(req, path, codec).await
         }
     }
@@ -11558,6 +12576,2715 @@ pub mod waiting_rooms_client {
         }
     }
 }
+/// A ballot.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Ballot {
+    /// `ballots/{ballot}`. Set by the server.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The name for people; at most 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// 1 to 100 `performances/{performance}` of the ballot's organiser. The server sorts them.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The id of an allotment that each performance has, without a release time. The ballot releases it after the last round.
+    #[prost(string, tag = "4")]
+    pub allotment: ::prost::alloc::string::String,
+    /// When applications begin; not set for at once.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When applications end. Required, and in the future.
+    #[prost(message, optional, tag = "6")]
+    pub close_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The earliest time of the draw; not set for right after the close.
+    #[prost(message, optional, tag = "7")]
+    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The grades that may apply, at most 100; empty for everyone.
+    #[prost(string, repeated, tag = "8")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The most seats of one application, at most 100 and each performance's `seats_per_buyer_max`; 0 for 2.
+    #[prost(uint32, tag = "9")]
+    pub seats_max: u32,
+    /// The most choices of one application, at most 5; 0 for 5.
+    #[prost(uint32, tag = "10")]
+    pub choices_max: u32,
+    /// How long a winner's hold lasts, from 1 second to 14 days; not set for 2 days.
+    #[prost(message, optional, tag = "11")]
+    pub pay_within: ::core::option::Option<::prost_types::Duration>,
+    /// The most rounds, at most 10; 0 for 1.
+    #[prost(uint32, tag = "12")]
+    pub rounds: u32,
+    /// Set by the server.
+    #[prost(message, optional, tag = "13")]
+    pub status: ::core::option::Option<BallotStatus>,
+}
+/// The progress and the figures of a ballot.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BallotStatus {
+    /// Its stage.
+    #[prost(enumeration = "ballot_status::State", tag = "1")]
+    pub state: i32,
+    /// When its next step is due: the close, the draw, the next round or the release. Not set after the last.
+    #[prost(message, optional, tag = "2")]
+    pub next_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The applications that are not withdrawn.
+    #[prost(uint64, tag = "3")]
+    pub applications: u64,
+    /// The categories that have seats or applications, by performance.
+    #[prost(message, repeated, tag = "4")]
+    pub options: ::prost::alloc::vec::Vec<BallotOption>,
+    /// The decided rounds.
+    #[prost(message, repeated, tag = "5")]
+    pub rounds: ::prost::alloc::vec::Vec<BallotRound>,
+    /// The digest of the published list, in hexadecimal; empty before it is published.
+    #[prost(string, tag = "6")]
+    pub list_digest: ::prost::alloc::string::String,
+    /// The announced round of the beacon; not set before the list is published, and for a local draw.
+    #[prost(message, optional, tag = "7")]
+    pub beacon: ::core::option::Option<BeaconRound>,
+    /// The seated winners with more than one seat.
+    #[prost(uint32, tag = "8")]
+    pub groups: u32,
+    /// Those of them whose seats are side by side.
+    #[prost(uint32, tag = "9")]
+    pub groups_together: u32,
+    /// Why the draw is late, such as a beacon that is down; empty if it is not. Only administrators get it.
+    #[prost(string, tag = "10")]
+    pub obstacle: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `BallotStatus`.
+pub mod ballot_status {
+    /// A stage of a ballot.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not given.
+        Unspecified = 0,
+        /// It opens at `open_time`.
+        Scheduled = 1,
+        /// Buyers can apply.
+        Open = 2,
+        /// Applications have ended, and the first round is not decided yet.
+        Closed = 3,
+        /// A round is decided, and its winners can pay.
+        Drawn = 4,
+        /// The last round has ended, and the allotment is released.
+        Finished = 5,
+        /// It was called off.
+        Cancelled = 6,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Scheduled => "SCHEDULED",
+                Self::Open => "OPEN",
+                Self::Closed => "CLOSED",
+                Self::Drawn => "DRAWN",
+                Self::Finished => "FINISHED",
+                Self::Cancelled => "CANCELLED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "SCHEDULED" => Some(Self::Scheduled),
+                "OPEN" => Some(Self::Open),
+                "CLOSED" => Some(Self::Closed),
+                "DRAWN" => Some(Self::Drawn),
+                "FINISHED" => Some(Self::Finished),
+                "CANCELLED" => Some(Self::Cancelled),
+                _ => None,
+            }
+        }
+    }
+}
+/// One category on one date, which applications can choose.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotOption {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The name of the category.
+    #[prost(string, tag = "2")]
+    pub category: ::prost::alloc::string::String,
+    /// The supply of the first round. Before the close it is the size of the allotment, without wheelchair places and companion seats.
+    #[prost(uint32, tag = "3")]
+    pub seats: u32,
+    /// The seats that applications want as their first choice.
+    #[prost(uint64, tag = "4")]
+    pub first_choice_seats: u64,
+    /// The seats that applications want as any choice.
+    #[prost(uint64, tag = "5")]
+    pub requested_seats: u64,
+    /// The seats that were won, summed over all rounds.
+    #[prost(uint32, tag = "6")]
+    pub won_seats: u32,
+    /// The seats that were sold from the allotment and not returned. Only with `with_payments`.
+    #[prost(uint32, tag = "7")]
+    pub paid_seats: u32,
+    /// The seats that the latest round has left, or after the last round those that were released.
+    #[prost(uint32, tag = "8")]
+    pub leftover_seats: u32,
+    /// Whether the performance is cancelled.
+    #[prost(bool, tag = "9")]
+    pub cancelled: bool,
+}
+/// A decided round.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotRound {
+    /// The seats that it could give.
+    #[prost(uint64, tag = "1")]
+    pub supply: u64,
+    /// The applications that won.
+    #[prost(uint32, tag = "2")]
+    pub winners: u32,
+    /// The seats that they won.
+    #[prost(uint64, tag = "3")]
+    pub won_seats: u64,
+}
+/// One choice of an application.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotChoice {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The name of a category. Letter case is ignored.
+    #[prost(string, tag = "2")]
+    pub category: ::prost::alloc::string::String,
+}
+/// A buyer's application.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Application {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant; empty after an erasure.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// A random number of 15 digits, under which the published record has the application.
+    #[prost(uint64, tag = "3")]
+    pub receipt: u64,
+    /// The number of seats; 0 if it is withdrawn.
+    #[prost(uint32, tag = "4")]
+    pub seats: u32,
+    /// The choices, the best first.
+    #[prost(message, repeated, tag = "5")]
+    pub choices: ::prost::alloc::vec::Vec<BallotChoice>,
+    /// Its result.
+    #[prost(enumeration = "application::State", tag = "6")]
+    pub state: i32,
+    /// Its wins by round. All but the last are on dates that were cancelled.
+    #[prost(message, repeated, tag = "7")]
+    pub wins: ::prost::alloc::vec::Vec<BallotWin>,
+}
+/// Nested message and enum types in `Application`.
+pub mod application {
+    /// The result of an application.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not given.
+        Unspecified = 0,
+        /// The draw has not taken place, or the winner is just being seated.
+        Pending = 1,
+        /// It has won the last of `wins`. `Contacts.ListBuyerClaims` has the hold until it is paid or lapses.
+        Won = 2,
+        /// It has no seats yet, and takes part in the next round.
+        Waiting = 3,
+        /// It has not won, and no round follows.
+        Lost = 4,
+        /// The buyer has withdrawn it.
+        Withdrawn = 5,
+        /// The ballot was called off.
+        Cancelled = 6,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Pending => "PENDING",
+                Self::Won => "WON",
+                Self::Waiting => "WAITING",
+                Self::Lost => "LOST",
+                Self::Withdrawn => "WITHDRAWN",
+                Self::Cancelled => "CANCELLED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "PENDING" => Some(Self::Pending),
+                "WON" => Some(Self::Won),
+                "WAITING" => Some(Self::Waiting),
+                "LOST" => Some(Self::Lost),
+                "WITHDRAWN" => Some(Self::Withdrawn),
+                "CANCELLED" => Some(Self::Cancelled),
+                _ => None,
+            }
+        }
+    }
+}
+/// A win of an application.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotWin {
+    /// The round, from 1.
+    #[prost(uint32, tag = "1")]
+    pub round: u32,
+    /// The choice that it got.
+    #[prost(message, optional, tag = "2")]
+    pub choice: ::core::option::Option<BallotChoice>,
+    /// Whether that performance is cancelled.
+    #[prost(bool, tag = "3")]
+    pub cancelled: bool,
+}
+/// Request of `CreateBallot`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CreateBallotRequest {
+    /// `ballots/{ballot}`, with an id of 1 to 63 of `a-z`, `0-9` and `-`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The settings.
+    #[prost(message, optional, tag = "2")]
+    pub ballot: ::core::option::Option<Ballot>,
+    /// Stores nothing, and checks only what does not depend on the performances, which need not exist yet.
+    #[prost(bool, tag = "3")]
+    pub validate_only: bool,
+}
+/// Request of `UpdateBallot`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct UpdateBallotRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The new values.
+    #[prost(message, optional, tag = "2")]
+    pub ballot: ::core::option::Option<Ballot>,
+    /// The fields to change. Required.
+    #[prost(message, optional, tag = "3")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Checks the change, and stores nothing.
+    #[prost(bool, tag = "4")]
+    pub validate_only: bool,
+}
+/// Request of `CancelBallot`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CancelBallotRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `GetBallot`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBallotRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Also counts `paid_seats`, which reads all orders of the performances. Needs an administrator.
+    #[prost(bool, tag = "2")]
+    pub with_payments: bool,
+}
+/// Request of `ListBallots`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListBallotsRequest {
+    /// Leaves out the ballots whose last step is done.
+    #[prost(bool, tag = "1")]
+    pub unfinished_only: bool,
+    /// At most so many; 100 when 0, never more than 100.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListBallots`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListBallotsResponse {
+    /// The ballots.
+    #[prost(message, repeated, tag = "1")]
+    pub ballots: ::prost::alloc::vec::Vec<Ballot>,
+    /// For the next page; empty on the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `Apply`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ApplyRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The number of seats, which are won together or not at all.
+    #[prost(uint32, tag = "3")]
+    pub seats: u32,
+    /// 1 to `choices_max` different choices, the best first.
+    #[prost(message, repeated, tag = "4")]
+    pub choices: ::prost::alloc::vec::Vec<BallotChoice>,
+    /// The buyer's grade, as in `HoldSeats`; empty for that of the member.
+    #[prost(string, tag = "5")]
+    pub grade: ::prost::alloc::string::String,
+}
+/// Request of `WithdrawApplication`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WithdrawApplicationRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `GetApplication`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetApplicationRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `ListApplications`, with exactly one of `ballot` and `buyer_id`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListApplicationsRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// At most so many; 100 when 0, never more than 1,000.
+    #[prost(int32, tag = "3")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "4")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListApplications`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListApplicationsResponse {
+    /// The applications, also withdrawn ones.
+    #[prost(message, repeated, tag = "1")]
+    pub applications: ::prost::alloc::vec::Vec<Application>,
+    /// For the next page; empty on the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `GetBallotRecord`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBallotRecordRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `GetBallotRecord`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBallotRecordResponse {
+    /// Whole lines of the record, with at most 10,000 applications or wins.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// For the next page; empty on the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod ballots_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Sales by a draw. Buyers apply until a close, and winners get holds, which they pay as usual. `docs/api/ballots.md` is the guide.
+    #[derive(Debug, Clone)]
+    pub struct BallotsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl BallotsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> BallotsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> BallotsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            BallotsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates a ballot. A repetition with the same settings returns it.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn create_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/CreateBallot",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "CreateBallot"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Changes settings until the close. `performances` and `allotment` never change. `open_time`, `grades`, `seats_max` and `choices_max`
+        /// change only until the ballot opens.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        pub async fn update_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/UpdateBallot",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "UpdateBallot"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Calls a ballot off before its close, and mails its applicants. The allotment stays as it is. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        pub async fn cancel_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CancelBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/CancelBallot",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "CancelBallot"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a ballot with the figures of its options.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        pub async fn get_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/GetBallot",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "GetBallot"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists ballots by name, without `status.options` and, before the close, without `status.applications`.
+        pub async fn list_ballots(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListBallotsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListBallotsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/ListBallots",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "ListBallots"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Creates or replaces the buyer's one application. Its receipt stays the same. An application that succeeds takes part in the draw. A
+        /// repetition of the stored application also succeeds after the close.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`, `PRESALE_ONLY`); `RESOURCE_EXHAUSTED` (`OVERLOADED`).
+        pub async fn apply(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ApplyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/Apply",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "Apply"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Withdraws an application until the close. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        pub async fn withdraw_application(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WithdrawApplicationRequest>,
+        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/WithdrawApplication",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "WithdrawApplication"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a buyer's application with its result.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`).
+        pub async fn get_application(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetApplicationRequest>,
+        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/GetApplication",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "GetApplication"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the applications of a buyer by ballot, or for an administrator those of a ballot by receipt.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        pub async fn list_applications(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListApplicationsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListApplicationsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/ListApplications",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "ListApplications"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a page of the published record. All pages together are the file that `earlybirdctl verify-ballot` checks. It names no buyer.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`DRAW_NOT_DUE`).
+        pub async fn get_ballot_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetBallotRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetBallotRecordResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Ballots/GetBallotRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Ballots", "GetBallotRecord"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// An API key.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApiKey {
+    /// `apiKeys/{key}`. The journal and the admin log name its caller `key/{key}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Some of `bff`, `cashier` and `admin`.
+    #[prost(string, repeated, tag = "2")]
+    pub roles: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The one organiser that the key is for; empty for all.
+    #[prost(string, tag = "3")]
+    pub organiser: ::prost::alloc::string::String,
+    /// The subject of the token that created it.
+    #[prost(string, tag = "4")]
+    pub created_by: ::prost::alloc::string::String,
+    /// When it was created.
+    #[prost(message, optional, tag = "5")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it stops working; not set if it never expires.
+    #[prost(message, optional, tag = "6")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it was revoked; not set before.
+    #[prost(message, optional, tag = "7")]
+    pub revoke_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The bearer token: `ebk_` and 52 lower-case letters and digits. Only `CreateApiKey` returns it.
+    #[prost(string, tag = "8")]
+    pub secret: ::prost::alloc::string::String,
+}
+/// Request of `CreateApiKey`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateApiKeyRequest {
+    /// The `{key}` of its name, with the form of a performance's id. The id of an organiser's key starts with `{organiser}--`, which is added if
+    /// it is missing. An id is never given twice.
+    #[prost(string, tag = "1")]
+    pub api_key_id: ::prost::alloc::string::String,
+    /// At least one of `bff`, `cashier` and `admin`.
+    #[prost(string, repeated, tag = "2")]
+    pub roles: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The one organiser that the key is for. The default is that of the caller's token.
+    #[prost(string, tag = "3")]
+    pub organiser: ::prost::alloc::string::String,
+    /// When it stops working; never if not set.
+    #[prost(message, optional, tag = "4")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `ListApiKeys`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListApiKeysRequest {}
+/// Response of `ListApiKeys`. The number of keys is limited, so there are no pages.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListApiKeysResponse {
+    /// The keys, without their secrets.
+    #[prost(message, repeated, tag = "1")]
+    pub api_keys: ::prost::alloc::vec::Vec<ApiKey>,
+}
+/// Request of `RevokeApiKey`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeApiKeyRequest {
+    /// `apiKeys/{key}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod api_keys_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// API keys: bearer tokens that the nodes issue themselves, for backends and staff. An organiser's administrator manages only the keys of
+    /// that organiser.
+    #[derive(Debug, Clone)]
+    pub struct ApiKeysClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl ApiKeysClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> ApiKeysClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ApiKeysClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ApiKeysClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates a key. Only this response has its `secret`. If the response is lost, revoke the key and create one with another id.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`API_KEY_EXISTS`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `api_keys`).
+        pub async fn create_api_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateApiKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::ApiKey>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.ApiKeys/CreateApiKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.ApiKeys", "CreateApiKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the keys by name, also expired and revoked ones.
+        pub async fn list_api_keys(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListApiKeysRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListApiKeysResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.ApiKeys/ListApiKeys",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.ApiKeys", "ListApiKeys"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Revokes a key for good. Within five seconds all nodes refuse it and end its streams. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`API_KEY_NOT_FOUND`).
+        pub async fn revoke_api_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeApiKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::ApiKey>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.ApiKeys/RevokeApiKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.ApiKeys", "RevokeApiKey"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Request of `BeginSignIn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BeginSignInRequest {
+    /// The address that gets the code. Letter case is ignored.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// The use of the code.
+    #[prost(enumeration = "SignInPurpose", tag = "2")]
+    pub purpose: i32,
+    /// The language of the mail, as in `Contact`; empty for `mail.language`.
+    #[prost(string, tag = "3")]
+    pub language: ::prost::alloc::string::String,
+}
+/// Response of `BeginSignIn`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BeginSignInResponse {
+    /// When the code expires.
+    #[prost(message, optional, tag = "1")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `CompleteSignIn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompleteSignInRequest {
+    /// As in `BeginSignIn`.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// As in `BeginSignIn`.
+    #[prost(enumeration = "SignInPurpose", tag = "2")]
+    pub purpose: i32,
+    /// The code as it was typed. Spaces, hyphens and character width are ignored.
+    #[prost(string, tag = "3")]
+    pub code: ::prost::alloc::string::String,
+}
+/// Request of `SignInWithIdentity`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignInWithIdentityRequest {
+    /// The identity provider, such as the claim `iss`; 1 to 1,000 bytes.
+    #[prost(string, tag = "1")]
+    pub issuer: ::prost::alloc::string::String,
+    /// The user at that provider, such as the claim `sub`; 1 to 1,000 bytes.
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+    /// Empty unless the provider has verified the address.
+    #[prost(string, tag = "3")]
+    pub verified_email: ::prost::alloc::string::String,
+}
+/// Response of `CompleteSignIn` and `SignInWithIdentity`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompleteSignInResponse {
+    /// The buyer that the address signs in as; empty for staff.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The verified address, in lower case; empty for an identity without one.
+    #[prost(string, tag = "2")]
+    pub email: ::prost::alloc::string::String,
+}
+/// The use of a sign-in code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SignInPurpose {
+    /// The same as `SIGN_IN_BUYER`.
+    Unspecified = 0,
+    /// A buyer signs in to a shop.
+    SignInBuyer = 1,
+    /// A staff member proves an address. No buyer is created.
+    SignInStaff = 2,
+}
+impl SignInPurpose {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SIGN_IN_PURPOSE_UNSPECIFIED",
+            Self::SignInBuyer => "SIGN_IN_BUYER",
+            Self::SignInStaff => "SIGN_IN_STAFF",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SIGN_IN_PURPOSE_UNSPECIFIED" => Some(Self::Unspecified),
+            "SIGN_IN_BUYER" => Some(Self::SignInBuyer),
+            "SIGN_IN_STAFF" => Some(Self::SignInStaff),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod sign_in_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Sign-in without a password: the node mails a code of six digits. A code lasts ten minutes, allows five attempts and works once. It is bound
+    /// to its purpose and to the organiser of the caller's token.
+    #[derive(Debug, Clone)]
+    pub struct SignInClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl SignInClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> SignInClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> SignInClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            SignInClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Mails a new code, which replaces the one before. The response is the same whether the address is known or not.
+        ///
+        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `sign_ins_per_minute_max`);
+        /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
+        pub async fn begin_sign_in(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BeginSignInRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BeginSignInResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.SignIn/BeginSignIn",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.SignIn", "BeginSignIn"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Checks a code. A buyer's address that is new gets a random buyer id, and a contact. If the response is lost, begin again.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SIGN_IN_CODE_INVALID`).
+        pub async fn complete_sign_in(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CompleteSignInRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CompleteSignInResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.SignIn/CompleteSignIn",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.SignIn", "CompleteSignIn"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
+        /// the buyer of its `verified_email`, or a new one. It keeps that buyer. The call needs no mail server.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn sign_in_with_identity(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SignInWithIdentityRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CompleteSignInResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.SignIn/SignInWithIdentity",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.SignIn", "SignInWithIdentity"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// A staff account.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StaffAccount {
+    /// `staff/{staff}`, which is also the subject of its tokens in the journal and the admin log. `{staff}` follows the address, and is never
+    /// given twice.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The person's name; may be empty.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// The address, in lower case; empty once the account is removed.
+    #[prost(string, tag = "3")]
+    pub email: ::prost::alloc::string::String,
+    /// `admin` or `cashier`.
+    #[prost(string, tag = "4")]
+    pub role: ::prost::alloc::string::String,
+    /// The one organiser that the account is for; empty for all.
+    #[prost(string, tag = "5")]
+    pub organiser: ::prost::alloc::string::String,
+    /// The subject of the token that created it.
+    #[prost(string, tag = "6")]
+    pub created_by: ::prost::alloc::string::String,
+    /// When it was created.
+    #[prost(message, optional, tag = "7")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it was removed; not set before.
+    #[prost(message, optional, tag = "8")]
+    pub remove_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// `apiKeys/{key}` that it has created, directly or through other keys, and that are not revoked. In the response of `RemoveStaff`, those
+    /// that the call has revoked.
+    #[prost(string, repeated, tag = "9")]
+    pub api_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `InviteStaff`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct InviteStaffRequest {
+    /// The address that signs in. Letter case is ignored.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// The person's name; at most 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// `admin` or `cashier`.
+    #[prost(string, tag = "3")]
+    pub role: ::prost::alloc::string::String,
+    /// The one organiser that the account is for. The default is that of the caller's token.
+    #[prost(string, tag = "4")]
+    pub organiser: ::prost::alloc::string::String,
+    /// The address of the console for the invitation, with `<https://`> or `<http://`;> may be empty.
+    #[prost(string, tag = "5")]
+    pub console_url: ::prost::alloc::string::String,
+    /// The language of the invitation, as in `Contact`; empty for `mail.language`.
+    #[prost(string, tag = "6")]
+    pub language: ::prost::alloc::string::String,
+}
+/// Request of `ListStaff`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListStaffRequest {}
+/// Response of `ListStaff`. The number of accounts is limited, so there are no pages.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListStaffResponse {
+    /// The accounts.
+    #[prost(message, repeated, tag = "1")]
+    pub accounts: ::prost::alloc::vec::Vec<StaffAccount>,
+}
+/// Request of `RemoveStaff`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RemoveStaffRequest {
+    /// `staff/{staff}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `BeginStaffSignIn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BeginStaffSignInRequest {
+    /// The address of the account. Letter case is ignored.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// The language of the mail, as in `Contact`; empty for `mail.language`.
+    #[prost(string, tag = "2")]
+    pub language: ::prost::alloc::string::String,
+}
+/// Request of `CompleteStaffSignIn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompleteStaffSignInRequest {
+    /// As in `BeginStaffSignIn`.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// As in `CompleteSignIn`.
+    #[prost(string, tag = "2")]
+    pub code: ::prost::alloc::string::String,
+}
+/// Response of `CompleteStaffSignIn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StaffSession {
+    /// The bearer token. It begins with `ebs_`.
+    #[prost(string, tag = "1")]
+    pub token: ::prost::alloc::string::String,
+    /// When it stops working.
+    #[prost(message, optional, tag = "2")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `GetCaller`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCallerRequest {}
+/// Response of `GetCaller`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCallerResponse {
+    /// The subject of the token; empty if the node checks no tokens.
+    #[prost(string, tag = "1")]
+    pub subject: ::prost::alloc::string::String,
+    /// The roles whose methods the caller may use: some of `bff`, `cashier` and `admin`.
+    #[prost(string, repeated, tag = "2")]
+    pub roles: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The one organiser that the token is for; empty for all.
+    #[prost(string, tag = "3")]
+    pub organiser: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod staff_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Accounts of the people who use the console. They sign in with a mailed code. An organiser's administrator manages only the accounts of
+    /// that organiser.
+    #[derive(Debug, Clone)]
+    pub struct StaffClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl StaffClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> StaffClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> StaffClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            StaffClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates an account, and mails an invitation. An address has one account. A repetition returns it, and mails nothing.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`); `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`: `staff`).
+        pub async fn invite_staff(
+            &mut self,
+            request: impl tonic::IntoRequest<super::InviteStaffRequest>,
+        ) -> std::result::Result<tonic::Response<super::StaffAccount>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Staff/InviteStaff",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Staff", "InviteStaff"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the accounts by name, also removed ones.
+        pub async fn list_staff(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListStaffRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListStaffResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Staff/ListStaff",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Staff", "ListStaff"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Removes an account, forgets its address, and revokes its `api_keys`. Within five seconds all nodes refuse its tokens and end their
+        /// streams. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`STAFF_NOT_FOUND`).
+        pub async fn remove_staff(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RemoveStaffRequest>,
+        ) -> std::result::Result<tonic::Response<super::StaffAccount>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Staff/RemoveStaff",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Staff", "RemoveStaff"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Mails a code as `SignIn.BeginSignIn` does, if the address has an account. The response is the same if it has none.
+        ///
+        /// Errors: those of `BeginSignIn`.
+        pub async fn begin_staff_sign_in(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BeginStaffSignInRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::BeginSignInResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Staff/BeginStaffSignIn",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Staff", "BeginStaffSignIn"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Checks a code, and returns a token for twelve hours. If the response is lost, begin again.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SIGN_IN_CODE_INVALID`).
+        pub async fn complete_staff_sign_in(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CompleteStaffSignInRequest>,
+        ) -> std::result::Result<tonic::Response<super::StaffSession>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Staff/CompleteStaffSignIn",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Staff", "CompleteStaffSignIn"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the subject, the roles and the organiser of the caller's token.
+        pub async fn get_caller(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCallerRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetCallerResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Staff/GetCaller",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Staff", "GetCaller"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// A queued message.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MailMessage {
+    /// `performances/{performance}/mail/{message}`, or `mail/{message}` for a sign-in code. The `Message-ID` is `{message}` at the sender's
+    /// domain.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Its occasion.
+    #[prost(enumeration = "mail_message::Kind", tag = "2")]
+    pub kind: i32,
+    /// Its progress.
+    #[prost(enumeration = "mail_message::State", tag = "3")]
+    pub state: i32,
+    /// The recipient. Empty for a sign-in code, and for a message to all ticket holders.
+    #[prost(string, tag = "4")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// `performances/{performance}/orders/{order}`, if it is about an order.
+    #[prost(string, tag = "5")]
+    pub order: ::prost::alloc::string::String,
+    /// How often it was offered to the mail server.
+    #[prost(uint32, tag = "6")]
+    pub tries: u32,
+    /// The last answer of the mail server without addresses, or why the message waits or was dropped.
+    #[prost(string, tag = "7")]
+    pub answer: ::prost::alloc::string::String,
+    /// When it was queued.
+    #[prost(message, optional, tag = "8")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it is tried next; set while it is `WAITING`.
+    #[prost(message, optional, tag = "9")]
+    pub next_try_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Nested message and enum types in `MailMessage`.
+pub mod mail_message {
+    /// The occasion of a message. New ones may come.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// Not given.
+        Unspecified = 0,
+        /// The receipt of a paid order, with its tickets unless they are not revealed yet.
+        Confirmation = 1,
+        /// The tickets of an order, at their `reveal_time`.
+        Tickets = 2,
+        /// The account, amount and deadline of a deposit.
+        Deposit = 3,
+        /// An order whose deposit did not arrive, or was cancelled.
+        DepositExpired = 4,
+        /// An offer from a waitlist.
+        Offer = 5,
+        /// The tickets after an exchange.
+        Exchange = 6,
+        /// The tickets after a reissue.
+        Reissue = 7,
+        /// A completed refund.
+        Refund = 8,
+        /// A change of the performance's `start_time`.
+        Postponed = 9,
+        /// The cancellation of the performance.
+        Cancelled = 10,
+        /// A text of `SendAnnouncement`.
+        Announcement = 11,
+        /// A sign-in code.
+        SignIn = 12,
+        /// A message of `SendTestMail`, which is never queued.
+        Test = 13,
+        /// The invitation to a staff account.
+        Invitation = 14,
+        /// The link of a transfer, to the address that its sender gave.
+        TransferOffered = 15,
+        /// The tickets of an accepted transfer, to the recipient.
+        TransferReceived = 16,
+        /// The notice of an accepted transfer, to the payer.
+        TransferAccepted = 17,
+        /// The tickets that a recipient has given back, to the payer.
+        TransferReturned = 18,
+        /// The notice to a recipient whose tickets were refunded or cancelled.
+        TransferVoid = 19,
+        /// The confirmation of a listing.
+        Listed = 20,
+        /// The tickets of seats that were withdrawn from resale or not sold.
+        ListingEnded = 21,
+        /// The seats that a ballot's winner has to pay.
+        BallotWon = 22,
+        /// The reminder to a winner who has not paid.
+        BallotReminder = 23,
+        /// The notice that an application has not won the first round, or that the ballot was called off.
+        BallotLost = 24,
+        /// The notice to a winner whose date is cancelled during the ballot.
+        BallotVoid = 25,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::Confirmation => "CONFIRMATION",
+                Self::Tickets => "TICKETS",
+                Self::Deposit => "DEPOSIT",
+                Self::DepositExpired => "DEPOSIT_EXPIRED",
+                Self::Offer => "OFFER",
+                Self::Exchange => "EXCHANGE",
+                Self::Reissue => "REISSUE",
+                Self::Refund => "REFUND",
+                Self::Postponed => "POSTPONED",
+                Self::Cancelled => "CANCELLED",
+                Self::Announcement => "ANNOUNCEMENT",
+                Self::SignIn => "SIGN_IN",
+                Self::Test => "TEST",
+                Self::Invitation => "INVITATION",
+                Self::TransferOffered => "TRANSFER_OFFERED",
+                Self::TransferReceived => "TRANSFER_RECEIVED",
+                Self::TransferAccepted => "TRANSFER_ACCEPTED",
+                Self::TransferReturned => "TRANSFER_RETURNED",
+                Self::TransferVoid => "TRANSFER_VOID",
+                Self::Listed => "LISTED",
+                Self::ListingEnded => "LISTING_ENDED",
+                Self::BallotWon => "BALLOT_WON",
+                Self::BallotReminder => "BALLOT_REMINDER",
+                Self::BallotLost => "BALLOT_LOST",
+                Self::BallotVoid => "BALLOT_VOID",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "CONFIRMATION" => Some(Self::Confirmation),
+                "TICKETS" => Some(Self::Tickets),
+                "DEPOSIT" => Some(Self::Deposit),
+                "DEPOSIT_EXPIRED" => Some(Self::DepositExpired),
+                "OFFER" => Some(Self::Offer),
+                "EXCHANGE" => Some(Self::Exchange),
+                "REISSUE" => Some(Self::Reissue),
+                "REFUND" => Some(Self::Refund),
+                "POSTPONED" => Some(Self::Postponed),
+                "CANCELLED" => Some(Self::Cancelled),
+                "ANNOUNCEMENT" => Some(Self::Announcement),
+                "SIGN_IN" => Some(Self::SignIn),
+                "TEST" => Some(Self::Test),
+                "INVITATION" => Some(Self::Invitation),
+                "TRANSFER_OFFERED" => Some(Self::TransferOffered),
+                "TRANSFER_RECEIVED" => Some(Self::TransferReceived),
+                "TRANSFER_ACCEPTED" => Some(Self::TransferAccepted),
+                "TRANSFER_RETURNED" => Some(Self::TransferReturned),
+                "TRANSFER_VOID" => Some(Self::TransferVoid),
+                "LISTED" => Some(Self::Listed),
+                "LISTING_ENDED" => Some(Self::ListingEnded),
+                "BALLOT_WON" => Some(Self::BallotWon),
+                "BALLOT_REMINDER" => Some(Self::BallotReminder),
+                "BALLOT_LOST" => Some(Self::BallotLost),
+                "BALLOT_VOID" => Some(Self::BallotVoid),
+                _ => None,
+            }
+        }
+    }
+    /// The progress of a message.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not given.
+        Unspecified = 0,
+        /// It is tried at `next_try_time`.
+        Waiting = 1,
+        /// The mail server has accepted it. A message for all ticket holders has been queued for each of them.
+        Sent = 2,
+        /// The mail server has refused it for good, or has deferred it for days.
+        Failed = 3,
+        /// It is no longer true, or the buyer has no address.
+        Dropped = 4,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Waiting => "WAITING",
+                Self::Sent => "SENT",
+                Self::Failed => "FAILED",
+                Self::Dropped => "DROPPED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "WAITING" => Some(Self::Waiting),
+                "SENT" => Some(Self::Sent),
+                "FAILED" => Some(Self::Failed),
+                "DROPPED" => Some(Self::Dropped),
+                _ => None,
+            }
+        }
+    }
+}
+/// Request of `ListMail`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListMailRequest {
+    /// Only messages in this state; all when not set.
+    #[prost(enumeration = "mail_message::State", tag = "1")]
+    pub state: i32,
+    /// Only messages for this buyer; empty for all.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Only messages about `performances/{performance}`; empty for all.
+    #[prost(string, tag = "3")]
+    pub performance: ::prost::alloc::string::String,
+    /// At most so many; 50 when 0, never more than 1,000.
+    #[prost(int32, tag = "4")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "5")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListMail`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListMailResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub messages: ::prost::alloc::vec::Vec<MailMessage>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `PreviewMail`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PreviewMailRequest {
+    /// The `name` of a `MailMessage`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// The content of a message.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MailPreview {
+    /// The recipient's address; empty for a message to all ticket holders.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// The subject.
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+    /// The text part.
+    #[prost(string, tag = "3")]
+    pub text: ::prost::alloc::string::String,
+    /// The HTML part.
+    #[prost(string, tag = "4")]
+    pub html: ::prost::alloc::string::String,
+    /// The names of the attached files.
+    #[prost(string, repeated, tag = "5")]
+    pub attachments: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `ResendMail`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResendMailRequest {
+    /// The `name` of a `MailMessage`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `SendAnnouncement`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SendAnnouncementRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// One line of 1 to 200 characters.
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+    /// Plain text of 1 to 2,000 characters. An empty line starts a new paragraph.
+    #[prost(string, tag = "3")]
+    pub text: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `SendTestMail`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SendTestMailRequest {
+    /// The recipient's address.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// As in `Contact`; empty for `mail.language`.
+    #[prost(string, tag = "2")]
+    pub language: ::prost::alloc::string::String,
+    /// The organiser whose sender is used. The default is that of the caller's token, or else the house.
+    #[prost(string, tag = "3")]
+    pub organiser: ::prost::alloc::string::String,
+}
+/// Response of `SendTestMail`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SendTestMailResponse {
+    /// Whether the mail server has accepted the message.
+    #[prost(bool, tag = "1")]
+    pub accepted: bool,
+    /// Its answer, or why there was none.
+    #[prost(string, tag = "2")]
+    pub answer: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod mail_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Mail to buyers. A node with `mail.smtp_url` queues it from the change feed, and writes each message when it sends it. Every method but
+    /// `ListMail` fails with `FAILED_PRECONDITION` (`MAIL_OFF`) on a node without that setting.
+    #[derive(Debug, Clone)]
+    pub struct MailClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl MailClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> MailClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> MailClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            MailClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Lists the messages that wait, and those of the last 30 days, the newest first.
+        pub async fn list_mail(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListMailRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListMailResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Mail/ListMail",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Mail", "ListMail"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a message as it would be sent now. A sign-in code is masked.
+        ///
+        /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it is no longer true, or has no address).
+        pub async fn preview_mail(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PreviewMailRequest>,
+        ) -> std::result::Result<tonic::Response<super::MailPreview>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Mail/PreviewMail",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Mail", "PreviewMail"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Queues a copy of a message with a `Message-ID` of its own, for the buyer's present address. Returns the copy.
+        ///
+        /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it has a sign-in code).
+        pub async fn resend_mail(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ResendMailRequest>,
+        ) -> std::result::Result<tonic::Response<super::MailMessage>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Mail/ResendMail",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Mail", "ResendMail"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Queues a text for all ticket holders of a performance.
+        ///
+        /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
+        pub async fn send_announcement(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SendAnnouncementRequest>,
+        ) -> std::result::Result<tonic::Response<super::MailMessage>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Mail/SendAnnouncement",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Mail", "SendAnnouncement"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sends a message with a sample ticket at once, and returns the answer of the mail server.
+        pub async fn send_test_mail(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SendTestMailRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SendTestMailResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Mail/SendTestMail",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Mail", "SendTestMail"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// How to address and reach a buyer. Every field but `buyer_id` may be empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Contact {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The organiser that it is for. In a request, the default is that of the caller's token, or else the house.
+    #[prost(string, tag = "2")]
+    pub organiser: ::prost::alloc::string::String,
+    /// At most 200 characters. Line breaks and repeated spaces become one space.
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    /// An e-mail address of at most 254 bytes. It may be internationalised.
+    #[prost(string, tag = "4")]
+    pub email: ::prost::alloc::string::String,
+    /// 3 to 20 digits, with spaces and `+ - . / ( )` between them.
+    #[prost(string, tag = "5")]
+    pub phone: ::prost::alloc::string::String,
+    /// The language of mail and tickets, as a tag such as `ko` or `en-GB`.
+    #[prost(string, tag = "6")]
+    pub language: ::prost::alloc::string::String,
+    /// When it last changed. Set by the server.
+    #[prost(message, optional, tag = "7")]
+    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `UpdateContact`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateContactRequest {
+    /// The new values.
+    #[prost(message, optional, tag = "1")]
+    pub contact: ::core::option::Option<Contact>,
+    /// The fields to change: some of `name`, `email`, `phone` and `language`. All four when it is not set.
+    #[prost(message, optional, tag = "2")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// Request of `GetContact`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetContactRequest {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// As in `Contact`.
+    #[prost(string, tag = "2")]
+    pub organiser: ::prost::alloc::string::String,
+}
+/// Request of `SearchContacts`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SearchContactsRequest {
+    /// A part of a name, an address, a phone number or a buyer id, or a whole booking reference; empty for all. It is compared as
+    /// `ListOrdersRequest.text` is.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// Only contacts with this address, in any letter case; empty for all. The lookup uses an index.
+    #[prost(string, tag = "2")]
+    pub email: ::prost::alloc::string::String,
+    /// Only the contacts of this organiser. The default is that of the caller's token, or else all contacts.
+    #[prost(string, tag = "3")]
+    pub organiser: ::prost::alloc::string::String,
+    /// At most so many; 50 when 0, never more than 1,000.
+    #[prost(int32, tag = "4")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "5")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `SearchContacts`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SearchContactsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub contacts: ::prost::alloc::vec::Vec<Contact>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `ListBuyerClaims`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListBuyerClaimsRequest {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// A buyer's holds and waitlist entries. Limits keep them few, so there are no pages.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BuyerClaims {
+    /// The holds and offers, by name.
+    #[prost(message, repeated, tag = "1")]
+    pub holds: ::prost::alloc::vec::Vec<BuyerHold>,
+    /// The waitlist entries, by performance and seat.
+    #[prost(message, repeated, tag = "2")]
+    pub waitlist_entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
+    /// The waitlist entries as a group, by performance and category.
+    #[prost(message, repeated, tag = "3")]
+    pub group_entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
+    /// The tickets that other buyers have transferred to this one, by order. `ListTickets` has their codes.
+    #[prost(message, repeated, tag = "4")]
+    pub received_tickets: ::prost::alloc::vec::Vec<ReceivedTickets>,
+}
+/// A live hold. `Seating.GetHold` has its price.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BuyerHold {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// `performances/{performance}`.
+    #[prost(string, tag = "2")]
+    pub performance: ::prost::alloc::string::String,
+    /// The seats.
+    #[prost(uint32, repeated, tag = "3")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// When it lapses, unless it is being paid.
+    #[prost(message, optional, tag = "4")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether it is an offer from a waitlist.
+    #[prost(bool, tag = "5")]
+    pub offer: bool,
+    /// Whether it is being paid.
+    #[prost(bool, tag = "6")]
+    pub paying: bool,
+    /// `ballots/{ballot}` if it was won in one.
+    #[prost(string, tag = "7")]
+    pub ballot: ::prost::alloc::string::String,
+}
+/// Request of `ExportBuyer`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExportBuyerRequest {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// The data of one buyer.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BuyerExport {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The contacts, by organiser.
+    #[prost(message, repeated, tag = "2")]
+    pub contacts: ::prost::alloc::vec::Vec<Contact>,
+    /// The addresses that sign in as this buyer. Empty for a token that names an organiser.
+    #[prost(string, repeated, tag = "3")]
+    pub sign_in_emails: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Set if the buyer is a member.
+    #[prost(message, optional, tag = "4")]
+    pub member: ::core::option::Option<Member>,
+    /// The orders, the newest first.
+    #[prost(message, repeated, tag = "5")]
+    pub orders: ::prost::alloc::vec::Vec<Order>,
+    /// The coupons.
+    #[prost(message, repeated, tag = "6")]
+    pub coupons: ::prost::alloc::vec::Vec<Coupon>,
+    /// The present holds and waitlist entries.
+    #[prost(message, optional, tag = "7")]
+    pub claims: ::core::option::Option<BuyerClaims>,
+    /// The buyer's history in each performance with an order, a hold or a waitlist entry, without `caused_by`.
+    #[prost(message, repeated, tag = "8")]
+    pub history: ::prost::alloc::vec::Vec<Change>,
+    /// The mail of the last 30 days, and the mail that waits.
+    #[prost(message, repeated, tag = "9")]
+    pub mail: ::prost::alloc::vec::Vec<MailMessage>,
+    /// Set if the buyer has asked to be erased.
+    #[prost(message, optional, tag = "10")]
+    pub erasure_request: ::core::option::Option<ErasureRequest>,
+    /// The applications in ballots.
+    #[prost(message, repeated, tag = "11")]
+    pub applications: ::prost::alloc::vec::Vec<Application>,
+}
+/// Request of `RequestErasure`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RequestErasureRequest {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// A buyer's wish to be erased.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ErasureRequest {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// When it was first recorded.
+    #[prost(message, optional, tag = "2")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Request of `ListErasureRequests`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListErasureRequestsRequest {
+    /// At most so many; 50 when 0, never more than 1,000.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListErasureRequests`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListErasureRequestsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub erasure_requests: ::prost::alloc::vec::Vec<ErasureRequest>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `DismissErasureRequest`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DismissErasureRequestRequest {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Response of `DismissErasureRequest`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DismissErasureRequestResponse {}
+/// Tickets of another buyer's order.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReceivedTickets {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+    /// Their seats.
+    #[prost(uint32, repeated, tag = "2")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+}
+/// Generated client implementations.
+pub mod contacts_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Names and addresses of buyers, and the data of an account page.
+    ///
+    /// A buyer has one contact for each organiser, and one for the house. A token that names an organiser reaches only that organiser's contacts.
+    /// Mail, tickets and orders of a performance use the contact of its organiser, or else that of the house.
+    #[derive(Debug, Clone)]
+    pub struct ContactsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl ContactsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> ContactsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ContactsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ContactsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
+        /// permissions are those of `Orders.ListOrders` for this buyer.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn update_contact(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateContactRequest>,
+        ) -> std::result::Result<tonic::Response<super::Contact>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/UpdateContact",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Contacts", "UpdateContact"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a contact, with the permissions of `UpdateContact`. `NOT_FOUND` (`CONTACT_NOT_FOUND`).
+        pub async fn get_contact(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetContactRequest>,
+        ) -> std::result::Result<tonic::Response<super::Contact>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/GetContact",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Contacts", "GetContact"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Finds contacts, ordered by buyer id. A page looks at 50,000 contacts at most, so it may be empty and still have a `next_page_token`.
+        /// Needs the role `bff`, `cashier` or `admin`.
+        pub async fn search_contacts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SearchContactsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SearchContactsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/SearchContacts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Contacts", "SearchContacts"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists a buyer's holds, offers and waitlist entries in all performances. Waitlist entries of a performance that is not in memory are
+        /// found only if they were made while mail was on.
+        pub async fn list_buyer_claims(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListBuyerClaimsRequest>,
+        ) -> std::result::Result<tonic::Response<super::BuyerClaims>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/ListBuyerClaims",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Contacts", "ListBuyerClaims"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the data that is stored about a buyer. A token that names an organiser gets only that organiser's part.
+        pub async fn export_buyer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExportBuyerRequest>,
+        ) -> std::result::Result<tonic::Response<super::BuyerExport>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/ExportBuyer",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Contacts", "ExportBuyer"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
+        /// first request.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn request_erasure(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RequestErasureRequest>,
+        ) -> std::result::Result<tonic::Response<super::ErasureRequest>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/RequestErasure",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Contacts", "RequestErasure"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the open requests for erasure by buyer id.
+        pub async fn list_erasure_requests(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListErasureRequestsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListErasureRequestsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/ListErasureRequests",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Contacts", "ListErasureRequests"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Closes a request for erasure without erasing the buyer. It succeeds also if there is none.
+        pub async fn dismiss_erasure_request(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DismissErasureRequestRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DismissErasureRequestResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Contacts/DismissErasureRequest",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("earlybird.v1.Contacts", "DismissErasureRequest"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
 /// Why a call failed. `google.rpc.ErrorInfo.reason`, with the domain `earlybird`, and `SessionError.reason` are the name of one of
 /// these. The names are part of the API and never change; new ones may come, so treat one that you do not know by its code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -11744,7 +15471,7 @@ pub enum Reason {
     PaymentsOff = 73,
     /// The performance has no such allotment.
     AllotmentNotFound = 90,
-    /// The allotment has not opened (metadata `open_time`), was released, or is not for this buyer. Metadata `cause` says which.
+    /// The allotment has not opened (metadata `open_time`), was released, is not for this buyer, or is locked by a ballot. Metadata `cause` says which.
     AllotmentClosed = 91,
     /// The access code is unknown, revoked, or not for this performance.
     AccessCodeInvalid = 92,
@@ -11784,8 +15511,48 @@ pub enum Reason {
     WaitingRoomInUse = 109,
     /// The buyer has not entered the waiting room.
     EntrantNotFound = 110,
-    /// The waiting room has no draw, or its `draw_time` has not come.
+    /// The waiting room has no draw, or its `draw_time` has not come; or a ballot has not published its list yet.
     DrawNotDue = 111,
+    /// There is no such API key.
+    ApiKeyNotFound = 112,
+    /// An API key has this name, or has had it.
+    ApiKeyExists = 113,
+    /// The buyer has no contact for this organiser.
+    ContactNotFound = 114,
+    /// The node has no mail server, or was built without mail and PDF tickets.
+    MailOff = 115,
+    /// There is no such message.
+    MailNotFound = 116,
+    /// The message cannot be sent or shown; the error says why.
+    MailNotSendable = 117,
+    /// The sign-in code is wrong, used or expired, or has had five attempts.
+    SignInCodeInvalid = 118,
+    /// The tickets have no codes for this caller before the time in metadata `reveal_time`.
+    TicketsNotRevealed = 119,
+    /// There is no such staff account.
+    StaffNotFound = 120,
+    /// The address has a staff account with another role or organiser.
+    StaffExists = 121,
+    /// The tickets cannot be transferred now. Metadata `cause` says why.
+    TransferNotAllowed = 122,
+    /// The token names no open transfer: it was accepted or cancelled, or its tickets are void.
+    TransferNotFound = 123,
+    /// Another buyer holds these tickets, or an open transfer offers them.
+    TicketTransferred = 124,
+    /// The seats cannot be listed or withdrawn. Metadata `cause` says why.
+    ResaleNotAllowed = 125,
+    /// These seats are listed for resale, or resold.
+    SeatListed = 126,
+    /// The payment provider did not answer. Nothing was changed.
+    ProviderUnavailable = 127,
+    /// There is no such ballot.
+    BallotNotFound = 128,
+    /// There is a ballot of that name, with other settings.
+    BallotExists = 129,
+    /// The ballot has not opened (metadata `open_time`), has closed, or was cancelled.
+    BallotClosed = 130,
+    /// The buyer has not applied.
+    ApplicationNotFound = 131,
     /// What is stored cannot be what was written.
     StoreCorrupt = 74,
     /// A fault of the server.
@@ -11908,6 +15675,26 @@ impl Reason {
             Self::WaitingRoomInUse => "WAITING_ROOM_IN_USE",
             Self::EntrantNotFound => "ENTRANT_NOT_FOUND",
             Self::DrawNotDue => "DRAW_NOT_DUE",
+            Self::ApiKeyNotFound => "API_KEY_NOT_FOUND",
+            Self::ApiKeyExists => "API_KEY_EXISTS",
+            Self::ContactNotFound => "CONTACT_NOT_FOUND",
+            Self::MailOff => "MAIL_OFF",
+            Self::MailNotFound => "MAIL_NOT_FOUND",
+            Self::MailNotSendable => "MAIL_NOT_SENDABLE",
+            Self::SignInCodeInvalid => "SIGN_IN_CODE_INVALID",
+            Self::TicketsNotRevealed => "TICKETS_NOT_REVEALED",
+            Self::StaffNotFound => "STAFF_NOT_FOUND",
+            Self::StaffExists => "STAFF_EXISTS",
+            Self::TransferNotAllowed => "TRANSFER_NOT_ALLOWED",
+            Self::TransferNotFound => "TRANSFER_NOT_FOUND",
+            Self::TicketTransferred => "TICKET_TRANSFERRED",
+            Self::ResaleNotAllowed => "RESALE_NOT_ALLOWED",
+            Self::SeatListed => "SEAT_LISTED",
+            Self::ProviderUnavailable => "PROVIDER_UNAVAILABLE",
+            Self::BallotNotFound => "BALLOT_NOT_FOUND",
+            Self::BallotExists => "BALLOT_EXISTS",
+            Self::BallotClosed => "BALLOT_CLOSED",
+            Self::ApplicationNotFound => "APPLICATION_NOT_FOUND",
             Self::StoreCorrupt => "STORE_CORRUPT",
             Self::Internal => "INTERNAL",
         }
@@ -12025,6 +15812,26 @@ impl Reason {
             "WAITING_ROOM_IN_USE" => Some(Self::WaitingRoomInUse),
             "ENTRANT_NOT_FOUND" => Some(Self::EntrantNotFound),
             "DRAW_NOT_DUE" => Some(Self::DrawNotDue),
+            "API_KEY_NOT_FOUND" => Some(Self::ApiKeyNotFound),
+            "API_KEY_EXISTS" => Some(Self::ApiKeyExists),
+            "CONTACT_NOT_FOUND" => Some(Self::ContactNotFound),
+            "MAIL_OFF" => Some(Self::MailOff),
+            "MAIL_NOT_FOUND" => Some(Self::MailNotFound),
+            "MAIL_NOT_SENDABLE" => Some(Self::MailNotSendable),
+            "SIGN_IN_CODE_INVALID" => Some(Self::SignInCodeInvalid),
+            "TICKETS_NOT_REVEALED" => Some(Self::TicketsNotRevealed),
+            "STAFF_NOT_FOUND" => Some(Self::StaffNotFound),
+            "STAFF_EXISTS" => Some(Self::StaffExists),
+            "TRANSFER_NOT_ALLOWED" => Some(Self::TransferNotAllowed),
+            "TRANSFER_NOT_FOUND" => Some(Self::TransferNotFound),
+            "TICKET_TRANSFERRED" => Some(Self::TicketTransferred),
+            "RESALE_NOT_ALLOWED" => Some(Self::ResaleNotAllowed),
+            "SEAT_LISTED" => Some(Self::SeatListed),
+            "PROVIDER_UNAVAILABLE" => Some(Self::ProviderUnavailable),
+            "BALLOT_NOT_FOUND" => Some(Self::BallotNotFound),
+            "BALLOT_EXISTS" => Some(Self::BallotExists),
+            "BALLOT_CLOSED" => Some(Self::BallotClosed),
+            "APPLICATION_NOT_FOUND" => Some(Self::ApplicationNotFound),
             "STORE_CORRUPT" => Some(Self::StoreCorrupt),
             "INTERNAL" => Some(Self::Internal),
             _ => None,

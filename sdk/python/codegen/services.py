@@ -66,7 +66,8 @@ def write_services(schema: Schema, flavour: Flavour) -> str:
         parts.append(write_class(service.name, schema.comment(service.full_name), "Transport"))
         for method in service.methods:
             parts.append(write_method(schema, flavour, method))
-            if "page_token" in method.input_type.fields_by_name:
+            has_items = any(field.is_repeated for field in method.output_type.fields)
+            if has_items and "page_token" in method.input_type.fields_by_name:
                 parts.append(write_pager(schema, flavour, method))
 
     attributes = [f"        self.{snake_case(service.name)} = {service.name}(transport)\n" for service in services]

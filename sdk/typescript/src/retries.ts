@@ -4,9 +4,13 @@ import { type DescMethod, getOption } from "@bufbuild/protobuf";
 import { Code } from "@connectrpc/connect";
 import type { EarlybirdError, ReasonName } from "./errors.js";
 import { AccessCodes } from "./generated/earlybird/v1/access_codes_pb.js";
+import { ApiKeys } from "./generated/earlybird/v1/api_keys_pb.js";
 import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
+import { Contacts } from "./generated/earlybird/v1/contacts_pb.js";
 import { rules } from "./generated/earlybird/v1/options_pb.js";
 import { Reason } from "./generated/earlybird/v1/reason_pb.js";
+import { Ballots } from "./generated/earlybird/v1/ballots_pb.js";
+import { Staff } from "./generated/earlybird/v1/staff_pb.js";
 import { WaitingRooms } from "./generated/earlybird/v1/waiting_rooms_pb.js";
 
 /**
@@ -56,9 +60,20 @@ export const isReadOnly = (method: DescMethod): boolean => getOption(method, rul
 const REPEATABLE: readonly DescMethod[] = [
   AccessCodes.method.redeemAccessCode,
   AccessCodes.method.revokeAccessCode,
+  ApiKeys.method.revokeApiKey,
   CheckIns.method.checkIn,
   CheckIns.method.undoCheckIn,
   CheckIns.method.revokeScanner,
+  Contacts.method.updateContact,
+  Contacts.method.requestErasure,
+  Contacts.method.dismissErasureRequest,
+  Ballots.method.createBallot,
+  Ballots.method.updateBallot,
+  Ballots.method.cancelBallot,
+  Ballots.method.apply,
+  Ballots.method.withdrawApplication,
+  Staff.method.inviteStaff,
+  Staff.method.removeStaff,
   WaitingRooms.method.createWaitingRoom,
   WaitingRooms.method.enterWaitingRoom,
   WaitingRooms.method.takeTurn,

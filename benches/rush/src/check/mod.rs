@@ -8,7 +8,7 @@ mod fetch;
 mod holds;
 pub mod ledgers;
 mod orders;
-mod others;
+pub(crate) mod others;
 mod refusals;
 #[cfg(test)]
 #[path = "check_tests.rs"]

@@ -19,7 +19,7 @@ const BOOKS_TIMEOUT: Duration = Duration::from_secs(30);
 ///
 /// # Errors
 /// When one of them cannot be read.
-pub(super) async fn read(
+pub(crate) async fn read(
     wire: &Wire,
     names: &Names,
     patience: Duration,

@@ -1,10 +1,12 @@
 //! The command line.
 
+mod ballot;
 mod crowd;
 mod door;
 mod loops;
 mod onsale;
 mod postpone;
+mod resale;
 mod standing;
 
 use std::process::ExitCode;
@@ -27,6 +29,8 @@ Examples:
   rush onsale --venue hall --buyers 2000 --duration 30s --compress 1
   rush onsale --performance gala --endpoint http://node-1:50051 --endpoint http://node-2:50051
   rush postpone --plan arena.json --buyers 100000 --by 10m
+  rush resale --plan arena.json --toss-sim http://127.0.0.1:8090
+  rush ballot --applications 1000000 --seats 100000 --dates 10
   rush standing --places 50000
   rush door --people 50000 --scanners 40 --offline 10
   rush crowd --seats 10000 --buyers 100000 --json crowd.json
@@ -48,6 +52,10 @@ enum Scenario {
     Onsale(Box<onsale::OnsaleFlags>),
     /// Postpones a sale just before it opens; checks that no buyer holds seats early and all receive the new time.
     Postpone(postpone::Postpone),
+    /// Sells out a house and resells seats to waiting groups; checks the order of the offers and the books.
+    Resale(resale::Resale),
+    /// Plays a ballot in which a fifth of the winners do not pay; checks its record against the applications and the holds.
+    Ballot(ballot::Ballot),
     /// Sells out a standing area; checks that each entry number is given once, and compares the rate with seat holds.
     Standing(standing::Standing),
     /// Admits a sold-out house through scanners, some offline; checks that no scan is lost and every double entry is reported.
@@ -71,6 +79,8 @@ pub(crate) fn run(arguments: Arguments) -> anyhow::Result<ExitCode> {
     match arguments.scenario {
         Scenario::Onsale(flags) => runtime.block_on(onsale::run(*flags)),
         Scenario::Postpone(flags) => runtime.block_on(flags.run()),
+        Scenario::Ballot(flags) => runtime.block_on(flags.run()),
+        Scenario::Resale(flags) => runtime.block_on(flags.run()),
         Scenario::Standing(flags) => runtime.block_on(flags.run()),
         Scenario::Door(flags) => runtime.block_on(flags.run()),
         Scenario::Crowd(flags) => runtime.block_on(flags.run()),

@@ -11,10 +11,12 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use futures::future::BoxFuture;
 use serde::Serialize;
+use tokio::time::Instant;
 
-use crate::clock::{Clock, unix_ms};
+use crate::clock::unix_ms;
 use crate::command::Names;
 use crate::connect::Dialer;
+use crate::driver::Schedule;
 use crate::ids::Seat;
 use crate::limits::IN_FLIGHT_PER_SESSION_MAX;
 use crate::onsale::house::{self, Facts};
@@ -137,19 +139,25 @@ async fn run_sessions(options: LoopOptions) -> anyhow::Result<LoopReport> {
     let facts = house::prepare(&dialer.channel(0), &preparation(&options), mark).await?;
     wait_for_opening(&facts).await?;
     let names = Names::new(facts.performance.name.clone(), mark, 0, String::new());
-    let clock = Clock::start();
-    let runners = (0..options.sessions).map(|index| {
-        let deck = Deck::new(index, options.sessions, facts.capacity(), options.traffic.reject_share());
-        let transport = Transport::new(connections.clone(), options.mode, index);
-        Runner::new(&options, names.clone(), clock, deck, transport, index)
-    });
-    let mut prepared = Vec::with_capacity(options.sessions);
-    for runner in runners {
-        // One after the other: what is taken in the beginning is not measured.
-        prepared.push(runner.prepare().await?);
+    let sessions = options.sessions;
+    let mut prepared = Vec::with_capacity(sessions);
+    // One after the other: what is taken in the beginning is not measured.
+    for index in 0..sessions {
+        let deck = Deck::new(index, sessions, facts.capacity(), options.traffic.reject_share());
+        let mut transport = Transport::new(connections.clone(), options.mode, index);
+        let in_flight_max = (options.in_flight / sessions).clamp(1, transport.in_flight_max());
+        let mut runner = Runner::new(names.clone(), deck, index, sessions);
+        runner.prepare(&mut transport, in_flight_max).await?;
+        prepared.push((runner, transport, in_flight_max));
     }
-    let begin = clock.now().after(Duration::from_millis(50));
-    let tasks: Vec<_> = prepared.into_iter().map(|runner| tokio::spawn(runner.run(begin))).collect();
+    let begin = Instant::now() + Duration::from_millis(50);
+    let counted = begin + options.warmup..begin + options.warmup + options.duration;
+    let interval = options.rate.map(|rate| Duration::from_secs_f64(sessions as f64 / rate));
+    let start = |(runner, transport, in_flight_max): (Runner, _, _)| {
+        let schedule = Schedule { in_flight_max, begin, interval, end: Some(counted.end) };
+        tokio::spawn(runner.run(transport, schedule, counted.clone()))
+    };
+    let tasks: Vec<_> = prepared.into_iter().map(start).collect();
     let mut stats = Stats::default();
     for task in tasks {
         stats.add(&task.await.context("a session failed")??);

@@ -33,7 +33,7 @@ pub(crate) struct OrderFilter {
     /// Only orders with exactly this reference of the shop
     #[arg(long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) reference: Option<String>,
-    /// Only orders with this text in the buyer id, payment key, reference or performance id
+    /// Only orders with this text in the buyer's name, address, phone number or id, or in the booking reference, reference, payment key or performance id
     #[arg(long, value_name = "TEXT")]
     pub(crate) search: Option<String>,
     /// Only orders in this state, such as paid or awaiting-deposit; may be repeated
@@ -47,6 +47,9 @@ pub(crate) struct OrderFilter {
     /// Lists the oldest orders first
     #[arg(long)]
     pub(crate) oldest_first: bool,
+    /// Prints CSV; --limit also applies to it
+    #[arg(long, conflicts_with = "output")]
+    pub(crate) csv: bool,
     #[command(flatten)]
     pub(crate) rows: RowLimit,
 }

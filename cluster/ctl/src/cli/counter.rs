@@ -3,6 +3,7 @@
 use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand, value_parser};
 
+use super::contacts::ContactFields;
 use crate::names;
 
 /// Most seats of a hold at the box office.
@@ -53,6 +54,8 @@ pub(crate) struct CounterSeats {
     /// Buyer id of the customer [default: a new id that starts with counter-]
     #[arg(long, value_name = "ID", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) buyer: Option<String>,
+    #[command(flatten)]
+    pub(crate) contact: ContactFields,
 }
 
 #[derive(Debug, Args)]

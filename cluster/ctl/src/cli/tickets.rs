@@ -1,5 +1,6 @@
 //! Arguments of the commands for tickets and their signing keys.
 
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Subcommand;
@@ -22,6 +23,18 @@ pub(crate) enum TicketsCommand {
         codes: bool,
         #[command(flatten)]
         rows: RowLimit,
+    },
+    /// Saves the valid tickets of an order as a PDF file; never overwrites a file
+    Pdf {
+        /// Order, such as swan-lake/7
+        #[arg(value_parser = names::required_order)]
+        order: String,
+        /// File to write [default: tickets-REFERENCE.pdf in the current folder]
+        #[arg(long, value_name = "FILE")]
+        file: Option<PathBuf>,
+        /// Language of the labels, such as ko [default: the buyer's]
+        #[arg(long, value_name = "TAG")]
+        language: Option<String>,
     },
     /// Voids the code of a ticket, such as a lost or leaked one, and prints its new code
     Reissue {

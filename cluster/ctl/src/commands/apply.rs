@@ -1,12 +1,13 @@
 //! `apply`.
 //!
 //! ```text
-//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► waiting rooms ──► performances ──► their show ──► codes, campaigns
+//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► waiting rooms ──► performances ──► their show ──► codes, campaigns, ballots
 //! ```
 //!
 //! Nothing is changed unless the whole file is valid. What exists is not created again, so an interrupted run continues the next time.
 
 mod allotments;
+mod ballot;
 mod campaign;
 mod code_set;
 mod dates;
@@ -28,6 +29,7 @@ use std::path::Path;
 
 use earlybird_proto::v1::Campaign;
 
+use self::ballot::{WantedBallot, compare_ballot, put_ballot};
 use self::campaign::{WantedCampaign, compare_campaign, put_campaign};
 use self::code_set::{WantedCodes, compare_codes, put_codes};
 use self::dates::{keep_dropped_dates, warn_of_dropped_dates};
@@ -54,6 +56,7 @@ struct WantedSale<'f> {
     show: Option<WantedShow<'f>>,
     code_sets: Vec<WantedCodes<'f>>,
     campaigns: Vec<WantedCampaign<'f>>,
+    ballots: Vec<WantedBallot<'f>>,
     /// The changes as people read them, by the name of each resource that has amounts or relative times.
     readable: HashMap<String, Vec<FieldChange>>,
 }
@@ -147,7 +150,11 @@ async fn compare_sale<'f>(
         }
         campaigns.push(campaign);
     }
-    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns, readable })
+    let mut ballots = Vec::new();
+    for section in &file.ballots {
+        ballots.push(compare_ballot(on, (file, section), &performances, review).await?);
+    }
+    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns, ballots, readable })
 }
 
 fn list_changes(sale: &WantedSale<'_>) -> (Changes, Summary) {
@@ -159,7 +166,8 @@ fn list_changes(sale: &WantedSale<'_>) -> (Changes, Summary) {
         .chain(sale.performances.iter().map(outline))
         .chain(sale.show.iter().map(outline))
         .chain(sale.code_sets.iter().map(outline))
-        .chain(sale.campaigns.iter().map(outline));
+        .chain(sale.campaigns.iter().map(outline))
+        .chain(sale.ballots.iter().map(outline));
     let (mut changes, mut summary) = (Changes::default(), Summary::default());
     for (name, exists, literal) in resources {
         changes.add(name, literal, sale.readable.get(name).unwrap_or(literal));
@@ -197,6 +205,11 @@ async fn put_sale(on: &Node, sale: WantedSale<'_>) -> Result<(), Failure> {
         for campaign in sale.campaigns {
             let name = campaign.name.clone();
             put_campaign(on, campaign).await?;
+            done.push(name);
+        }
+        for ballot in sale.ballots {
+            let name = ballot.name.clone();
+            put_ballot(on, ballot).await?;
             done.push(name);
         }
         Ok(())

@@ -3,6 +3,7 @@
 use earlybird_proto::v1::IssueComplimentaryRequest;
 use uuid::Uuid;
 
+use super::contacts::store_contact;
 use super::counter::{Counter, choose_buyer};
 use super::retry::call_until_known;
 use crate::cli::{GiftTerms, Manner};
@@ -31,6 +32,7 @@ pub(super) async fn comp(on: &Node, manner: Manner, terms: GiftTerms) -> Result<
         None => label_ranges(&pick_seats(counter.seats.all(), &request.seats)).join("; "),
     };
     confirm(manner, &format!("Give away seats of {} ({seats})?", short(&choice.performance)))?;
+    store_contact(on, &request.buyer_id, "", &choice.contact).await?;
     let issued =
         call_until_known(async || on.box_office().issue_complimentary(on.quick(request.clone())).await).await;
     let order = issued.map_err(|status| {

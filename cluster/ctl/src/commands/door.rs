@@ -88,7 +88,7 @@ async fn send_revocation(on: &Node, performance: String, scanner: u32) -> Result
 }
 
 async fn print_door_list(on: &Node, output: Output, parent: String) -> Result<(), Failure> {
-    let request = ListTicketsRequest { parent, without_codes: true, ..Default::default() };
+    let request = ListTicketsRequest { parent, without_codes: true, with_names: true, ..Default::default() };
     let tickets: Vec<TicketRow> = read_tickets(on, request).await?.into_iter().map(TicketRow::from).collect();
     if output == Output::Json {
         return output.print(&Listing::new(tickets, ""));

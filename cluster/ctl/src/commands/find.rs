@@ -1,43 +1,41 @@
 //! `find`.
 
-use earlybird_proto::v1::{GetOrderRequest, ListOrdersRequest};
+use earlybird_proto::v1::{GetOrderRequest, ListOrdersRequest, Order};
 
+use super::pages::read_up_to;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names;
 use crate::output::Output;
 use crate::rows::Orders;
 
-/// The most that a page may have.
-const PAGE_SIZE: usize = 1_000;
+/// The limit of `ListOrdersRequest.text`. A buyer id may be longer.
+const TEXT_CHARS_MAX: usize = 200;
 
-/// All performances, for a listing.
-const ANY_PERFORMANCE: &str = "performances/-";
-
-/// Finds an order by its name, or the latest orders of a buyer.
+/// Finds an order by its name, or the latest orders of a buyer id. If no buyer has that id, the text is searched for.
 pub(crate) async fn find(on: &Node, output: Output, what: &str, limit: u32) -> Result<(), Failure> {
-    let orders = match names::order(what) {
+    let all =
+        ListOrdersRequest { parent: "performances/-".to_owned(), with_names: true, ..Default::default() };
+    let mut orders = match names::order(what) {
         Some(name) => vec![on.orders().get_order(on.quick(GetOrderRequest { name })).await?.into_inner()],
-        None => orders_of(on, what, usize::try_from(limit).unwrap_or(usize::MAX)).await?,
+        None => {
+            list_orders(on, ListOrdersRequest { buyer_id: what.to_owned(), ..all.clone() }, limit).await?
+        }
     };
+    if orders.is_empty() && what.chars().count() <= TEXT_CHARS_MAX {
+        orders = list_orders(on, ListOrdersRequest { text: what.to_owned(), ..all }, limit).await?;
+    }
     output.print(&orders.into_iter().collect::<Orders>())
 }
 
-async fn orders_of(on: &Node, buyer: &str, limit: usize) -> Result<Vec<earlybird_proto::v1::Order>, Failure> {
-    let mut request = ListOrdersRequest {
-        parent: ANY_PERFORMANCE.to_owned(),
-        buyer_id: buyer.to_owned(),
-        ..Default::default()
-    };
-    let mut orders = Vec::new();
-    while orders.len() < limit {
-        request.page_size = i32::try_from(PAGE_SIZE.min(limit - orders.len())).unwrap_or(0);
-        let page = on.orders().list_orders(on.quick(request.clone())).await?.into_inner();
-        orders.extend(page.orders);
-        request.page_token = page.next_page_token;
-        if request.page_token.is_empty() {
-            break;
-        }
-    }
-    Ok(orders)
+async fn list_orders(on: &Node, request: ListOrdersRequest, limit: u32) -> Result<Vec<Order>, Failure> {
+    let orders = read_up_to(limit as usize, async |page_size, page_token| {
+        let page = on
+            .orders()
+            .list_orders(on.quick(ListOrdersRequest { page_size, page_token, ..request.clone() }))
+            .await?
+            .into_inner();
+        Ok((page.orders, page.next_page_token))
+    });
+    orders.await
 }

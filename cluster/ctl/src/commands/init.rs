@@ -1,4 +1,6 @@
-//! `earlybirdctl init`: writes a sample hall and a sale file, without a node.
+//! `earlybirdctl init`: writes a sample hall and a sale file, and with `--live` the settings of a shop, without a node.
+
+mod live;
 
 use std::fs::{self, File};
 use std::io::Write as _;
@@ -8,6 +10,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
 use serde::Serialize;
 
+pub(super) use self::live::LiveSite;
 use crate::failure::Failure;
 use crate::output::{Output, Shown};
 
@@ -22,11 +25,22 @@ const SEATS_PER_ROW: u32 = 12;
 struct SampleFiles {
     seating_plan: PathBuf,
     sale_file: PathBuf,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    settings: Vec<PathBuf>,
 }
 
 impl Shown for SampleFiles {
     fn text(&self) -> String {
         let (plan, sale) = (self.seating_plan.display(), self.sale_file.display());
+        if !self.settings.is_empty() {
+            let settings: Vec<String> = self.settings.iter().map(|path| path.display().to_string()).collect();
+            return format!(
+                "Wrote {}, and the samples {plan} and {sale}.\n\n\
+                 Edit the lines that are marked with EDIT. The page \"Going live\" of the manual has the further steps:\n  \
+                 /usr/share/doc/earlybird/docs/operations/going-live.md",
+                settings.join(", ")
+            );
+        }
         let argument = quote_for_shell(&sale.to_string());
         format!(
             "Wrote {plan} and {sale}.\n\n\
@@ -37,11 +51,17 @@ impl Shown for SampleFiles {
     }
 }
 
-pub(super) fn init(output: Output, folder: Option<&Path>) -> Result<(), Failure> {
+pub(super) fn init(output: Output, folder: Option<&Path>, site: Option<LiveSite<'_>>) -> Result<(), Failure> {
     let folder = folder.unwrap_or(Path::new(""));
-    let files = SampleFiles { seating_plan: folder.join("hall.csv"), sale_file: folder.join("sale.toml") };
-    let contents = [(&files.seating_plan, list_seats()), (&files.sale_file, fill_template(Timestamp::now()))];
-    // Both names are checked first, so that a refusal leaves no half of a sample behind.
+    let (names, settings): (Vec<_>, Vec<_>) = site.into_iter().flat_map(LiveSite::write_settings).unzip();
+    let files = SampleFiles {
+        seating_plan: folder.join("hall.csv"),
+        sale_file: folder.join("sale.toml"),
+        settings: names.into_iter().map(|name| folder.join(name)).collect(),
+    };
+    let samples = [(&files.seating_plan, list_seats()), (&files.sale_file, fill_template(Timestamp::now()))];
+    let contents: Vec<_> = samples.into_iter().chain(files.settings.iter().zip(settings)).collect();
+    // All names are checked first, so that a refusal leaves no half of a sample behind.
     if let Some((path, _)) = contents.iter().find(|(path, _)| path.symlink_metadata().is_ok()) {
         return Err(Failure::failed(format!(
             "{} already exists, so nothing was written; name another folder: earlybirdctl init FOLDER",

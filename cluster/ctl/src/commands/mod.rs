@@ -3,11 +3,13 @@
 mod allotments;
 mod apply;
 mod audit;
+mod ballots;
 mod catalog;
 mod changes;
 mod check_plan;
 mod codes;
 mod comp;
+mod contacts;
 mod counter;
 mod coupons;
 mod differences;
@@ -18,13 +20,16 @@ mod history;
 mod init;
 mod jobs;
 mod kafka;
+mod keys;
 mod list;
 mod look;
+mod mail;
 mod member_lookup;
 mod members;
 mod orders;
 mod pages;
 mod place;
+mod postpone;
 mod refund;
 mod report;
 mod retry;
@@ -32,10 +37,13 @@ mod sale;
 mod scans;
 mod seats;
 mod sell;
+mod sheets;
+mod staff;
 mod suggestions;
 mod target;
 mod tickets;
 mod transfer;
+mod verify_ballot;
 mod verify_draw;
 mod waiting_rooms;
 mod watch;
@@ -46,8 +54,9 @@ use clap::CommandFactory as _;
 use earlybird_proto::v1::ReadChangesRequest;
 
 use crate::cli::{
-    AllotmentsCommand, Cli, CodesCommand, Command, CounterCommand, CouponsCommand, DifferencesCommand,
-    DoorCommand, JobsCommand, Manner, MembersCommand, Rebalance, RefundTerms, TicketsCommand,
+    AllotmentsCommand, BallotsCommand, Cli, CodesCommand, Command, ContactsCommand, CounterCommand,
+    CouponsCommand, DifferencesCommand, DoorCommand, JobsCommand, KeysCommand, MailCommand, Manner,
+    MembersCommand, Rebalance, RefundTerms, StaffCommand, TicketsCommand,
 };
 use crate::confirm::can_ask;
 use crate::connect::Node;
@@ -61,11 +70,18 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         clap_complete::generate(shell, &mut Cli::command(), "earlybirdctl", &mut stdout());
         return Ok(());
     }
-    if let Command::Init { folder } = &command {
-        return init::init(manner.output, folder.as_deref());
+    if let Command::Init { folder, live, domain, provider } = &command {
+        let site = live.then(|| init::LiveSite {
+            domain: domain.as_deref().unwrap_or("example.com"),
+            provider: provider.as_deref().unwrap_or("stripe"),
+        });
+        return init::init(manner.output, folder.as_deref(), site);
     }
     if let Command::CheckPlan { file, svg } = &command {
         return check_plan::check_plan(manner.output, file, svg.as_deref());
+    }
+    if let Command::VerifyBallot(check) = &command {
+        return verify_ballot::verify_ballot(manner.output, check);
     }
     if let Command::VerifyDraw(check) = &command {
         return verify_draw::verify_draw(manner.output, check);
@@ -104,6 +120,14 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Allotments(command) => allotments::allotments(on, manner, command).await,
         Command::WaitingRooms(command) => waiting_rooms::waiting_rooms(on, manner, command).await,
         Command::Codes(command) => codes::codes(on, manner, command).await,
+        Command::Contacts(command) => contacts::contacts(on, manner, command).await,
+        Command::Mail(command) => mail::mail(on, manner, command).await,
+        Command::Keys(command) => keys::keys(on, manner, command).await,
+        Command::Ballots(command) => ballots::ballots(on, manner, command).await,
+        Command::Staff(command) => staff::staff(on, manner, command).await,
+        Command::Postpone(terms) => postpone::postpone(on, manner, terms).await,
+        Command::CashUp { period, csv } => sheets::cash_up(on, manner.output, period, csv).await,
+        Command::Settlement { target, csv } => sheets::settlement(on, manner.output, &target, csv).await,
         Command::Door(command) => door::door(on, manner, command).await,
         Command::Tickets(command) => tickets::tickets(on, manner, command).await,
         Command::Orders(filter) => orders::orders(on, manner.output, filter).await,
@@ -174,6 +198,7 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Completions { .. }
         | Command::CheckPlan { .. }
         | Command::Init { .. }
+        | Command::VerifyBallot(_)
         | Command::VerifyDraw(_) => Ok(()),
     }
 }
@@ -188,6 +213,12 @@ fn disrupts(command: &Command) -> bool {
             | Command::Codes(CodesCommand::Import { .. } | CodesCommand::Revoke { .. })
             | Command::Door(DoorCommand::Revoke(_) | DoorCommand::Undo(_))
             | Command::Tickets(TicketsCommand::Reissue { .. } | TicketsCommand::RotateKey { .. })
+            | Command::Contacts(ContactsCommand::Erase { .. })
+            | Command::Keys(KeysCommand::Revoke { .. })
+            | Command::Ballots(BallotsCommand::Cancel { .. })
+            | Command::Staff(StaffCommand::Remove { .. })
+            | Command::Postpone(_)
+            | Command::Mail(MailCommand::Announce { .. })
             | Command::Drain { .. }
             | Command::Pin { node: Some(_), .. }
             | Command::Move { .. }

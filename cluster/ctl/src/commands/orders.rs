@@ -13,7 +13,7 @@ use crate::cli::OrderFilter;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::performance_of_order;
-use crate::output::{Listing, Output};
+use crate::output::{Listing, Output, print_csv};
 use crate::rows::LabelledOrder;
 
 pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Result<(), Failure> {
@@ -31,6 +31,7 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
         states: filter.states,
         channels: filter.channels,
         oldest_first: filter.oldest_first,
+        with_names: true,
         from_time,
         to_time,
         ..Default::default()
@@ -62,6 +63,9 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
             seats.insert(venue.clone(), read_seats(on, venue.clone()).await?);
         }
         rows.push(LabelledOrder::new(order, &seats[venue], &zones.read(on, venue).await?));
+    }
+    if filter.csv {
+        return print_csv(&rows);
     }
     output.print(&Listing::new(rows, "no orders"))
 }

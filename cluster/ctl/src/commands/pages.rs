@@ -29,7 +29,7 @@ pub(super) async fn read_first<T>(
     Ok(items)
 }
 
-async fn read_up_to<T>(
+pub(super) async fn read_up_to<T>(
     count: usize,
     mut read_page: impl AsyncFnMut(i32, String) -> Page<T>,
 ) -> Result<Vec<T>, Failure> {

@@ -91,6 +91,7 @@ fn add_report(sum: &mut v1::Report, part: v1::Report) {
         sum.payments += part.payments;
         sum.differing += part.differing;
         sum.other_sums += part.other_sums;
+        sum.outside_orders += part.outside_orders;
         sum.payment_keys.extend(part.payment_keys);
         part.gaps.retain(|gap| !sum.gaps.contains(gap));
         sum.gaps.extend(part.gaps);
@@ -103,8 +104,17 @@ pub(super) async fn read_bounds(
     period: &Period,
     performances: &[String],
 ) -> Result<Option<(Timestamp, Timestamp)>, Failure> {
+    period.bounds(&choose_zone(on, period, performances).await?)
+}
+
+/// The name of the time zone of [`read_bounds`].
+pub(super) async fn choose_zone(
+    on: &Node,
+    period: &Period,
+    performances: &[String],
+) -> Result<String, Failure> {
     if !period.needs_venue_zone() {
-        return period.bounds(FALLBACK_ZONE);
+        return Ok(period.time_zone().unwrap_or(FALLBACK_ZONE).to_owned());
     }
     let zones = read_zones(on, performances).await?;
     if zones.len() > 1 {
@@ -112,7 +122,7 @@ pub(super) async fn read_bounds(
             "The venues have several time zones, so days begin in {FALLBACK_ZONE}; --time-zone chooses another."
         );
     }
-    period.bounds(zones.first().filter(|_| zones.len() == 1).map_or(FALLBACK_ZONE, String::as_str))
+    Ok(zones.first().filter(|_| zones.len() == 1).map_or(FALLBACK_ZONE, String::as_str).to_owned())
 }
 
 async fn read_zones(on: &Node, performances: &[String]) -> Result<BTreeSet<String>, Failure> {

@@ -8,6 +8,7 @@ use earlybird_text::money::format_amount;
 use earlybird_text::names::find_name;
 use uuid::Uuid;
 
+use super::contacts::store_contact;
 use super::counter::{Counter, choose_buyer};
 use super::retry::call_until_known;
 use super::seats::name_seats;
@@ -136,6 +137,7 @@ async fn sell_hold(
         format!("{} {}", format_amount(quote.payable_minor, &quote.currency_code), quote.currency_code);
     confirm_unless_interrupted(manner, format!("{charges}\n{apart}Has the customer paid {amount} {way}?"))
         .await?;
+    store_contact(on, &hold.buyer_id, "", &terms.seats.contact).await?;
     let request = SellHoldRequest {
         hold: request.hold,
         buyer_id: request.buyer_id,

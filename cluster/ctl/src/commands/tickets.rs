@@ -1,10 +1,13 @@
-//! `tickets`: lists and reissues tickets, and lists and rotates their signing keys.
+//! `tickets`: lists, prints and reissues tickets, and lists and rotates their signing keys.
+
+use std::fs::File;
+use std::io::Write as _;
 
 use data_encoding::BASE32_NOPAD;
 use earlybird_proto::Reason;
 use earlybird_proto::v1::{
-    IssuedTicket, ListTicketKeysRequest, ListTicketsRequest, ReissueTicketRequest, RotateTicketKeyRequest,
-    TicketKey,
+    GetTicketsPdfRequest, IssuedTicket, ListTicketKeysRequest, ListTicketsRequest, ReissueTicketRequest,
+    RotateTicketKeyRequest, TicketKey,
 };
 use uuid::Uuid;
 
@@ -17,14 +20,19 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::short;
 use crate::output::{Listing, Output};
-use crate::rows::{TicketKeyRow, TicketTable};
+use crate::rows::{SavedTickets, TicketKeyRow, TicketTable};
 
 pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) -> Result<(), Failure> {
     match command {
         TicketsCommand::List { parent, buyer, codes, rows } => {
             let buyer_id = buyer.unwrap_or_default();
-            let request =
-                ListTicketsRequest { parent, buyer_id, without_codes: !codes, ..Default::default() };
+            let request = ListTicketsRequest {
+                parent,
+                buyer_id,
+                without_codes: !codes,
+                with_names: true,
+                ..Default::default()
+            };
             let tickets = read_first(rows, async |size, token| read_page(on, &request, size, token).await);
             manner.output.print(&TicketTable::new(tickets.await?))
         }
@@ -44,6 +52,21 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
                 failure => failure,
             })?;
             manner.output.print(&TicketTable::new(vec![ticket]))
+        }
+        TicketsCommand::Pdf { order, file, language } => {
+            let request = GetTicketsPdfRequest {
+                buyer_id: String::new(),
+                order,
+                language: language.unwrap_or_default(),
+            };
+            let pdf = on.tickets().get_tickets_pdf(on.quick(request)).await?.into_inner();
+            let file = file.unwrap_or_else(|| pdf.file_name.replace('/', "-").into());
+            let saved = File::create_new(&file).and_then(|mut created| created.write_all(&pdf.content));
+            saved.map_err(|error| Failure::failed(format!("cannot write {}: {error}", file.display())))?;
+            manner.output.print(&SavedTickets {
+                file: file.display().to_string(),
+                missing_scripts: pdf.missing_scripts,
+            })
         }
         TicketsCommand::Keys => {
             let listed = on.tickets().list_ticket_keys(on.quick(ListTicketKeysRequest {})).await?;

@@ -37,13 +37,18 @@ struct DrawnNumber {
 }
 
 pub(super) fn verify_draw(output: Output, check: &DrawCheck) -> Result<(), Failure> {
-    let key = match &check.public_key {
-        None => Chain::quicknet().public_key,
-        Some(text) => parse_key(text).map_err(|fault| Failure::usage(format!("--public-key: {fault}")))?,
-    };
+    let key = choose_key(check.public_key.as_deref())?;
     let in_file = |fault: String| format!("{}: {fault}", check.file.display());
     let status = read_status(&check.file).map_err(in_file).map_err(Failure::Usage)?;
     output.print(&verify(status, &key, &check.arrival).map_err(in_file).map_err(Failure::Failed)?)
+}
+
+/// The key of `--public-key`, or else that of quicknet.
+pub(super) fn choose_key(typed: Option<&str>) -> Result<Vec<u8>, Failure> {
+    match typed {
+        None => Ok(Chain::quicknet().public_key),
+        Some(text) => parse_key(text).map_err(|fault| Failure::usage(format!("--public-key: {fault}"))),
+    }
 }
 
 fn parse_key(text: &str) -> Result<Vec<u8>, String> {

@@ -1,6 +1,7 @@
 //! Reads a list of members from a CSV or xlsx file.
 
 mod birth_date;
+mod contact;
 
 use std::fs::File;
 use std::path::PathBuf;
@@ -11,18 +12,28 @@ use earlybird_tables::{Cell, Column, ListKind, RowFault, TableError, TableRow, r
 use jiff::civil::Date;
 
 use self::birth_date::{DateError, DateFormat, parse_birth_date};
+use self::contact::{CONTACT_COLUMNS, read_contact};
 use crate::failure::Failure;
 use crate::list_flags::{ListFlags, describe_list_error, list_notes};
 
-const MEMBER_LIST: ListKind<3> = ListKind {
+const MEMBER_LIST: ListKind<9> = ListKind {
     columns: [
         Column { field: "member_id", names: ID_HEADINGS, is_required: true },
         Column { field: "grade", names: GRADE_HEADINGS, is_required: false },
         Column { field: "birth_date", names: BIRTH_DATE_HEADINGS, is_required: false },
+        CONTACT_COLUMNS[0],
+        CONTACT_COLUMNS[1],
+        CONTACT_COLUMNS[2],
+        CONTACT_COLUMNS[3],
+        CONTACT_COLUMNS[4],
+        CONTACT_COLUMNS[5],
     ],
     key: 0,
     bytes_max: 1 << 30,
 };
+
+/// The most notes on cells of contacts that cannot be read.
+const CONTACT_NOTES_MAX: usize = 20;
 
 #[rustfmt::skip]
 const ID_HEADINGS: &[&str] = &[
@@ -47,7 +58,7 @@ const BIRTH_DATE_HEADINGS: &[&str] = &[
 /// A member list, and what its content may not tell.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct MemberList {
-    /// CSV or xlsx file with a header row: member_id, and optionally grade and birth_date
+    /// CSV or xlsx file with a header row: member_id, and optionally grade, birth_date, name (or first_name and last_name), email, phone and language
     #[arg(value_hint = ValueHint::FilePath)]
     file: PathBuf,
     /// How to read dates such as 03/04/1990 [default: an ambiguous date stops the import before it starts]
@@ -100,11 +111,18 @@ impl MemberList {
             options.columns.extend(heading.iter().map(|heading| format!("{}={heading}", column.field)));
         }
         let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
-        let outcome = read_table(file, &MEMBER_LIST, &options, |TableRow { line, cells }| {
-            let member = match cells
-                .map_err(RowError::Wrong)
-                .and_then(|cells| self.read_member(&cells, today))
-            {
+        let (mut notes, mut cell_notes) = (Vec::new(), Vec::new());
+        let mut visit_row = |TableRow { line, cells }| {
+            let report = |cause| {
+                if cell_notes.len() < CONTACT_NOTES_MAX {
+                    cell_notes.push(format!("line {line}: {cause}; the member is imported without it"));
+                }
+            };
+            let read = |[id, grade, birth, contact @ ..]: [Cell; 9]| {
+                let member = self.read_member(&[id, grade, birth], today)?;
+                Ok(Member { contact: read_contact(&contact, report), ..member })
+            };
+            let member = match cells.map_err(RowError::Wrong).and_then(read) {
                 Ok(member) => Ok((line, member)),
                 Err(RowError::Wrong(cause)) => Err(RowFault { line, cause }),
                 Err(RowError::Ambiguous(cause)) => {
@@ -112,12 +130,26 @@ impl MemberList {
                 }
             };
             visit(member).map_err(Interruption::Visitor)
-        });
+        };
+        let outcome = loop {
+            match read_table(&file, &MEMBER_LIST, &options, &mut visit_row) {
+                // Two columns for a contact's field do not keep the members out. The header is checked before any row is visited.
+                Err(Interruption::Table(TableError::RepeatedHeading { field, heading, .. }))
+                    if CONTACT_COLUMNS.iter().any(|column| column.field == field)
+                        && !options.columns.contains(&format!("{field}=")) =>
+                {
+                    notes.push(format!(
+                        "several columns are named {heading:?}, so no {field} is read; rename all but one"
+                    ));
+                    options.columns.push(format!("{field}="));
+                }
+                outcome => break outcome,
+            }
+        };
         let report = outcome.map_err(|interruption| match interruption {
             Interruption::Table(error) => refuse(describe_list_error(&error)),
             Interruption::Visitor(failure) => failure,
         })?;
-        let mut notes = Vec::new();
         for (has_column, what, flag) in [
             (report.has_columns[1], "grade", "--grade-column"),
             (report.has_columns[2], "birth date", "--birth-date-column"),
@@ -128,7 +160,7 @@ impl MemberList {
                 ));
             }
         }
-        notes.extend(list_notes(report));
+        notes.extend(list_notes(report).into_iter().chain(cell_notes));
         Ok(notes)
     }
 
@@ -154,7 +186,7 @@ impl MemberList {
                 },
             },
         };
-        Ok(Member { member_id, grade, birth_date, update_time: None })
+        Ok(Member { member_id, grade, birth_date, ..Member::default() })
     }
 }
 

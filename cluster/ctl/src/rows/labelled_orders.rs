@@ -41,6 +41,8 @@ impl LabelledOrder {
             format_amount(order.refunded_minor, &order.currency_code),
             order.currency_code.clone(),
             write_local(order.create_time, zone),
+            order.buyer_name.clone(),
+            order.booking_reference.clone(),
         ];
         Self { reference: order.reference.clone(), order: order.into(), labels_left, cells }
     }
@@ -58,6 +60,8 @@ impl Row for LabelledOrder {
         " refunded",
         "currency",
         "time",
+        "name",
+        "booking",
     ];
 
     fn cells(&self) -> Vec<String> {

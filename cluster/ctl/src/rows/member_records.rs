@@ -16,7 +16,7 @@ pub(crate) struct MemberRow {
 
 impl From<Member> for MemberRow {
     fn from(member: Member) -> Self {
-        let Member { member_id, grade, birth_date, update_time } = member;
+        let Member { member_id, grade, birth_date, update_time, .. } = member;
         Self { member_id, grade, birth_date, update_time: write_utc(update_time) }
     }
 }

@@ -1,6 +1,6 @@
 //! The outcome of a member import.
 
-use earlybird_proto::v1::ImportMembersResponse;
+use earlybird_proto::v1::{ImportMembersResponse, MemberFault};
 use earlybird_tables::{RowFault, escape_controls};
 use serde::Serialize;
 
@@ -17,6 +17,12 @@ pub(crate) struct MemberImport {
     /// Wrong rows, which were left out.
     rejected: u64,
     faults: Vec<LineFault>,
+    /// Contacts that are new or have changed.
+    #[serde(skip_serializing_if = "is_zero")]
+    contacts_written: u64,
+    /// Fields of contacts that were left out. Their members were imported.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    contact_faults: Vec<LineFault>,
     /// The node's last answer, whose counts are sums over the call.
     #[serde(skip)]
     totals: ImportMembersResponse,
@@ -28,6 +34,10 @@ struct LineFault {
     description: String,
 }
 
+fn is_zero(count: &u64) -> bool {
+    *count == 0
+}
+
 impl MemberImport {
     /// Adds the answer to a message whose members came from `lines`, and the wrong rows that were not sent.
     pub(crate) fn add_batch(&mut self, lines: &[u64], unsent: Vec<RowFault>, answer: ImportMembersResponse) {
@@ -37,13 +47,17 @@ impl MemberImport {
         self.faults.extend(
             unsent.into_iter().map(|RowFault { line, cause }| LineFault { line, description: cause }),
         );
-        self.faults.extend(answer.faults.iter().filter_map(|fault| {
+        let locate = |fault: &MemberFault| {
             let index = usize::try_from(fault.row.checked_sub(self.totals.received + 1)?).ok()?;
             Some(LineFault {
                 line: *lines.get(index)?,
                 description: format!("{}: {}", fault.field, fault.description),
             })
-        }));
+        };
+        self.faults.extend(answer.faults.iter().filter_map(locate));
+        self.contact_faults.extend(answer.contact_faults.iter().filter_map(locate));
+        self.contact_faults.truncate(FAULTS_NAMED_MAX);
+        self.contacts_written = answer.contacts_written;
         self.faults.sort_by_key(|fault| fault.line);
         self.faults.truncate(FAULTS_NAMED_MAX);
         self.totals = answer;
@@ -63,6 +77,13 @@ impl Shown for MemberImport {
             .collect();
         if *rejected > faults.len() as u64 {
             lines.push(format!("and {} more wrong rows", rejected - faults.len() as u64));
+        }
+        let left_out = |fault: &LineFault| {
+            format!("line {}: {}; the member is imported without it", fault.line, fault.description)
+        };
+        lines.extend(self.contact_faults.iter().map(left_out));
+        if self.contacts_written > 0 {
+            lines.push(format!("{} contacts written", self.contacts_written));
         }
         let unchanged = rows.saturating_sub(written + rejected);
         lines.push(format!("{rows} rows: {written} written, {unchanged} unchanged, {rejected} left out"));

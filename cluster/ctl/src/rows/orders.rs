@@ -32,6 +32,9 @@ pub(super) struct OrderRow {
     channel: &'static str,
     /// Of a complimentary order.
     note: String,
+    booking_reference: String,
+    /// Empty unless the order comes from a list.
+    buyer_name: String,
 }
 
 impl From<Order> for OrderRow {
@@ -49,6 +52,8 @@ impl From<Order> for OrderRow {
             currency_code: order.currency_code,
             payment_key: order.payment_key,
             note: order.note,
+            booking_reference: order.booking_reference,
+            buyer_name: order.buyer_name,
         }
     }
 }
@@ -61,7 +66,7 @@ impl FromIterator<Order> for Orders {
 
 impl Row for OrderRow {
     const HEADER: &'static [&'static str] =
-        &["order", "buyer", "state", " seats", " paid", " back", "currency", "time"];
+        &["order", "buyer", "state", " seats", " paid", " back", "currency", "time", "name", "booking"];
 
     fn cells(&self) -> Vec<String> {
         vec![
@@ -73,6 +78,8 @@ impl Row for OrderRow {
             format_amount(self.refunded_minor, &self.currency_code),
             self.currency_code.clone(),
             self.create_time.clone(),
+            self.buyer_name.clone(),
+            self.booking_reference.clone(),
         ]
     }
 }
@@ -112,6 +119,8 @@ mod tests {
             state: State::PartiallyRefunded.into(),
             amount_minor: 140_000,
             refunded_minor: 70_000,
+            buyer_name: "Ann".into(),
+            booking_reference: "CMRT-7".into(),
             currency_code: "KRW".into(),
             create_time: Some(prost_types::Timestamp { seconds: 1_800_000_000, nanos: 0 }),
             ..Default::default()
@@ -120,11 +129,11 @@ mod tests {
         assert_eq!(
             orders.text(),
             "\
-┌──────────┬───────┬────────────────────┬───────┬────────┬───────┬──────────┬──────────────────────┐
-│ order    ┆ buyer ┆ state              ┆ seats ┆ paid   ┆ back  ┆ currency ┆ time                 │
-╞══════════╪═══════╪════════════════════╪═══════╪════════╪═══════╪══════════╪══════════════════════╡
-│ carmen/7 ┆ ann   ┆ PARTIALLY_REFUNDED ┆     2 ┆ 140000 ┆ 70000 ┆ KRW      ┆ 2027-01-15T08:00:00Z │
-└──────────┴───────┴────────────────────┴───────┴────────┴───────┴──────────┴──────────────────────┘"
+┌──────────┬───────┬────────────────────┬───────┬────────┬───────┬──────────┬──────────────────────┬──────┬─────────┐
+│ order    ┆ buyer ┆ state              ┆ seats ┆ paid   ┆ back  ┆ currency ┆ time                 ┆ name ┆ booking │
+╞══════════╪═══════╪════════════════════╪═══════╪════════╪═══════╪══════════╪══════════════════════╪══════╪═════════╡
+│ carmen/7 ┆ ann   ┆ PARTIALLY_REFUNDED ┆     2 ┆ 140000 ┆ 70000 ┆ KRW      ┆ 2027-01-15T08:00:00Z ┆ Ann  ┆ CMRT-7  │
+└──────────┴───────┴────────────────────┴───────┴────────┴───────┴──────────┴──────────────────────┴──────┴─────────┘"
         );
         assert_eq!(serde_json::to_value(&orders).expect("it serialises")[0]["seats"][1], 11);
     }

@@ -1,7 +1,6 @@
 //! An order with the charge of each seat, as the counter shows it.
 
 use earlybird_proto::v1::{Order, Seat, SeatCharge};
-use earlybird_tables::escape_controls;
 use earlybird_text::money::format_amount;
 use serde::Serialize;
 
@@ -41,7 +40,8 @@ impl Receipt {
         let left = order.charges.iter().filter(|charge| order.seats_left.contains(&charge.seat));
         let charges = left.map(|charge| ChargeRow::new(charge, &order.currency_code, seats)).collect();
         let summary = format!(
-            "order {} of {}: {} {}, {}",
+            "booking reference {}\norder {} of {}: {} {}, {}",
+            order.booking_reference,
             short_order(&order.name),
             order.buyer_id,
             format_amount(order.amount_minor, &order.currency_code),
@@ -54,7 +54,7 @@ impl Receipt {
 
 impl Shown for Receipt {
     fn text(&self) -> String {
-        format!("{}\n{}", table(&self.charges, "no seats"), escape_controls(&self.summary))
+        format!("{}\n{}", table(&self.charges, "no seats"), self.summary)
     }
 }
 

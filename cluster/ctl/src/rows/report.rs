@@ -92,6 +92,8 @@ struct Provider {
     /// What could not be compared.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     gaps: Vec<String>,
+    #[serde(skip)]
+    outside_orders: u64,
 }
 
 impl From<v1::Report> for Report {
@@ -127,6 +129,7 @@ impl From<v1::Report> for Report {
             payment_keys: books.payment_keys,
             other_sums: books.other_sums,
             gaps: books.gaps,
+            outside_orders: books.outside_orders,
         });
         let journals = report
             .journals
@@ -238,9 +241,10 @@ impl Report {
             found => format!("DIFFERS from the journals of {}", found.join(", ")),
         });
         let provider = self.provider.as_ref().and_then(|provider| {
-            let Provider { payments, differing, payment_keys, other_sums, gaps } = provider;
+            let Provider { payments, differing, payment_keys, other_sums, gaps, .. } = provider;
             Some(match (differing, other_sums) {
                 (0, _) if !gaps.is_empty() => return None,
+                (0, _) if *payments == 0 => "no payment went through the payment provider".to_owned(),
                 (0, 0) => format!("agrees with the payment provider's books: {payments} payments"),
                 (0, _) => format!(
                     "agrees with the payment provider's books: {payments} payments, {other_sums} of them with another sum in this period"
@@ -253,12 +257,20 @@ impl Report {
         });
         let gaps = self.provider.iter().flat_map(|provider| &provider.gaps);
         let gaps = gaps.map(|gap| format!("NOT COMPARED with the payment provider's books: {gap}"));
+        let outside =
+            self.provider.iter().map(|provider| provider.outside_orders).filter(|orders| *orders > 0);
+        let outside = outside.map(|orders| {
+            format!(
+                "not checked against any provider: {orders} orders of the box office or of your own payments"
+            )
+        });
         let damaged = (!self.damaged_orders.is_empty())
             .then(|| format!("LACKS orders whose rows are damaged: {}", self.damaged_orders.join(", ")));
         journals
             .into_iter()
             .chain(provider)
             .chain(gaps)
+            .chain(outside)
             .chain(damaged)
             .map(|line| escape_controls(&line))
             .collect()
@@ -354,6 +366,17 @@ mod tests {
             refund_fee_minor: 20,
             ..Default::default()
         }
+    }
+
+    #[test]
+    fn report_claims_no_agreement_for_sales_that_no_provider_has_seen() {
+        let comparison = Some(v1::ReportComparison { outside_orders: 3, ..Default::default() });
+        let verdict =
+            Report::from(v1::Report { lines: vec![line("stalls", 3)], comparison, ..Default::default() })
+                .verdict();
+        let unchecked =
+            "not checked against any provider: 3 orders of the box office or of your own payments";
+        assert_eq!(verdict, ["no payment went through the payment provider", unchecked]);
     }
 
     #[test]

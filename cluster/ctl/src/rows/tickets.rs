@@ -23,6 +23,8 @@ pub(crate) struct TicketRow {
     reference: String,
     /// Empty unless it was asked for.
     code: String,
+    buyer_name: String,
+    booking_reference: String,
 }
 
 impl From<IssuedTicket> for TicketRow {
@@ -38,13 +40,15 @@ impl From<IssuedTicket> for TicketRow {
             issue_time: write_utc(ticket.issue_time),
             reference: ticket.reference,
             code: ticket.code,
+            buyer_name: ticket.buyer_name,
+            booking_reference: ticket.booking_reference,
         }
     }
 }
 
 impl Row for TicketRow {
     const HEADER: &'static [&'static str] =
-        &["seat", "ticket type", "order", "buyer", "reference", "presence"];
+        &["seat", "ticket type", "order", "buyer", "reference", "presence", "name", "booking reference"];
 
     fn cells(&self) -> Vec<String> {
         vec![
@@ -54,6 +58,8 @@ impl Row for TicketRow {
             self.buyer_id.clone(),
             self.reference.clone(),
             in_words(self.presence),
+            self.buyer_name.clone(),
+            self.booking_reference.clone(),
         ]
     }
 }
@@ -87,6 +93,22 @@ pub(crate) fn write_door_list(tickets: &[TicketRow]) -> String {
         csv += &(cells.join(",") + "\n");
     }
     csv
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct SavedTickets {
+    pub(crate) file: String,
+    pub(crate) missing_scripts: Vec<String>,
+}
+
+impl Shown for SavedTickets {
+    fn text(&self) -> String {
+        let missing = self
+            .missing_scripts
+            .iter()
+            .map(|script| format!("\nThe node has no font for {script}; those characters are left out."));
+        format!("saved {}{}", self.file, missing.collect::<String>())
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -135,8 +157,8 @@ mod tests {
         assert_eq!(
             Vec::from_iter(write_door_list(&[ticket.into()]).lines()),
             [
-                "\u{feff}seat,ticket type,order,buyer,reference,presence",
-                r#""1층, row A, seat 3","","carmen/7","'=1+""1""","a\nb","not entered""#
+                "\u{feff}seat,ticket type,order,buyer,reference,presence,name,booking reference",
+                r#""1층, row A, seat 3","","carmen/7","'=1+""1""","a\nb","not entered","","""#
             ]
         );
     }

@@ -11,8 +11,9 @@ use super::tree::{Content, Tree};
 use super::values::{DURATION, TIMESTAMP};
 
 /// Fields of a venue, a performance or a show that the server sets.
-const SET_BY_SERVER: [&str; 11] = [
+const SET_BY_SERVER: [&str; 12] = [
     "name",
+    "former_starts",
     "capacity",
     "categories",
     "zones",
@@ -86,6 +87,7 @@ impl FieldReader<'_> {
             "CreateAccessCodesRequest" => &["parent", "count", "request_id"],
             // A pause is the operator's, so a file cannot undo it.
             "WaitingRoom" => &["name", "performances", "paused", "etag"],
+            "Ballot" => &["name", "status"],
             "StandingArea" => &["first_seat"],
             _ => &[],
         };

@@ -35,13 +35,14 @@ pub(crate) use self::compare::FieldChange;
 pub(crate) use self::faults::{Faults, write_line};
 use self::performances::{PerformanceTable, expand_performances};
 pub(crate) use self::section::{Section, WAITING_ROOM};
+pub(crate) use self::times::read_time;
 use self::tree::{Content, Tree};
 use crate::failure::Failure;
 
 const FILE_BYTES_MAX: u64 = 16 << 20;
 
-const TABLES: [&str; 7] =
-    ["venue", "show", "performances", "defaults", "waiting_rooms", "access_codes", "campaigns"];
+const TABLES: [&str; 8] =
+    ["venue", "show", "performances", "defaults", "waiting_rooms", "access_codes", "campaigns", "ballots"];
 pub(crate) const SEATING_PLAN: &str = "seating_plan";
 
 /// A sale file, as far as it could be read.
@@ -55,6 +56,7 @@ pub(crate) struct SaleFile {
     pub(crate) waiting_rooms: Vec<Section>,
     pub(crate) code_sets: Vec<Section>,
     pub(crate) campaigns: Vec<Section>,
+    pub(crate) ballots: Vec<Section>,
     /// The errors that can be found without a node. A file that has any must not be applied.
     pub(crate) faults: Faults,
 }
@@ -106,7 +108,9 @@ impl SaleFile {
             &mut faults,
         );
         let campaigns = read_sections(&root, "campaigns", &find_message("Campaign")?, &zone, &mut faults);
+        let ballots = read_sections(&root, "ballots", &find_message("Ballot")?, &zone, &mut faults);
         for (sections, noun) in [
+            (&ballots, "ballot"),
             (&performances, "performance"),
             (&waiting_rooms, "waiting room"),
             (&code_sets, "set of codes"),
@@ -114,7 +118,17 @@ impl SaleFile {
         ] {
             check_unique_ids(sections, noun, &mut faults);
         }
-        Ok(Self { venue, list_options, show, performances, waiting_rooms, code_sets, campaigns, faults })
+        Ok(Self {
+            venue,
+            list_options,
+            show,
+            performances,
+            waiting_rooms,
+            code_sets,
+            campaigns,
+            ballots,
+            faults,
+        })
     }
 
     /// The content of the file that `seating_plan` names; none without that key.

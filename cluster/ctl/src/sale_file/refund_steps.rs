@@ -10,6 +10,7 @@ const STEPS_MAX: usize = 50;
 #[derive(Clone, Copy)]
 struct StepDays {
     after_payment_max: i64,
+    hours_max: i64,
     before_start_min: i64,
 }
 
@@ -21,6 +22,7 @@ pub(super) fn find_unreachable_steps(performance: &Tree) -> Vec<WrongField> {
         let own = days[index]?;
         let covers = |earlier: StepDays| {
             earlier.after_payment_max >= own.after_payment_max
+                && earlier.hours_max >= own.hours_max
                 && earlier.before_start_min <= own.before_start_min
         };
         let earlier = days[..index].iter().position(|earlier| earlier.is_some_and(covers))?;
@@ -39,10 +41,11 @@ pub(super) fn find_unreachable_steps(performance: &Tree) -> Vec<WrongField> {
 
 /// None for a step with a wrong value or a misspelt key of days, which has an error of its own.
 fn read_days(step: &Tree) -> Option<StepDays> {
-    let mut days = StepDays { after_payment_max: i64::MAX, before_start_min: 0 };
+    let mut days = StepDays { after_payment_max: i64::MAX, hours_max: i64::MAX, before_start_min: 0 };
     for (key, value) in step.entries() {
         match (key.as_str(), &value.content) {
             ("days_after_payment_max", Content::Integer(count)) => days.after_payment_max = *count,
+            ("hours_after_payment_max", Content::Integer(count @ 1..)) => days.hours_max = *count,
             ("days_before_start_min", Content::Integer(count)) => days.before_start_min = *count,
             ("fee_basis_points" | "fee_per_seat_minor" | "booking_fee_returned", _) => {}
             _ => return None,

@@ -165,7 +165,7 @@ impl Section {
             return self.add_fault(faults, "id", Failure::from(status));
         }
         for wrong in violations {
-            let messages = ["performance.", "venue.", "show.", "campaign.", "waiting_room."];
+            let messages = ["performance.", "venue.", "show.", "campaign.", "waiting_room.", "ballot."];
             let path = messages.into_iter().find_map(|message| wrong.field.strip_prefix(message));
             self.add_fault(
                 faults,

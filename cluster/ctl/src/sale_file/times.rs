@@ -7,7 +7,7 @@ use jiff::{Span, Timestamp};
 pub(super) const TIME_NEEDED: &str = "a day with its time, such as 2027-05-01 19:30, is needed";
 
 /// Reads a day with its time. A time that the clocks show twice is the earlier one; a time that they skip is refused.
-pub(super) fn read_time(text: &str, zone: &TimeZone) -> Result<Timestamp, String> {
+pub(crate) fn read_time(text: &str, zone: &TimeZone) -> Result<Timestamp, String> {
     let text = text.trim();
     // The parser would take a day alone for midnight, and ignore a time zone in brackets.
     if !text.contains(':') || text.contains('[') {

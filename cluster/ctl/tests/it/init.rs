@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{DONE, UNREACHABLE, check, check_unsent, run};
+use super::{DONE, UNREACHABLE, USAGE, check, check_unsent, run};
 
 #[test]
 fn sample_is_a_valid_plan_and_sale_file() {
@@ -32,4 +32,34 @@ fn existing_file_is_kept_and_nothing_is_written() {
         assert_eq!(fs::read_to_string(file).unwrap(), "mine");
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
     }
+}
+
+#[test]
+fn live_settings_have_the_domain_and_one_provider() {
+    for (provider, other) in [("toss", "stripe"), ("stripe", "toss")] {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().to_str().unwrap();
+        let output = run(&["init", path, "--live", "--domain", "Hall.Example", "--provider", provider]);
+        assert_eq!(output.status.code(), Some(DONE));
+        for name in ["earlybird.toml", "shop.toml", "Caddyfile"] {
+            let text = fs::read_to_string(folder.path().join(name)).unwrap();
+            assert!(text.contains("tickets.hall.example") && text.contains(provider), "{text}");
+            assert!(!text.to_lowercase().contains(other) && !text.contains("\n@"), "{text}");
+            assert!(name == "Caddyfile" || text.parse::<toml_edit::DocumentMut>().is_ok(), "{text}");
+        }
+    }
+}
+
+#[test]
+fn live_settings_need_a_plain_domain_and_replace_no_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().to_str().unwrap();
+    for domain in ["https://hall.example", "hall.example:443", "a..b", "localhost", "a\"\nb", "극장.kr", ""]
+    {
+        check(&["init", path, "--live", "--domain", domain], USAGE, "a name such as example.com");
+    }
+    check(&["init", path, "--domain", "hall.example"], USAGE, "--live");
+    fs::write(folder.path().join("Caddyfile"), "mine").unwrap();
+    check(&["init", path, "--live"], 1, "Caddyfile already exists");
+    assert_eq!(fs::read_dir(path).unwrap().count(), 1);
 }

@@ -1,6 +1,8 @@
 //! Compares the ledger with the engine (I12).
 
-use earlybird_engine::{HoldView, OrderView, RefundState, SeatCharge, SeatClaim, SeatStatus, State};
+use earlybird_engine::{
+    HoldView, OrderView, RefundState, ResaleStage, SeatCharge, SeatClaim, SeatStatus, State,
+};
 
 use super::findings::Findings;
 use super::ledger::{HoldRecord, Ledger, OrderRecord, RefundProgress, RefundRecord, SeatOwner};
@@ -117,6 +119,24 @@ fn compare_orders(ledger: &Ledger, engine: &State, findings: &mut Findings) {
     for (record, view) in remembered().zip(engine.orders()) {
         let recorded = view.lines.iter().filter(|_| view.lines.has_recorded_charges());
         let charges: Vec<_> = recorded.map(|line| line.charge.into_owned()).collect();
+        let mut resales: Vec<_> = view
+            .resales
+            .iter()
+            .map(|line| (line.seat, line.payout_minor, line.stage() != ResaleStage::Listed))
+            .collect();
+        resales.sort_unstable();
+        findings.require(Rule::Resale, resales == ledger.resales_of(view.order), || {
+            format!(
+                "order {} resells {:?} by the ledger, {resales:?} by the engine",
+                view.order,
+                ledger.resales_of(view.order)
+            )
+        });
+        findings.require(
+            Rule::Transfers,
+            engine.recipients_of(view.order).eq(ledger.recipients_of(view.order)),
+            || format!("ledger and engine have other holders for order {}", view.order),
+        );
         let has_same_entries =
             view.lines.iter().all(|line| line.has_entered == (line.is_sold && ledger.has_entered(line.seat)));
         findings.require(
@@ -199,6 +219,12 @@ fn compare_waiters(ledger: &Ledger, engine: &State, findings: &mut Findings) {
                 )
             });
         }
+    }
+    for (buyer, category, count, position) in ledger.groups() {
+        let known = earlybird_engine::GroupView { category, count, position };
+        findings.require(Rule::Agreement, engine.groups_of(buyer).any(|live| live == known), || {
+            format!("{} is {known:?} by the ledger, and not by the engine", buyer.0)
+        });
     }
     let (known, live) = (ledger.counts().waiters, engine.counts().waiters);
     findings.require(Rule::Agreement, known == live, || {

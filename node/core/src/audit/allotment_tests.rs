@@ -1,6 +1,6 @@
-//! I15.
+//! I15 and I25.
 
-use earlybird_engine::{Allotment, Event, Settings, Terms, TermsExtension};
+use earlybird_engine::{Allotment, BallotLock, Event, Settings, Terms, TermsExtension};
 
 use super::rule::Rule;
 use super::script_for_tests::{Script, indices, settings};
@@ -32,4 +32,12 @@ fn an_allotment_is_released_once() {
     let mut script = Script::new();
     script.entry([allotted()]).entry([released()]).entry([released()]);
     script.assert_violates(Rule::Allotments, 1, "released twice");
+}
+
+#[test]
+fn an_allotment_is_not_released_during_its_ballot() {
+    let lock = BallotLock { allotment: "club".into(), ..BallotLock::default() };
+    let mut script = Script::new();
+    script.entry([allotted()]).entry([Event::BallotLocked(Box::new(lock))]).entry([released()]);
+    script.assert_violates(Rule::Ballots, 1, "released in a ballot");
 }

@@ -109,9 +109,11 @@ impl<'l> OrdersTable<'l> {
                 format!("reports count {reported} as kept of order {}, and the journal {kept}", row.order)
             });
         }
-        let agree = record
-            .as_ref()
-            .is_some_and(|record| is_row(record, row, self.currency) && self.has_details(record, row));
+        let agree = record.as_ref().is_some_and(|record| {
+            is_row(record, row, self.currency)
+                && self.has_handovers(record, row)
+                && self.has_details(record, row)
+        });
         findings.require(Rule::OrdersTable, agree, || match record {
             Some(record) => {
                 format!("order {} is {record:?} by the journal, and {row:?} in the table", row.order)
@@ -155,6 +157,15 @@ impl<'l> OrdersTable<'l> {
             && refunds.iter().zip(&details.refunds).all(|(record, refund)| is_refund(record, refund))
     }
 
+    fn has_handovers(&self, record: &OrderRecord<'_>, row: &OrderRow) -> bool {
+        let mut resales: Vec<_> =
+            row.details.resales.iter().map(|line| (line.seat, line.payout_minor, line.resold)).collect();
+        resales.sort_unstable();
+        let transferred = self.ledger.recipients_of(record.order).map(|(seat, _)| seat.0);
+        resales == self.ledger.resales_of(record.order)
+            && transferred.eq(row.details.transferred_seats.iter().copied())
+    }
+
     /// Whether the row has the exchanges of the journal, and knows for each charge the seat that it was paid for.
     fn has_exchanges(&self, record: &OrderRecord<'_>, details: &OrderDetails) -> bool {
         let journalled =
@@ -188,7 +199,7 @@ impl<'l> OrdersTable<'l> {
 fn is_row(record: &OrderRecord<'_>, row: &OrderRow, currency: &str) -> bool {
     let seats = |seats: &[SeatIndex]| -> Vec<Seat> { seats.iter().map(|seat| Seat(seat.0)).collect() };
     row.buyer.as_str() == &*record.buyer.0
-        && row.state == order_state_name(record)
+        && row.state == order_state_name(record, row.details.resales.len())
         && row.amount_minor == record.amount_minor
         && row.refunded_minor == record.refunded_minor
         && row.currency == currency
@@ -270,11 +281,11 @@ fn paid_minor(details: &OrderDetails) -> i128 {
 }
 
 /// The API's name of an order's state, derived from the ledger.
-fn order_state_name(record: &OrderRecord<'_>) -> &'static str {
+fn order_state_name(record: &OrderRecord<'_>, resales: usize) -> &'static str {
     match record.state {
         OrderStateName::Paying if record.deposit_deadline.is_some() => "AWAITING_DEPOSIT",
         OrderStateName::Paying => "PAYING",
-        OrderStateName::Paid if record.seats_left.len() == record.seats.len() => "PAID",
+        OrderStateName::Paid if record.seats_left.len() + resales == record.seats.len() => "PAID",
         OrderStateName::Paid => "PARTIALLY_REFUNDED",
         OrderStateName::Declined => "DECLINED",
         OrderStateName::Refunding => "REFUNDING",

@@ -132,8 +132,8 @@ fn a_random_sale_is_clean() {
     let checks = std::mem::replace(findings, Findings::new()).into_checks();
     let broken: Vec<_> = checks.iter().filter(|check| check.violations > 0).collect();
     assert!(broken.is_empty(), "{broken:#?}");
-    let idle: Vec<_> = checks.iter().filter(|check| check.checked == 0).collect();
-    assert!(idle.is_empty(), "checked nothing: {idle:?}");
+    let idle: Vec<_> = checks.iter().filter(|check| check.checked == 0).map(|check| &check.id).collect();
+    assert_eq!(idle, ["I25"], "only the rule of ballots has nothing to check here");
     let lateness = replay.ledger.into_lateness();
     assert!(lateness.expired > 100 && lateness.excused > 0 && lateness.max_ms < 200, "{lateness:?}");
 }
@@ -147,6 +147,37 @@ fn a_random_sale_with_draws_is_clean() {
     let mut replay = Replay::new(&layout(40), &settings, Millis(200), 1_000, u64::MAX);
     assert!(sale.records.iter().all(|record| replay.replay_record(record).is_continue()));
     assert!(replay.events["rested"] > 100 && replay.events["offered"] > 100, "{:?}", replay.events);
+    let violations = violations(finish_replay(replay, Some(sale.state)));
+    assert!(violations.is_empty(), "{violations:?}");
+}
+
+#[test]
+fn a_random_sale_with_a_ballot_is_clean() {
+    let mut settings = (*settings_with_tickets()).clone();
+    let allotments = vec![Allotment::new("club", indices(&[30, 31, 32, 33, 34, 35]))];
+    settings.extension.get_or_insert_default().allotments = allotments;
+    let settings = Arc::new(settings);
+    let mut sale = Sale { state: State::new(layout(40), Arc::clone(&settings)), ..Sale::new(6) };
+    let seat = |position: u32| {
+        BallotStep::Seat(BallotWinner {
+            buyer: BuyerId(format!("winner-{position}").into()),
+            category: CategoryIndex(0),
+            count: 2,
+            round: 1,
+            position,
+            previous: position - 1,
+            pay_within: Millis(5_000),
+        })
+    };
+    for step in [BallotStep::Lock, seat(1), seat(2), seat(3), BallotStep::End] {
+        let entries = sale.records.len();
+        let request = BallotRequest { ballot: "fans".into(), allotment: "club".into(), step };
+        sale.act(&Action::Ballot(Box::new(request)).into());
+        assert_eq!(sale.records.len(), entries + 1);
+        sale.run(500);
+    }
+    let mut replay = Replay::new(&layout(40), &settings, Millis(200), 1_000, u64::MAX);
+    assert!(sale.records.iter().all(|record| replay.replay_record(record).is_continue()));
     let violations = violations(finish_replay(replay, Some(sale.state)));
     assert!(violations.is_empty(), "{violations:?}");
 }

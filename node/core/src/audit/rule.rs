@@ -28,11 +28,14 @@ pub(super) enum Rule {
     Tickets,
     CheckIns,
     Admissions,
+    Resale,
+    Transfers,
+    Ballots,
 }
 
 impl Rule {
     /// All rules, in the order in which they are reported.
-    pub(super) const ALL: [Self; 25] = [
+    pub(super) const ALL: [Self; 28] = [
         Self::OneClaim,
         Self::StaysSold,
         Self::Money,
@@ -58,6 +61,9 @@ impl Rule {
         Self::Tickets,
         Self::CheckIns,
         Self::Admissions,
+        Self::Resale,
+        Self::Transfers,
+        Self::Ballots,
     ];
 
     /// The id of the invariant, and a description of the check.
@@ -133,6 +139,18 @@ impl Rule {
                 "I20",
                 "in a phase with a waiting room, only buyers whom it has admitted hold seats or join waitlists",
             ),
+            Self::Resale => (
+                "I23",
+                "a listed line ends with its seat and a new code, or with its payout, and never with both",
+            ),
+            Self::Transfers => (
+                "I24",
+                "a transfer is accepted once, in time, and with new codes; the payer cannot dispose of its tickets",
+            ),
+            Self::Ballots => (
+                "I25",
+                "only winners take seats of an allotment that a ballot has locked, each once and in the order of the draw",
+            ),
             Self::Limits => ("I13", "no buyer, hold or waitlist exceeds the limits of the performance"),
         }
     }
@@ -153,6 +171,8 @@ impl Rule {
             "I17" => Self::Exchanges,
             "I18" => Self::Tickets,
             "I19" => Self::CheckIns,
+            "I23" => Self::Resale,
+            "I24" => Self::Transfers,
             _ => Self::Journal,
         }
     }

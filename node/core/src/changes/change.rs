@@ -2,7 +2,8 @@
 
 use bytes::Bytes;
 use earlybird_engine::{
-    Entry, Event, Form, HoldId, Millis, OrderId, RefundId, SeatCharge, SeatIndex, Timestamp, decode_entry,
+    Entry, Event, Form, GroupWish, HoldId, Listing, Millis, OrderId, RefundId, SeatCharge, SeatIndex,
+    Timestamp, Transfer, decode_entry,
 };
 use earlybird_persistence::{
     CommitPlace, CommittedRow, JournalRecord, PEOPLE, PerformanceId, PersonChange, Sequence,
@@ -20,6 +21,11 @@ const PEOPLE_CHANGES: &str = "people/changes/";
 /// Who has caused a change that a caller without a name asked for, and one that nobody asked for.
 pub const BY_CALLER: &str = "caller";
 const BY_SERVER: &str = "server";
+
+/// The reason of a reissue that a transfer has caused.
+pub(crate) const BY_TRANSFER: &str = "TRANSFER";
+/// The reason of a transfer that ends with its tickets.
+const VOID: &str = "VOID";
 
 /// Where a change is in the journal of its performance: the number of its entry, and its place in that.
 pub type ChangePlace = (u64, u32);
@@ -109,6 +115,13 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
         // The engine and the API number the channels alike.
         change.channel = extension.origin.as_ref().map_or(0, |origin| origin.channel);
     }
+    if let (
+        Event::TicketReissued { .. },
+        Some(Event::TransferAccepted { .. } | Event::TransferReturned { .. }),
+    ) = (event, entry.events.first())
+    {
+        BY_TRANSFER.clone_into(&mut change.reason);
+    }
     Some(Change {
         // A database that was restored from a backup gives its places out again, but at other times. Entries of older forms keep the ids by
         // which their readers know them.
@@ -175,6 +188,20 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         |kind, order: &OrderId| Change { order: names::of_order(performance, order), ..of_type(kind) };
     let of_refund =
         |kind, order: &OrderId, refund: &RefundId| Change { refund: refund.0, ..of_order(kind, order) };
+    let of_group = |kind, wish: &GroupWish| Change {
+        category: wish.category_name.clone(),
+        count: wish.count,
+        ..of_type(kind)
+    };
+    let of_transfer = |kind, transfer: &Transfer| Change {
+        seats: transfer.seats.clone(),
+        ..of_order(kind, &transfer.order_id())
+    };
+    let of_listing = |kind, listing: &Listing| Change {
+        seats: listing.seats.clone(),
+        amount_minor: listing.payouts_minor.iter().copied().fold(0, i64::saturating_add),
+        ..of_order(kind, &listing.order_id())
+    };
     let change = match event {
         Event::Held { hold, buyer, seats, deadline, .. } => Change {
             buyer_id: buyer.0.to_string(),
@@ -237,6 +264,35 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::WaitlistLeft { seat, buyer } => {
             Change { buyer_id: buyer.0.to_string(), seats: vec![seat.0], ..of_type(Type::Left) }
         }
+        Event::GroupJoined { buyer, wish } => {
+            Change { buyer_id: buyer.0.to_string(), ..of_group(Type::Waiting, wish) }
+        }
+        Event::GroupLeft { buyer, wish } => {
+            Change { buyer_id: buyer.0.to_string(), ..of_group(Type::Left, wish) }
+        }
+        Event::GroupOffered { buyer, offer } => Change {
+            buyer_id: buyer.0.to_string(),
+            seats: offer.seats.clone(),
+            count: offer.seats.len() as u32,
+            expire_time: wire_time(offer.deadline().plus(holds_waited)),
+            ..of_hold(Type::Offered, &offer.hold_id())
+        },
+        Event::TransferOffered(transfer) => Change {
+            expire_time: wire_time(Timestamp(transfer.deadline_ms)),
+            ..of_transfer(Type::TransferOffered, transfer)
+        },
+        Event::TransferCancelled(transfer) => of_transfer(Type::TransferCancelled, transfer),
+        Event::TransferAccepted { buyer, transfer } => {
+            Change { buyer_id: buyer.0.to_string(), ..of_transfer(Type::Transferred, transfer) }
+        }
+        Event::TransferReturned { buyer, transfer } => Change {
+            buyer_id: buyer.0.to_string(),
+            reason: if transfer.is_void { VOID } else { "" }.to_owned(),
+            ..of_transfer(Type::TransferReturned, transfer)
+        },
+        Event::Listed(listing) => of_listing(Type::Listed, listing),
+        Event::ListingEnded(listing) => of_listing(Type::ListingEnded, listing),
+        Event::Resold(listing) => of_listing(Type::Resold, listing),
         Event::Blocked { seats } => Change { seats: seat_numbers(seats), ..of_type(Type::Blocked) },
         Event::Unblocked { seats } => Change { seats: seat_numbers(seats), ..of_type(Type::Unblocked) },
         Event::PerformanceCancelled => of_type(Type::Cancelled),
@@ -260,12 +316,25 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
         Event::ScanUndone { scan } => describe_scan(performance, Type::CheckInUndone, scan),
         Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } | Event::Admitted { .. } => return None,
         Event::TermsChanged { .. } => of_type(Type::Updated),
+        Event::Postponed(former) => {
+            let postponement = former.postponement.as_ref()?;
+            Change {
+                former_start_time: wire_time(Timestamp(former.start_ms)),
+                start_time: wire_time(Timestamp(postponement.new_start_ms)),
+                expire_time: wire_time(Timestamp(postponement.full_refunds_until_ms)),
+                reason: postponement.reason.clone(),
+                ..of_type(Type::Postponed)
+            }
+        }
         Event::PerformanceDeleted => of_type(Type::Deleted),
         // An order that waits for this has been told as PAYING.
         Event::SettlementAwaited { .. }
         | Event::RequestsForgotten
         | Event::RequestRecorded
         | Event::IntentCreated(_)
+        | Event::ListingRecalled(_)
+        | Event::BallotLocked(_)
+        | Event::BallotEnded(_)
         | Event::OrdersForgotten { .. } => {
             return None;
         }

@@ -148,6 +148,37 @@ impl HistorySearch {
             Event::WaitlistJoined { seat, buyer } | Event::WaitlistLeft { seat, buyer } => {
                 return self.concerns(buyer, &[*seat]).then(Owner::default);
             }
+            Event::GroupJoined { buyer, .. } | Event::GroupLeft { buyer, .. } => {
+                return self.concerns(buyer, &[]).then(Owner::default);
+            }
+            Event::GroupOffered { buyer, offer } => {
+                self.add_hold(offer.hold_id(), buyer, &offer.seat_indexes())
+            }
+            Event::TransferAccepted { buyer, .. } | Event::TransferReturned { buyer, .. }
+                if self.concerns(buyer, &[]) =>
+            {
+                return Some(Owner::default());
+            }
+            Event::TransferOffered(transfer)
+            | Event::TransferCancelled(transfer)
+            | Event::TransferAccepted { transfer, .. }
+            | Event::TransferReturned { transfer, .. } => {
+                let order = Some(transfer.order_id());
+                return transfer
+                    .seat_indexes()
+                    .into_iter()
+                    .find_map(|seat| self.find_ticket_owner(seat, order));
+            }
+            Event::Listed(listing)
+            | Event::ListingEnded(listing)
+            | Event::ListingRecalled(listing)
+            | Event::Resold(listing) => {
+                let order = Some(listing.order_id());
+                return listing
+                    .seat_indexes()
+                    .into_iter()
+                    .find_map(|seat| self.find_ticket_owner(seat, order));
+            }
             Event::Blocked { seats } | Event::Unblocked { seats } => {
                 let is_among = matches!(&self.subject, HistorySubject::Seat(seat) if seats.contains(seat));
                 return is_among.then(Owner::default);
@@ -160,6 +191,7 @@ impl HistorySearch {
             Event::RequestsForgotten
             | Event::RequestRecorded
             | Event::IntentCreated(_)
+            | Event::Postponed(_)
             | Event::OrdersForgotten { .. }
             | Event::SalePaused { .. }
             | Event::SaleResumed
@@ -168,6 +200,8 @@ impl HistorySearch {
             | Event::Admitted { .. }
             | Event::TermsChanged { .. }
             | Event::AllotmentReleased { .. }
+            | Event::BallotLocked(_)
+            | Event::BallotEnded(_)
             | Event::PerformanceDeleted => return None,
         };
         self.claims.get(&claim).cloned()

@@ -26,12 +26,14 @@ mod recent;
 mod scan;
 mod stall;
 mod taxes;
+mod terms;
 
 use std::sync::Arc;
 
 use earlybird_persistence::{CommitPlace, CommittedRow, FeedStore, StoreError};
 use tokio::sync::Semaphore;
 
+pub(crate) use change::BY_TRANSFER;
 pub use change::{BY_CALLER, ChangePlace, change_id, parse_change_id, parse_place, seat_numbers};
 pub use filter::ChangeFilter;
 pub use history::HistorySubject;

@@ -1,4 +1,5 @@
-//! Adds the buyer, seats, amount and tax to `PAID` and `REFUNDED` changes, and the buyer and seat labels to `EXCHANGED` and the changes of the door.
+//! Adds the buyer, seats, amount and tax to `PAID` and `REFUNDED` changes, and the buyer and seat labels to `EXCHANGED` and the changes of
+//! transfer, resale and the door.
 //!
 //! Their events name only an order and a refund, and a reader's cursor may lie after the earlier events of that order. So the fields come from
 //! the `orders` table, which is written in the same transaction as the event. They never change there, except that an erasure replaces the buyer.
@@ -21,7 +22,13 @@ use crate::catalog::StoredVenue;
 const ORDERS_AT_ONCE_MAX: usize = 500;
 
 fn has_order_fields(kind: Type) -> bool {
-    matches!(kind, Type::Paid | Type::Refunded | Type::Exchanged) || is_of_door(kind)
+    matches!(
+        kind,
+        Type::Paid | Type::Refunded | Type::Exchanged | Type::Listed | Type::ListingEnded | Type::Resold
+    ) || matches!(
+        kind,
+        Type::TransferOffered | Type::TransferCancelled | Type::Transferred | Type::TransferReturned
+    ) || is_of_door(kind)
 }
 
 fn is_of_door(kind: Type) -> bool {
@@ -136,7 +143,9 @@ fn copy_order_fields(change: &mut Change, order: &OrderSummary, venue: Option<&S
         change.amount_minor = order.amount_minor;
         change.taxes = sum_taxes(&order.taxes);
     }
-    change.buyer_id = order.buyer.to_string();
+    if !matches!(change.r#type(), Type::Transferred | Type::TransferReturned) {
+        change.buyer_id = order.buyer.to_string();
+    }
     if !has_order_fields(change.r#type()) {
         return;
     }

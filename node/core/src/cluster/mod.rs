@@ -11,6 +11,7 @@
 //! The store decides who owns a bucket; the view here is a copy that may be late. A late copy does no harm, since every change of
 //! owner compares the epoch in the store, and so does every write (I9). A node without peers runs the same code.
 
+mod claims;
 mod crashes;
 mod drain;
 pub(crate) mod entrants;

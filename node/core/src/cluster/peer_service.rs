@@ -8,8 +8,10 @@ use earlybird_proto::cluster::peer_server::Peer;
 use earlybird_proto::cluster::{
     AdmissionsResponse, AdmitRequest, ForgetEntrantRequest, ForgetEntrantResponse, HandOverRequest,
     HandOverResponse, LoadsRequest, LoadsResponse, PrepareRequest, PrepareResponse, ReadAdmissionRequest,
-    ReadDateRequest, ReadDateResponse, ReceiveRequest, ReceiveResponse,
+    ReadClaimsRequest, ReadClaimsResponse, ReadDateRequest, ReadDateResponse, ReceiveRequest,
+    ReceiveResponse,
 };
+use prost::Message as _;
 use tonic::{Request, Response, Status};
 
 use super::Cluster;
@@ -101,6 +103,15 @@ impl Peer for PeerService {
         request: Request<ReadAdmissionRequest>,
     ) -> Result<Response<AdmissionsResponse>, Status> {
         Ok(Response::new(self.directory.read_admission(request.into_inner()).await))
+    }
+
+    async fn read_claims(
+        &self,
+        request: Request<ReadClaimsRequest>,
+    ) -> Result<Response<ReadClaimsResponse>, Status> {
+        let claims = self.directory.read_claims(request.get_ref()).await;
+        let claims = claims.map_err(|cause| Status::unavailable(format!("{cause:?}")))?;
+        Ok(Response::new(ReadClaimsResponse { claims: claims.encode_to_vec() }))
     }
 
     async fn forget_entrant(

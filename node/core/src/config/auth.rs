@@ -80,12 +80,19 @@ impl AuthConfig {
         self.enabled && (self.discovery || self.jwks_url.is_some())
     }
 
+    /// Whether any setting for JWTs is made. Without one, the node accepts only its own API keys.
+    #[must_use]
+    pub fn accepts_jwts(&self) -> bool {
+        let has_file = self.hs256_secret_file.is_some() || self.jwks_file.is_some();
+        has_file || self.fetches_keys() || !self.issuer.is_empty() || !self.audience.is_empty()
+    }
+
     pub(super) fn check(&self, config: &Config, checks: &mut Checks) {
         checks.require_duration_ms("auth.leeway", self.leeway, 0, 300_000);
         checks.require_duration_ms("auth.stream_grace", self.stream_grace, 0, 3_600_000);
         self.check_key_source(checks);
         self.check_claims(checks);
-        if self.enabled {
+        if self.enabled && self.accepts_jwts() {
             if self.issuer.is_empty() {
                 checks.add_fault("auth.issuer", "is needed when auth.enabled is true");
             }
@@ -98,7 +105,7 @@ impl AuthConfig {
                     "needs auth.discovery, auth.jwks_url, auth.jwks_file or auth.hs256_secret_file",
                 );
             }
-        } else if !self.allow_insecure && !config.grpc.listen.ip().is_loopback() {
+        } else if !self.enabled && !self.allow_insecure && !config.grpc.listen.ip().is_loopback() {
             // A certificate lets its owner in, and says nothing about what they may do.
             let danger = if config.tls.client_auth == ClientAuth::Required {
                 "any client with a certificate may call every method, including refunds"

@@ -25,6 +25,7 @@ impl Checks {
         config.payments.check(&mut checks);
         config.coupons.check(&mut checks);
         config.jobs.check(&mut checks);
+        config.mail.check(&mut checks);
         config.waiting_rooms.check(&mut checks);
         config.auth.check(config, &mut checks);
         config.log.check(&mut checks);

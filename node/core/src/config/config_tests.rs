@@ -64,6 +64,11 @@ fn the_example_names_every_key_with_its_default() {
     config.browsers.public_url = Some("x".into());
     config.console.listen = Some(config.grpc.listen);
     config.cluster.key_file = Some("x".into());
+    config.mail.password_file = Some("x".into());
+    config.mail.ca_file = Some("x".into());
+    config.mail.templates_dir = Some("x".into());
+    config.mail.fonts_dir = Some("x".into());
+    config.mail.organisers = [("blue-square".to_owned(), MailSender::default())].into();
     config.tls.cert_file = Some("x".into());
     config.tls.key_file = Some("x".into());
     config.tls.ca_file = Some("x".into());
@@ -302,11 +307,11 @@ fn serving_others_unchecked_has_to_be_wanted() {
         &[console],
     );
     load(&sources(&self::file("[console]\nlisten = \"127.0.0.1:8081\"\n"), &[])).unwrap();
+    load(&sources(&self::file("[auth]\nenabled = true\n"), &[public])).unwrap();
     check(
-        "[auth]\nenabled = true\n",
+        "[auth]\nenabled = true\nissuer = \"login\"\n",
         &[],
         &[
-            "auth.issuer: is needed when auth.enabled is true",
             "auth.audience: is needed when auth.enabled is true",
             "auth.enabled: needs auth.discovery, auth.jwks_url, auth.jwks_file or auth.hs256_secret_file (set in FILE)",
         ],

@@ -10,7 +10,7 @@ use figment::{Figment, Profile, Provider};
 use super::Config;
 use super::check::Checks;
 use super::fault::{ConfigError, ConfigFault, describe_error, describe_syntax_error, describe_unknown_key};
-use super::text_file::read_text_file;
+use super::read_text_file;
 
 /// Largest configuration file.
 const FILE_BYTES_MAX: u64 = 1024 * 1024;

@@ -22,6 +22,7 @@ mod jobs;
 mod lane;
 mod load;
 mod log;
+mod mail;
 mod names;
 mod node;
 mod payments;
@@ -30,7 +31,6 @@ mod secret_file;
 mod shard;
 mod store;
 mod stripe;
-mod text_file;
 mod tls;
 mod traces;
 mod value;
@@ -47,12 +47,14 @@ pub use browsers::BrowsersConfig;
 pub use cluster::{ClusterConfig, Rebalance};
 pub use console::ConsoleConfig;
 pub use coupons::{CouponsConfig, LeapDay};
+pub use earlybird_text::file::read_text_file;
 pub use fault::{ConfigError, ConfigFault};
 pub use grpc::GrpcConfig;
 pub use jobs::JobsConfig;
 pub use lane::LaneConfig;
 pub use load::{Sources, load};
 pub use log::{LogConfig, LogFormat};
+pub use mail::{MailConfig, MailSender, SmtpSecurity, SmtpServer, parse_mailbox};
 pub use names::NameList;
 pub use node::NodeConfig;
 pub use payments::{Gateway, PaymentsConfig, TossConfig};
@@ -62,7 +64,6 @@ pub use secret_file::read_secret;
 pub use shard::ShardConfig;
 pub(crate) use store::mask_url;
 pub use stripe::StripeConfig;
-pub use text_file::read_text_file;
 pub use tls::{ClientAuth, TlsConfig};
 pub use traces::{OtlpProtocol, TracesConfig};
 pub use traces::{parse_otlp_headers, parse_otlp_pairs};
@@ -86,6 +87,7 @@ pub struct Config {
     pub coupons: CouponsConfig,
     pub jobs: JobsConfig,
     pub webhooks: WebhooksConfig,
+    pub mail: MailConfig,
     pub waiting_rooms: WaitingRoomsConfig,
     pub auth: AuthConfig,
     pub log: LogConfig,
@@ -118,6 +120,7 @@ impl Config {
             &mut payments.toss.base_url,
             &mut payments.stripe.base_url,
             &mut traces.otlp_endpoint,
+            &mut shown.mail.smtp_url,
         ] {
             if !url.is_empty() {
                 *url = mask_url(url);

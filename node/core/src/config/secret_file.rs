@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::Context as _;
 use secrecy::SecretString;
 
-use super::text_file::read_text_file;
+use super::read_text_file;
 
 /// Longest file that is taken for a secret.
 const SECRET_BYTES_MAX: u64 = 4_096;

@@ -6,6 +6,7 @@ use earlybird_persistence::Store;
 
 use crate::cluster::Peers;
 use crate::deliveries::ReceiverNetwork;
+use crate::mail::Mailer;
 use crate::payments::ProviderAccounts;
 use crate::runtime::machine::Machine;
 use crate::waiting_rooms::beacon::Beacon;
@@ -20,4 +21,6 @@ pub struct Env {
     pub receivers: Arc<dyn ReceiverNetwork>,
     /// Decides the draws of waiting rooms; without one they are local.
     pub beacon: Option<Beacon>,
+    /// Writes and sends mail, and prints tickets.
+    pub mailer: Option<Arc<dyn Mailer>>,
 }

@@ -167,6 +167,7 @@ impl Env {
             gateway,
             receivers: Arc::new(PlainNetwork),
             beacon: None,
+            mailer: None,
         }
     }
 }

@@ -16,14 +16,17 @@ use tokio::time::Instant;
 use crate::access_codes::AccessCodes;
 use crate::audit::seals::keep_sealing;
 use crate::audit::{AuditReport, LiveAuditError, audit_live};
+use crate::ballots::{BallotParts, Ballots};
 use crate::catalog::Catalog;
 use crate::changes::{Changes, measure_stalls};
 use crate::cluster::entrants::ClusterEntrants;
 use crate::cluster::{Cluster, StoreContact};
 use crate::config::Config;
+use crate::contacts::Contacts;
 use crate::coupons::Coupons;
 use crate::deliveries::Deliveries;
 use crate::jobs::{JobKind, Jobs};
+use crate::mail::{Mail, MailParts};
 use crate::members::Members;
 use crate::payments::Payments;
 use crate::payments::reconciliation::{Reconciliation, ReconciliationJob};
@@ -70,11 +73,14 @@ pub struct Node {
     /// Sends the changes to other systems by webhooks.
     pub deliveries: Arc<Deliveries>,
     pub members: Arc<Members>,
+    pub contacts: Arc<Contacts>,
+    pub mail: Arc<Mail>,
     pub access_codes: Arc<AccessCodes>,
     pub coupons: Arc<Coupons>,
-    pub ticket_keys: TicketKeys,
+    pub ticket_keys: Arc<TicketKeys>,
     pub scanner_tokens: Arc<ScannerTokens>,
     pub waiting_rooms: Arc<WaitingRooms>,
+    pub ballots: Arc<Ballots>,
     /// Background work in steps, such as bulk issues of coupons.
     pub jobs: Arc<Jobs>,
     /// How long a reply waits for its entry to be durable.
@@ -93,14 +99,14 @@ impl Node {
     /// # Errors
     /// When the store does not answer.
     pub async fn start(config: &Config, env: Env) -> anyhow::Result<Arc<Self>> {
-        let Env { store, machine, peers, gateway, receivers, beacon } = env;
+        let Env { store, machine, peers, gateway, receivers, beacon, mailer } = env;
         let first_coupon = CouponId(config.shard.first_number);
         store.number_coupons_from(first_coupon).await.context("cannot number the coupons")?;
 
         let clock = Clock::start(&*store, Arc::clone(&machine)).await;
         let clock = Arc::new(clock.context("cannot read the store's clock")?);
         let ticket_keys = TicketKeys::start(store.clone(), Arc::clone(&clock)).await;
-        let ticket_keys = ticket_keys.context("cannot read the keys that sign tickets")?;
+        let ticket_keys = Arc::new(ticket_keys.context("cannot read the keys that sign tickets")?);
         let scanner_tokens =
             Arc::new(ScannerTokens::new(&ticket_keys, config.browsers.find_public_url(&config.tls)));
 
@@ -162,6 +168,20 @@ impl Node {
         tasks.spawn(measure_stalls(store.clone(), Arc::clone(&clock)));
         let deliveries = Deliveries::new(store.clone(), &clock, &changes, receivers, config.webhooks.clone());
         tasks.spawn(Arc::clone(&deliveries).run(Arc::clone(&directory)));
+        let contacts = Arc::new(Contacts::new(store.clone()));
+        let mail = Mail::new(MailParts {
+            config: config.mail.clone(),
+            mailer,
+            store: store.clone(),
+            clock: Arc::clone(&clock),
+            catalog: Arc::clone(&catalog),
+            changes: Arc::clone(&changes),
+            contacts: Arc::clone(&contacts),
+            directory: Arc::clone(&directory),
+            ticket_keys: Arc::clone(&ticket_keys),
+        });
+        mail.fix_cursor().await.context("cannot read the position of mail in the change feed")?;
+        tasks.spawn(Arc::clone(&mail).run());
         let members = Members::new(store.clone());
         let (grading, claiming) = (Arc::clone(&members), Arc::clone(&coupons));
         tasks.spawn(async move { grading.run_grades().await });
@@ -169,6 +189,16 @@ impl Node {
         let access_codes = AccessCodes::new(store.clone());
         let redeeming = Arc::clone(&access_codes);
         tasks.spawn(async move { redeeming.decide_uses().await });
+        let ballots = Ballots::new(BallotParts {
+            store: store.clone(),
+            cancellations: store.clone(),
+            clock: Arc::clone(&clock),
+            catalog: Arc::clone(&catalog),
+            directory: Arc::clone(&directory),
+            mail: Arc::clone(&mail),
+            beacon: beacon.clone(),
+        });
+        tasks.spawn(Arc::clone(&ballots).run());
         let waiting_rooms = WaitingRooms::new(WaitingRoomsSetup {
             store: store.clone(),
             clock: Arc::clone(&clock),
@@ -200,11 +230,14 @@ impl Node {
             changes,
             deliveries,
             members,
+            contacts,
+            mail,
             access_codes,
             coupons,
             ticket_keys,
             scanner_tokens,
             waiting_rooms,
+            ballots,
             jobs,
             ack_timeout: config.lane.ack_timeout,
             _ticker: ticker,
@@ -225,6 +258,7 @@ impl Node {
     /// Stops the node: refuses new commands, waits until the decided ones are durable and answered, and closes the store. It
     /// also waits some seconds for payments under way; the next run settles the rest. The caller sets the time limit.
     pub async fn drain(&self) {
+        self.mail.drain().await;
         self.jobs.drain().await;
         self.waiting_rooms.drain().await;
         self.directory.refuse_commands();

@@ -42,6 +42,8 @@ pub(crate) struct OrderFacts {
     /// The provider's code if it has refused a refund that the house owes: the money came late, or the performance was cancelled.
     /// Else empty.
     pub(super) refusal: Box<str>,
+    /// The payouts for resold seats that have failed, unless the whole order is owed.
+    pub(super) resale_debt_minor: i64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -231,6 +233,9 @@ impl OrderFacts {
         };
         let differ = |kind| {
             let (ours_minor, provider_code) = match kind {
+                DifferenceKind::RefundRefused if self.resale_debt_minor > 0 => {
+                    (self.balance_minor().saturating_sub(self.resale_debt_minor), self.refusal.clone())
+                }
                 // All of it should be gone but for the fees of earlier refunds, and what those paid back past the provider.
                 DifferenceKind::RefundRefused => {
                     (self.fees_minor.saturating_add(self.outside_minor), self.refusal.clone())
@@ -338,6 +343,7 @@ mod tests {
             is_deposit: false,
             is_reverted: false,
             refusal: Box::default(),
+            resale_debt_minor: 0,
         }
     }
 
@@ -353,6 +359,7 @@ mod tests {
             cancels: Vec::new(),
             tax_free_minor: 0,
             bank_refund: BankRefund::NoResult,
+            refund_window: Default::default(),
         }
     }
 

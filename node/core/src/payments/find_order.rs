@@ -68,7 +68,15 @@ fn read_facts(row: &OrderRow) -> OrderFacts {
     };
     // What was refused to buyers of cancelled performances is left out: there both sides have the same amounts.
     let last_late = refund_for(RefundReason::LateCapture);
+    let has_failed = |seat: &u32| {
+        row.details.refunds.iter().any(|refund| refund.state == "FAILED" && refund.seats.contains(seat))
+    };
+    let debts = row.details.resales.iter().filter(|line| line.resold && has_failed(&line.seat));
+    let resale_debt_minor = debts.map(|line| line.payout_minor).sum();
+    let last_failed =
+        row.details.refunds.iter().rfind(|refund| refund.state == "FAILED" && resale_debt_minor > 0);
     OrderFacts {
+        resale_debt_minor,
         payment: payment_name(row),
         route: read_route(row),
         state: read_order_state(row),
@@ -79,6 +87,6 @@ fn read_facts(row: &OrderRow) -> OrderFacts {
         currency: row.currency.to_string(),
         is_deposit: row.details.deposit_deadline_ms.is_some(),
         is_reverted: refund_for(RefundReason::DepositReverted).is_some(),
-        refusal: last_late.map(|refund| refund.failure.clone()).unwrap_or_default(),
+        refusal: last_late.or(last_failed).map(|refund| refund.failure.clone()).unwrap_or_default(),
     }
 }

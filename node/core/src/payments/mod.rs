@@ -54,6 +54,7 @@ mod reference;
 pub mod refunds;
 mod repeated_key;
 mod repeated_refusal;
+mod resale;
 mod review;
 mod runner;
 mod settlement;
@@ -83,6 +84,7 @@ pub use provider::http::{ConnectProvider, ProviderPool};
 pub use provider::intents::NextAction;
 pub use provider::open::check_gateway_keys;
 pub use provider::open::open_gateway;
+pub use provider::probe::{KeyProbe, probe_keys};
 pub use provider::stripe::STRIPE_VERSION;
 #[cfg(any(test, fuzzing))]
 pub use provider::stripe::fuzz;
@@ -297,6 +299,9 @@ impl Payments {
         let task = match due {
             DueSettlement::Payment(order) => Task::Payment(id, order),
             DueSettlement::Refund(refund) => Task::Refund(id, refund),
+            DueSettlement::EndedListing(order) => {
+                return drop(self.runtime.spawn(Arc::clone(self).forget_payout_account(id, order)));
+            }
             DueSettlement::CancelledDeposit(order) => return drop(self.wake_payment(&id, order)),
         };
         self.start_task(task, false);

@@ -90,6 +90,7 @@ mod tests {
             cancels: Vec::new(),
             tax_free_minor: 0,
             bank_refund: BankRefund::NoResult,
+            refund_window: Default::default(),
         }
     }
 

@@ -56,6 +56,7 @@ mod tests {
             is_deposit: false,
             is_reverted: false,
             refusal: Box::default(),
+            resale_debt_minor: 0,
         };
         let record = PaymentRecord {
             dispute: None,
@@ -68,6 +69,7 @@ mod tests {
             cancels: Vec::new(),
             tax_free_minor: 0,
             bank_refund: BankRefund::NoResult,
+            refund_window: Default::default(),
         };
         let orders = (1..).map(OrderId).zip(orders.iter().map(facts)).collect();
         assert_eq!(find_owner(orders, Some(&record)).map(|(order, _)| order), Some(OrderId(expected)));

@@ -4,7 +4,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, OrderStateName, OrderView, RefundReason, RefundState, State};
+use earlybird_engine::{OrderId, OrderStateName, OrderView, RefundReason, RefundState, ResaleStage, State};
 use earlybird_persistence::PerformanceId;
 
 use super::compare::{Comparison, Difference, DifferenceKind, OrderFacts};
@@ -168,13 +168,17 @@ impl Payments {
 fn last_refusal(state: &State, order: &OrderView<'_>) -> Box<str> {
     let is_owed = |reason| match order.state {
         OrderStateName::Declined => reason == RefundReason::LateCapture,
-        _ => state.cancelled_at().is_some(),
+        _ => state.cancelled_at().is_some() || sum_resale_debt(order) > 0,
     };
     let refusals = state.refunds_of(order.order).filter_map(|refund| match refund.state {
         RefundState::Failed(code) if is_owed(refund.reason) => Some(code.clone()),
         _ => None,
     });
     refusals.last().unwrap_or_default()
+}
+
+fn sum_resale_debt(order: &OrderView<'_>) -> i64 {
+    order.resales.iter().filter(|line| line.stage() == ResaleStage::Owed).map(|line| line.payout_minor).sum()
 }
 
 /// Reads all orders of the provider that share hold and payment key with this one. None when there is no such order.
@@ -195,6 +199,7 @@ fn read_order_facts(
         is_deposit: view.deposit_deadline.is_some(),
         is_reverted: state.refunds_of(view.order).any(|it| it.reason == RefundReason::DepositReverted),
         refusal: last_refusal(state, &view),
+        resale_debt_minor: if state.cancelled_at().is_none() { sum_resale_debt(&view) } else { 0 },
     };
     let named = state.order(order)?;
     let is_sent =

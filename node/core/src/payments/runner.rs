@@ -181,6 +181,10 @@ impl Payments {
         // 3. Keep for people what is left.
         if repairs {
             self.record_comparison(performance, &compared).await;
+            if matches!(&compared.comparison, Comparison::Differ(found) if found.kind == DifferenceKind::Disputed)
+            {
+                self.withdraw_disputed_listing(performance, compared.order).await;
+            }
         }
         Ok(match (compared.comparison, repaired) {
             (Comparison::Agree, None) => ReviewOutcome::Agrees,

@@ -11,6 +11,7 @@ use super::provider::accounts::has_intents;
 use super::provider_answer::{ANOTHER_AMOUNT, ChargeAnswer};
 use super::reference::{REVERSION_MARK, payment_name_of, refund_mark};
 use super::refunds::refund::{DEPOSIT_REVERTED, RefundAnswer, Repayment};
+use super::resale::has_later_payout;
 use super::tasks::TaskGuard;
 use super::{Cancellation, PaymentName, Payments, paid_outside};
 
@@ -164,9 +165,12 @@ impl Payments {
             }
         };
         // 4. Delete the account, also one that was named too late to be used, and write the outcome to the journal. No request
-        //    may name another in between, since nobody would delete it.
+        //    may name another in between, since nobody would delete it. A seller's account stays for later payouts.
         let hold_lock = self.coupons.lock_hold(&repayment.hold).await;
+        let is_needed =
+            |state: &State| state.refund(refund).map(|view| has_later_payout(state, order, view.seats));
         if (repayment.cancellation.refund_account.is_some() || !repayment.is_asked_for)
+            && !matches!(self.read_state(performance, is_needed).await, Ok(Some(true)))
             && let Some(account) = self.read_account(performance, order).await
         {
             self.forget_account(performance, order, &account).await;

@@ -18,6 +18,8 @@ pub(crate) enum DueSettlement {
     Refund(RefundId),
     /// The virtual account of the order is to be closed.
     CancelledDeposit(OrderId),
+    /// The bank account for the order's payout may be needed no more.
+    EndedListing(OrderId),
 }
 
 /// Counts the payments and refunds of each organiser that wait for the provider. Each has a task, also after its caller has hung up.
@@ -44,7 +46,7 @@ impl DueBacklog {
         match due {
             DueSettlement::Payment(_) => count_in(&self.payments, performance),
             DueSettlement::Refund(_) => count_in(&self.refunds, performance),
-            DueSettlement::CancelledDeposit(_) => None,
+            DueSettlement::CancelledDeposit(_) | DueSettlement::EndedListing(_) => None,
         }
     }
 

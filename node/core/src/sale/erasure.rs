@@ -22,8 +22,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use earlybird_engine::{Action, CodecError, Form, OrderView, RefundState, rename_buyer};
 use earlybird_persistence::{
-    BuyerErasureStore, BuyerId, Erasure, JobProgress, JobRow, PerformanceId, RoomLogCursor, RoomLogId,
-    Sequence, StoreError, new_alias,
+    BuyerErasureStore, BuyerId, Erasure, JobProgress, JobRow, PAGE_ROWS_MAX, PerformanceId, RoomLogCursor,
+    RoomLogId, Sequence, StoreError, new_alias,
 };
 use earlybird_proto::names;
 use earlybird_proto::v1::payment_difference::Kind;
@@ -176,6 +176,10 @@ impl JobKind for BuyerErasureJob {
             let what = "the buyer has a ticket, a hold, an admission or a refund there: start the job again when that is over";
             return Err(StepError::Fatal(format!("{names}: {what}")));
         }
+        if let Some(ballot) = find_running_ballot(&*self.store, &buyer).await? {
+            let what = "the buyer has an application there: start the job again when it is withdrawn, or the ballot has finished";
+            return Err(StepError::Fatal(format!("{}: {what}", names::of_ballot(ballot))));
+        }
         self.store
             .erase_person(&buyer, &new_alias(self.directory()?.machine().draw_uuid()), &job.job.id)
             .await?;
@@ -223,12 +227,32 @@ impl BuyerErasureJob {
     }
 }
 
+/// An unfinished ballot in which the buyer has an application.
+async fn find_running_ballot(
+    store: &dyn BuyerErasureStore,
+    buyer: &BuyerId,
+) -> Result<Option<String>, StoreError> {
+    for (ballot, application) in store.applications_of(buyer, "", PAGE_ROWS_MAX).await? {
+        if application.seats > 0
+            && store.ballots(&ballot, None, 1).await?.iter().any(|row| row.due_at.is_some())
+        {
+            return Ok(Some(ballot));
+        }
+    }
+    Ok(None)
+}
+
 /// Ends the buyer's waitlist entries. Under an alias they would get offers that no buyer can accept.
 async fn leave_waitlists(shard: &Shard, buyer: &BuyerId) -> Result<(), StepError> {
     let buyer = earlybird_engine::BuyerId::from(buyer.as_str());
-    let seats: Vec<_> = shard.read_state(|state| state.waits_of(&buyer).collect());
-    for seat in seats {
-        let leave = Action::LeaveWaitlist { buyer: buyer.clone(), seat };
+    let leaves: Vec<_> = shard.read_state(|state| {
+        let seats = state.waits_of(&buyer).map(|seat| Action::LeaveWaitlist { buyer: buyer.clone(), seat });
+        let groups = state
+            .groups_of(&buyer)
+            .map(|group| Action::LeaveGroup { buyer: buyer.clone(), category: group.category });
+        seats.chain(groups).collect()
+    });
+    for leave in leaves {
         match shard.submit_and_wait(leave.into(), None).await {
             // A rejection means that the buyer has left meanwhile, or was offered the seat.
             Ok(_) | Err(Failure::Rejected(_)) => {}
@@ -287,7 +311,7 @@ async fn erase_suspended(
     if has_business(shard, &erasure.buyer) || is_owed_money(store, shard, &erasure.buyer).await? {
         return Ok(ErasureOutcome::StillNeeded);
     }
-    if shard.read_state(|state| state.waits_of(&erasure.buyer.as_str().into()).next().is_some()) {
+    if shard.read_state(|state| state.is_waiting(&erasure.buyer.as_str().into())) {
         return Err(StepError::Retry("the buyer has joined a waitlist meanwhile".to_owned()));
     }
 

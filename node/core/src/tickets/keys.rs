@@ -9,6 +9,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{KeySeed, NewTicketKey, RequestId, StoreError, TicketKeyRow, TicketKeyStore};
+use ring::hmac;
 use ring::rand::{SecureRandom as _, SystemRandom};
 use tokio::sync::Mutex;
 
@@ -120,9 +121,10 @@ impl TicketKeys {
         })?)
     }
 
-    /// The seed that never changes, from which the key of scanner tokens is derived.
-    pub(super) fn first_seed(&self) -> &KeySeed {
-        &self.first_seed
+    /// A key for another purpose. It follows from the first seed, so it is the same on all nodes and never changes.
+    pub fn derive_key(&self, purpose: &str) -> hmac::Key {
+        let secret = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &self.first_seed.0), purpose.as_bytes());
+        hmac::Key::new(hmac::HMAC_SHA256, secret.as_ref())
     }
 
     /// Each further round follows a rotation by another caller, so there are at most 255.

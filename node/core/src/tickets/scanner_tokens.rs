@@ -32,8 +32,7 @@ impl ScannerTokens {
 
     #[must_use]
     pub fn new(keys: &TicketKeys, public_url: Option<String>) -> Self {
-        let secret = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &keys.first_seed().0), b"scanner tokens");
-        Self { key: hmac::Key::new(hmac::HMAC_SHA256, secret.as_ref()), public_url }
+        Self { key: keys.derive_key("scanner tokens"), public_url }
     }
 
     /// Returns the token of a scanner and its pairing link. The link is empty if the node has no address for browsers.

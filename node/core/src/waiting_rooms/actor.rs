@@ -156,6 +156,7 @@ impl RoomActor {
         self.parts.serving_epoch(self.log.bucket)?;
         // An earlier update without an answer may have been stored.
         let stored = self.parts.read_room(&self.state.room().id).await?;
+        self.state.forget_lost_updates(&stored);
         self.state.adopt_room(Ok(stored))?;
         let room = Arc::clone(self.state.room());
         let settings = room.settings.updated(&change.values, &change.paths)?;

@@ -40,7 +40,7 @@ pub struct Beacon {
 pub struct BeaconFault {
     url: String,
     /// For callers of the API, who must not see the URL: it may contain a key.
-    pub(super) cause: String,
+    pub(crate) cause: String,
     /// Whether the relay is down or busy. Otherwise it answers, and the configuration does not fit the answer.
     pub(super) is_outage: bool,
 }
@@ -65,7 +65,10 @@ impl Beacon {
     }
 
     /// Checks that the relay serves the configured chain, with its schedule.
-    pub(super) async fn check_relay(&self) -> Result<(), BeaconFault> {
+    ///
+    /// # Errors
+    /// The relay does not answer, or serves another chain.
+    pub async fn check_relay(&self) -> Result<(), BeaconFault> {
         if ["/v2/chains/", "/v2/beacons/"].iter().any(|path| self.url.contains(path)) {
             let cause = "version 2 of drand's API is not supported; use the relay's address followed by the chain hash";
             return Err(self.fault("info", cause));

@@ -121,6 +121,15 @@ impl RoomState {
         Ok(())
     }
 
+    /// Goes back to the row's settings if a failover of the store has lost later ones. Otherwise no update would fit the row's version.
+    /// `latest` must have been read after the last update.
+    pub(super) fn forget_lost_updates(&mut self, latest: &StoredRoom) {
+        if latest.log == self.room.log && latest.version < self.room.version {
+            let room = Arc::make_mut(&mut self.room);
+            (room.version, room.settings) = (latest.version, latest.settings.clone());
+        }
+    }
+
     /// Refuses settings that would change numbers which buyers can know.
     pub(super) fn check_settings(&self, new: &RoomSettings) -> RoomResult<()> {
         let (old, is_announced) = (self.settings(), self.queue.public_draw().is_some());
@@ -401,7 +410,13 @@ impl RoomState {
                 self.rates.count_admissions(arrivals.len() as u32);
                 self.queue.record(LogRecord::Admitted { performance: performance.to_string(), arrivals });
             }
-            Err(DateError::NotOnSale) => self.queue.record(LogRecord::TurnsReturned { arrivals }),
+            Err(DateError::NotOnSale) => {
+                self.queue.record(LogRecord::TurnsReturned { arrivals: arrivals.clone() });
+                // Otherwise a higher number could be admitted before these buyers call again (I22).
+                for arrival in arrivals.into_iter().filter(|arrival| !self.queue.has_left(*arrival)) {
+                    self.lines.join(&performance, self.queue.number_of(arrival).compute(), arrival);
+                }
+            }
             Err(DateError::Unavailable | DateError::Unknown) => {}
         }
     }

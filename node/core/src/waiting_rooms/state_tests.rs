@@ -202,6 +202,14 @@ fn a_failed_admission_costs_no_turn() {
 }
 
 #[test]
+fn buyer_whose_admission_meets_a_pause_stays_in_the_line() {
+    let mut room = TestRoom::new(None);
+    let due = room.reach_turn("ann");
+    room.state.finish_admissions(due, Err(DateError::NotOnSale));
+    assert_eq!(room.tick()[0].arrivals, [1]);
+}
+
+#[test]
 fn a_pause_old_counts_and_a_takeover_hold_admissions_back() {
     let mut room = TestRoom::new(None);
     room.enter("ann");
@@ -424,6 +432,17 @@ fn random_crowds_keep_their_numbers_and_their_order() {
                         [rng.random_range(0..4)];
                     if outcome.is_ok() {
                         assert!(due.arrivals.iter().all(|arrival| used.insert(*arrival)), "one turn (I21)");
+                    }
+                    for arrival in
+                        due.arrivals.iter().filter(|_| matches!(outcome, Err(DateError::NotOnSale)))
+                    {
+                        let queue = room.state.queue();
+                        if !queue.has_left(*arrival) {
+                            ready.insert(
+                                *arrival,
+                                (due.performance.clone(), queue.number_of(*arrival).compute(), ticks),
+                            );
+                        }
                     }
                     room.state.finish_admissions(due, outcome);
                 }

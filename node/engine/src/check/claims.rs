@@ -15,12 +15,13 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
     for (id, order) in state.orders.iter() {
         claimed += order.seats_left.len();
         // What was captured too late is refunded without ever having had its seats.
+        let has_lines = !order.seats_left.is_empty() || !order.resales().is_empty();
         let sold = match order.state {
-            OrderStateName::Refunding => !order.captured_late || !order.seats_left.is_empty(),
+            OrderStateName::Refunding => !order.captured_late || has_lines,
             OrderStateName::Paid => true,
             OrderStateName::Paying | OrderStateName::Declined | OrderStateName::Refunded => false,
         };
-        findings.require(sold != order.seats_left.is_empty(), "I2", || {
+        findings.require(sold == has_lines, "I2", || {
             format!("order {id} is {} and has {} seats", order.state, order.seats_left.len())
         });
         for &seat in &order.seats_left {

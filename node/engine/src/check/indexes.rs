@@ -30,7 +30,11 @@ pub(super) fn check(state: &State, findings: &mut Findings) {
 fn check_buyers(state: &State, findings: &mut Findings) {
     let mut orders = vec![];
     for (_, order) in state.orders.iter() {
-        orders.push((order.buyer, order.seats_left.len(), order.has_unpaid_deposit()));
+        orders.push((
+            order.buyer,
+            order.seats_left.len() + order.resales().len(),
+            order.has_unpaid_deposit(),
+        ));
     }
     orders.sort_unstable();
     let nobody = state.buyers.slot_of(&BuyerId::nobody());
@@ -42,7 +46,8 @@ fn check_buyers(state: &State, findings: &mut Findings) {
         let held: usize = buyer.holds.iter().map(|&hold| state.holds.get(hold).seats.len()).sum();
         let resting: usize =
             if Some(slot) == nobody { rests().map(|(_, hold)| hold.seats.len()).sum() } else { 0 };
-        let claims = held + resting + bought.iter().map(|(_, seats, _)| seats).sum::<usize>();
+        let received = state.handovers.as_ref().map_or(0, |handovers| handovers.received_by(slot).count());
+        let claims = held + resting + received + bought.iter().map(|(_, seats, _)| seats).sum::<usize>();
         findings.require(buyer.claims as usize == claims, "index", || {
             format!("{name} has {claims} seats, and {} are counted", buyer.claims)
         });
@@ -63,7 +68,7 @@ fn check_buyers(state: &State, findings: &mut Findings) {
         findings.require(state.buyers.slot_of(&buyer.name) == Some(slot), "index", || {
             format!("{name} is not found")
         });
-        let used = claims > 0 || !buyer.waits.is_empty() || buyer.orders > 0 || buyer.track_record.is_some();
+        let used = claims > 0 || buyer.count_waits() > 0 || buyer.orders > 0 || buyer.track_record.is_some();
         findings.require(used, "index", || format!("{name} is remembered for nothing"));
     }
     let (buyers, keys) = state.buyers.lengths();
@@ -94,7 +99,12 @@ fn check_orders(state: &State, findings: &mut Findings) {
         });
         findings
             .require(!listed || refunding, "I3", || format!("refund {id} of an order that is not refunding"));
-        let sold = order.is_some_and(|order| refund.seats.iter().all(|seat| order.seats_left.contains(seat)));
+        let sold = order.is_some_and(|order| {
+            refund
+                .seats
+                .iter()
+                .all(|seat| order.seats_left.contains(seat) || order.resale_of(*seat).is_some())
+        });
         findings.require(!listed || sold, "I2", || format!("refund {id} of seats that are not sold"));
     }
     let count = |name: OrderStateName| state.orders.iter().filter(|(_, order)| order.state == name).count();

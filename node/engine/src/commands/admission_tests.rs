@@ -35,7 +35,7 @@ fn admit(room: &str, buyers: &[&str]) -> Action {
 }
 
 fn with_access(buyer: &str, seats: SeatChoice, is_box_office: bool) -> Action {
-    let origin = HoldOrigin { allotment: "club".into(), is_box_office, code_reservation: None };
+    let origin = HoldOrigin { allotment: "club".into(), is_box_office, ..HoldOrigin::default() };
     Action::HoldWithAccess {
         buyer: buyer.into(),
         grade: None,

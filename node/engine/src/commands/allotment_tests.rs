@@ -34,7 +34,7 @@ fn change(stage: &mut Stage, allotments: &[Allotment]) -> Vec<Event> {
 }
 
 fn access(grade: &str, allotment: &str, is_box_office: bool, seats: SeatChoice) -> Action {
-    let origin = HoldOrigin { allotment: allotment.into(), is_box_office, code_reservation: None };
+    let origin = HoldOrigin { allotment: allotment.into(), is_box_office, ..HoldOrigin::default() };
     let request = Box::new(AccessHold { seats, origin, has_claim: false });
     Action::HoldWithAccess { buyer: "ann".into(), grade: Some(Grade(grade.into())), request }
 }

@@ -26,7 +26,12 @@ pub(super) fn decide(
     if state.buyers.get(order.buyer).unpaid_deposits >= UNPAID_DEPOSITS_MAX {
         return Err(Rejection::VirtualAccountNotAllowed);
     }
-    Ok(smallvec![Event::DepositAwaited { order: id, deadline: deadline.min(now.plus(ttl)) }])
+    let deadline = deadline.min(now.plus(ttl));
+    // A seller must know by the closing time whether the seat is sold.
+    if state.require_unlisted(&order.seats).is_err() && deadline > state.settings().resale_closes_at() {
+        return Err(Rejection::VirtualAccountNotAllowed);
+    }
+    Ok(smallvec![Event::DepositAwaited { order: id, deadline }])
 }
 
 #[cfg(test)]

@@ -11,6 +11,8 @@ pub(super) fn decide(state: &State, seats: &Seats) -> Result<Events, Rejection> 
     if !claimed.is_empty() {
         return Err(Rejection::SeatNotFree(claimed));
     }
+    state.require_unlisted(seats)?;
+    state.require_unlocked_seats(seats)?;
     Ok(smallvec![Event::Blocked { seats: seats.clone() }])
 }
 

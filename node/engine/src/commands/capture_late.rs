@@ -110,7 +110,9 @@ fn is_sale_open(state: &State, now: Timestamp, order: &Order) -> bool {
     if order.seats.iter().any(|&seat| state.allotment_of(seat).is_some()) {
         let own = order.origin().map_or("", |origin| &origin.allotment);
         let is_own = |&seat| state.allotment_of(seat).is_some_and(|allotment| allotment.id == own);
-        return order.seats.iter().all(is_own) && !state.settings().is_sale_over(now);
+        return order.seats.iter().all(is_own)
+            && state.ballot_lock(own).is_none()
+            && !state.settings().is_sale_over(now);
     }
     let open = state.settings().phases.iter().find(|phase| phase.opens_at <= now && now < phase.closes_at);
     open.is_some_and(|phase| phase.audience == Audience::General || phase.opens_at <= order.began_at)

@@ -19,8 +19,26 @@ pub(super) fn decide(state: &State, now: Timestamp, terms: &Terms) -> Result<Eve
     }
     let settings = &terms.settings;
     assert_eq!(settings.check(&state.layout), Ok(()), "terms are checked where they come in");
-    let changed = Event::TermsChanged { terms: Box::new(terms.clone()) };
-    Ok(limit_and_offer(state, now, changed, settings))
+    for old in state.settings().allotments() {
+        if !settings.allotments().iter().any(|new| new.id == old.id && new.runs == old.runs) {
+            state.require_unlocked(&old.id)?;
+        }
+    }
+    let mut terms = Box::new(terms.clone());
+    let postponed = stamp_postponement(state, now, &mut terms);
+    let mut events = limit_and_offer(state, now, Event::TermsChanged { terms }, settings);
+    events.extend(postponed);
+    Ok(events)
+}
+
+/// Gives a new postponement the time of its entry, so that it covers exactly the orders before that entry. Returns its event.
+fn stamp_postponement(state: &State, now: Timestamp, terms: &mut Terms) -> Option<Event> {
+    let former = terms.settings.extension.as_mut()?.former_starts.last_mut()?;
+    if former.postponement.is_none() || state.settings().former_starts().last() == Some(former) {
+        return None;
+    }
+    former.changed_at_ms = now.0;
+    Some(Event::Postponed(Box::new(former.clone())))
 }
 
 #[cfg(test)]

@@ -34,6 +34,10 @@ fn refused_outside(state: &State, id: RefundId) -> Option<(&Refund, &Order)> {
     };
     let is_there = match refund.reason {
         RefundReason::LateCapture => order.state == OrderStateName::Declined,
+        RefundReason::Resale => {
+            order.state == OrderStateName::Paid
+                && refund.seats.iter().all(|seat| order.resale_of(*seat).is_some())
+        }
         _ => {
             order.state == OrderStateName::Paid
                 && refund.seats.iter().all(|seat| order.seats_left.contains(seat))

@@ -8,7 +8,7 @@ use crate::{Event, Form, Rejection, State};
 
 pub(super) fn decide(state: &State) -> Result<Events, Rejection> {
     state.require_form(Form::V4)?;
-    if state.holds.accepted() > 0 {
+    if state.holds.accepted() > 0 || !state.ballot_locks.is_empty() {
         return Err(Rejection::PerformanceInUse);
     }
     Ok(smallvec![Event::PerformanceDeleted])

@@ -37,7 +37,11 @@ pub(super) fn decide(
     shape::check_named(state, &old_seats, BOX_OFFICE_SEATS_MAX)?;
     shape::check_named(state, &new_seats, BOX_OFFICE_SEATS_MAX)?;
     state.require_form(Form::V9)?;
-    let order = find_paid_order(state, swap, &old_seats)?;
+    let order = find_order_with(state, swap.buyer.as_ref(), swap.order, &old_seats)?;
+    if order.charges.is_empty() {
+        return Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::NoCharges));
+    }
+    state.require_untransferred(now, (swap.order, order), &old_seats, swap.buyer.is_some())?;
     let owner = state.buyers.get(order.buyer);
     if swap.buyer.is_some() {
         state.require_unused_tickets(order, &old_seats)?;
@@ -54,6 +58,8 @@ pub(super) fn decide(
     } else {
         require_available(state, &new_seats, |_| true)?;
     }
+    state.require_unlisted(&new_seats)?;
+    state.require_unlocked_seats(&new_seats)?;
     if let Some(&seat) = new_seats.iter().find(|seat| order.seats.contains(seat)) {
         return Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::SeatRefunded(seat)));
     }
@@ -68,14 +74,15 @@ pub(super) fn decide(
     Ok(events)
 }
 
-/// The order, if the caller may change it now and it has the old seats.
-fn find_paid_order<'s>(
+/// The order, if the caller may change it now and it has the seats. `buyer` is none for the box office.
+pub(super) fn find_order_with<'s>(
     state: &'s State,
-    swap: &SeatSwap,
-    old_seats: &[SeatIndex],
+    buyer: Option<&BuyerId>,
+    id: OrderId,
+    seats: &[SeatIndex],
 ) -> Result<&'s Order, Rejection> {
-    let order = state.orders.find(swap.order).ok_or(Rejection::OrderNotFound)?;
-    if let Some(buyer) = &swap.buyer {
+    let order = state.orders.find(id).ok_or(Rejection::OrderNotFound)?;
+    if let Some(buyer) = buyer {
         require_holder(&state.buyers.get(order.buyer).name, buyer)?;
     }
     if state.cancelled_at.is_some() {
@@ -84,13 +91,13 @@ fn find_paid_order<'s>(
     if order.state != OrderStateName::Paid {
         return Err(Rejection::OrderState(order.state));
     }
-    let foreign: SeatList =
-        old_seats.iter().copied().filter(|seat| !order.seats_left.contains(seat)).collect();
+    let listed: SeatList = seats.iter().copied().filter(|&seat| order.resale_of(seat).is_some()).collect();
+    if !listed.is_empty() {
+        return Err(Rejection::SeatsListed(listed));
+    }
+    let foreign: SeatList = seats.iter().copied().filter(|seat| !order.seats_left.contains(seat)).collect();
     if !foreign.is_empty() {
         return Err(Rejection::SeatNotInOrder(foreign));
-    }
-    if order.charges.is_empty() {
-        return Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::NoCharges));
     }
     Ok(order)
 }

@@ -14,9 +14,9 @@ pub(super) fn decide(
 ) -> Result<Events, Rejection> {
     let hold = usable_hold(state, now, buyer, id)?;
     let limits = &state.settings().limits;
-    if hold.extensions >= limits.hold_extensions_max {
-        let max = u64::from(limits.hold_extensions_max);
-        return Err(Rejection::LimitReached { limit: LimitKind::HoldExtensions, max });
+    let extensions_max = if hold.is_long() { 0 } else { limits.hold_extensions_max };
+    if hold.extensions >= extensions_max {
+        return Err(Rejection::LimitReached { limit: LimitKind::HoldExtensions, max: extensions_max.into() });
     }
     let life = if hold.is_offer { limits.offer_ttl_ms } else { limits.hold_ttl_ms };
     let deadline = state.hold_time(now).plus(life).min(hold.created_at.plus(limits.hold_total_ms_max));

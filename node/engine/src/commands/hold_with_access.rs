@@ -1,11 +1,13 @@
 //! Hold seats of an allotment, at the box office, or with a reservation of an access code.
 
 use super::hold::{self, hold_events, require_available};
-use super::hold_best_available;
 use super::shape::{self, SeatChoice};
+use super::{hold_best_available, long_hold};
 use crate::companions::Candidates;
 use crate::event::Events;
-use crate::{AllotmentRefusal, BuyerId, Form, Grade, HoldOrigin, Rejection, Seats, State, Timestamp};
+use crate::{
+    AllotmentRefusal, BuyerId, Form, Grade, HoldOrigin, Rejection, SeatIndex, Seats, State, Timestamp,
+};
 
 /// The most seats in one hold of the box office.
 pub const BOX_OFFICE_SEATS_MAX: u32 = 100;
@@ -29,10 +31,15 @@ pub(super) fn decide(
     request: &AccessHold,
 ) -> Result<Events, Rejection> {
     if request.origin.is_box_office {
-        let (seats, together) = choose_for_box_office(state, now, &request.origin.allotment, &request.seats)?;
+        let (seats, together) =
+            choose_for_box_office(state, now, &request.origin.allotment, &request.seats, &[])?;
         // Only the box office can hold seats in a pause, at whose end every deadline is moved by its whole length.
         let lives_from = if state.next_form() >= Form::V10 { state.hold_time(now) } else { now };
-        return Ok(hold_events(state, lives_from, buyer, seats, together));
+        let mut events = hold_events(state, lives_from, buyer, seats, together);
+        if let Some(until_ms) = request.origin.long_until_ms {
+            long_hold::set_deadline(state, now, Timestamp(until_ms), &mut events)?;
+        }
+        return Ok(events);
     }
     shape::check_choice(state, &request.seats, state.settings().limits.seats_per_hold_max)?;
     let position = if request.origin.allotment.is_empty() {
@@ -78,6 +85,7 @@ pub(super) fn choose_for_box_office(
     now: Timestamp,
     allotment: &str,
     choice: &SeatChoice,
+    avoided: &[SeatIndex],
 ) -> Result<(Seats, Option<bool>), Rejection> {
     shape::check_choice(state, choice, BOX_OFFICE_SEATS_MAX)?;
     state.require_form(Form::V9)?;
@@ -92,8 +100,12 @@ pub(super) fn choose_for_box_office(
         }
         SeatChoice::Best(wish) => {
             let candidates = Candidates::new(state, now, state.seats.free_map_of(position), wish);
-            let choice =
-                candidates.choose(&[]).ok_or(Rejection::NotEnoughSeats { free: candidates.count() })?;
+            let avoided: Vec<_> = avoided.iter().copied().filter(|&seat| candidates.contains(seat)).collect();
+            let free = candidates.count() - avoided.len() as u32;
+            let choice = (free >= wish.count)
+                .then(|| candidates.choose(&avoided))
+                .flatten()
+                .ok_or(Rejection::NotEnoughSeats { free })?;
             Ok((choice.seats, Some(choice.together)))
         }
     }
@@ -101,6 +113,7 @@ pub(super) fn choose_for_box_office(
 
 /// The position of an allotment in the terms.
 fn find_unreleased(state: &State, id: &str) -> Result<usize, Rejection> {
+    state.require_unlocked(id)?;
     let position = state.settings().allotments().iter().position(|allotment| allotment.id == id);
     match state.allotment_released_at(id) {
         Some(_) => Err(Rejection::AllotmentClosed(AllotmentRefusal::Released)),

@@ -21,7 +21,9 @@ pub struct Complimentary {
 }
 
 pub(super) fn decide(state: &State, now: Timestamp, gift: &Complimentary) -> Result<Events, Rejection> {
-    let (seats, together) = choose_for_box_office(state, now, &gift.allotment, &gift.seats)?;
+    let listed: Vec<_> = state.listed_seats().collect();
+    let (seats, together) = choose_for_box_office(state, now, &gift.allotment, &gift.seats, &listed)?;
+    state.require_unlisted(&seats)?;
     let (hold, order) = (state.holds.next_id(), state.next_order());
     let charges = seats.iter().map(|_| SeatCharge::default()).collect();
     let mut events: Events = smallvec![

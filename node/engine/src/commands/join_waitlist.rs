@@ -47,7 +47,7 @@ pub(super) fn decide(
     if buyer.is_some_and(|buyer| buyer.wait_of(seat).is_some()) {
         return Err(Rejection::AlreadyWaiting);
     }
-    check_limits(limits, buyer.map_or(0, |buyer| buyer.waits.len()), state.waiter_count(seat))?;
+    check_limits(limits, buyer.map_or(0, |buyer| buyer.count_waits()), state.waiter_count(seat))?;
     let past = Past::of(state, now, buyer);
     past.require_within_limits()?;
     past.require_none_barred(&[seat])?;
@@ -69,7 +69,7 @@ fn join_area(
     if buyer.is_some_and(|buyer| buyer.wait_of(seat).is_some()) {
         return Err(Rejection::AlreadyWaiting);
     }
-    check_limits(limits, buyer.map_or(0, |buyer| buyer.waits.len()), state.waiter_count(seat))?;
+    check_limits(limits, buyer.map_or(0, |buyer| buyer.count_waits()), state.waiter_count(seat))?;
     Past::of(state, now, buyer).require_within_limits()?;
     Ok(smallvec![Event::WaitlistJoined { seat, buyer: name.clone() }])
 }

@@ -19,6 +19,26 @@ pub(super) fn leave_for_seats(state: &State, name: &BuyerId, seats: &[SeatIndex]
     left.into_iter().map(|seat| Event::WaitlistLeft { seat, buyer: name.clone() }).collect()
 }
 
+/// Adds the events by which a group that is offered seats, and a seller who gets seats back, leave the waitlists of those seats (I6).
+#[cold]
+pub(super) fn leave_for_handovers(state: &State, events: &mut Events) {
+    let gains = events.iter().filter_map(|event| match event {
+        Event::GroupOffered { buyer, offer } => Some((buyer, offer.seat_indexes())),
+        Event::ListingEnded(listing) => {
+            Some((state.order(listing.order_id())?.buyer, listing.seat_indexes()))
+        }
+        _ => None,
+    });
+    let mut left: Vec<_> = gains.flat_map(|(buyer, seats)| leave_for_seats(state, buyer, &seats)).collect();
+    for event in events.iter() {
+        if let Event::Offered { buyer, draw: Some(draw), .. } = event {
+            let given_up = Event::WaitlistLeft { seat: draw.waited_for, buyer: buyer.clone() };
+            left.retain(|event| *event != given_up);
+        }
+    }
+    events.extend(left);
+}
+
 #[cfg(test)]
 mod tests {
     use crate::testing::Stage;

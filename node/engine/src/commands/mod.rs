@@ -2,6 +2,7 @@
 
 mod admit;
 mod await_deposit;
+mod ballot;
 mod begin_outside_payment;
 mod begin_payment;
 mod begin_refund;
@@ -20,14 +21,17 @@ mod exchange_seats;
 mod expire_hold;
 mod extend_hold;
 mod fail_refund;
+mod follow_up;
 mod forget_orders;
 mod forget_requests;
+mod groups;
 mod hold;
 mod hold_best_available;
 mod hold_with_access;
 mod issue_complimentary;
 mod join_waitlist;
 mod leave_waitlist;
+mod long_hold;
 mod over_time;
 mod pause_sale;
 mod record_intent;
@@ -36,25 +40,30 @@ mod reissue_ticket;
 mod release_allotment;
 mod release_hold;
 mod renew_offer;
+mod resale;
 mod resume_sale;
 mod revert_deposit;
 mod sale_end;
 mod scanners;
 mod sell_hold;
 pub(crate) mod shape;
+mod transfer;
 mod unblock;
 mod undo_check_in;
 
 pub use admit::{ADMISSIONS_MAX, AdmissionBatch};
+pub use ballot::{BallotRequest, BallotStep, BallotWinner};
 pub use check_in::{ScanBatch, ScanInput};
 pub use exchange_seats::SeatSwap;
 pub use forget_orders::OldOrders;
 pub use issue_complimentary::Complimentary;
 pub use scanners::NewScanner;
 pub use sell_hold::CounterSale;
+pub use transfer::{TransferRequest, TransferStep};
 
 pub use hold::find_taken_seats;
 pub use hold_with_access::{AccessHold, BOX_OFFICE_SEATS_MAX};
+pub use long_hold::LONG_HOLD_MAX;
 pub use shape::SeatChoice;
 
 use std::mem::take;
@@ -110,6 +119,10 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         Ok(ref mut events) => events,
     };
     let withholds_offers = sale_end::withhold_offers(state, true_time, events);
+    if state.handovers.is_some() || state.groups.waiters() > 0 {
+        resale::pay_sellers(state, events);
+        leave_waitlist::leave_for_handovers(state, events);
+    }
     let extension = write_extension(state, now, true_time, &command.action, events, withholds_offers);
     let store_away_since = match &command.action {
         Action::RenewOffer { hold } => state.hold(*hold).map(|offer| offer.created_at),
@@ -172,7 +185,8 @@ pub fn lacks_admission(state: &State, now: Timestamp, true_time: Timestamp, acti
         Action::Hold { buyer, .. }
         | Action::HoldBestAvailable { buyer, .. }
         | Action::HoldWithAccess { buyer, .. }
-        | Action::JoinWaitlist { buyer, .. } => buyer,
+        | Action::JoinWaitlist { buyer, .. }
+        | Action::JoinGroup { buyer, .. } => buyer,
         _ => return false,
     };
     state.find_barring_room(now, true_time, buyer).is_some()
@@ -196,9 +210,10 @@ fn write_extension(
     let tells_lead = true_time < now && (state.settings().has_waiting_room() || closes_early());
     let tells_deadline = |event: &Event| match event {
         Event::Held { .. } => {
-            matches!(action, Action::HoldWithAccess { .. }) && state.next_form() >= Form::V10
+            matches!(action, Action::HoldWithAccess { .. } | Action::Ballot(_))
+                && state.next_form() >= Form::V10
         }
-        _ => matches!(event, Event::Offered { .. } | Event::Extended { .. } | Event::SaleResumed),
+        _ => event.is_offer() || matches!(event, Event::Extended { .. } | Event::SaleResumed),
     };
     let extension = EntryExtension {
         withholds_offers,
@@ -210,10 +225,11 @@ fn write_extension(
         },
         hold_origin: match action {
             Action::HoldWithAccess { request, .. } => Some(request.origin.clone()),
+            Action::Ballot(request) => request.describe_origin(now),
             Action::IssueComplimentary(gift) => Some(crate::HoldOrigin {
                 allotment: gift.allotment.clone(),
                 is_box_office: true,
-                code_reservation: None,
+                ..crate::HoldOrigin::default()
             }),
             _ => None,
         },
@@ -336,6 +352,21 @@ fn decide_events(
         Action::LeaveWaitlist { buyer, seat } => {
             leave_waitlist::decide(state, buyer, state.layout.waitlist_of(*seat))
         }
+        Action::JoinGroup { buyer, grade, category, count } => {
+            let phase = state.require_open_phase(true_time, grade.as_ref())?;
+            state.require_admission(now, true_time, buyer)?;
+            groups::join(state, now, buyer, phase, (*category, *count))
+        }
+        Action::LeaveGroup { buyer, category } => groups::leave(state, buyer, *category),
+        Action::Transfer(request) => transfer::decide(state, now, chance, request),
+        Action::ListForResale { buyer, order, seats, to_account } => {
+            resale::list(state, now, chance, buyer, (*order, seats, *to_account))
+        }
+        Action::WithdrawFromResale { buyer, order, seats } => {
+            resale::withdraw(state, buyer.as_ref(), *order, seats)
+        }
+        Action::Ballot(request) => ballot::decide(state, now, chance, request),
+        Action::FollowUp => follow_up::decide(state, now, chance),
         Action::Block { seats } => block::decide(state, seats),
         Action::Unblock { seats } => unblock::decide(state, now, chance, seats),
         Action::CancelPerformance => cancel_performance::decide(state),
@@ -538,6 +569,38 @@ pub enum Action {
         buyer: BuyerId,
         seat: SeatIndex,
     },
+    /// Queue for so many seats together in a category. Needs format 10.
+    JoinGroup {
+        buyer: BuyerId,
+        /// The buyer's member grade, if any.
+        grade: Option<Grade>,
+        category: CategoryIndex,
+        count: u32,
+    },
+    /// Stop queueing as a group in a category.
+    LeaveGroup { buyer: BuyerId, category: CategoryIndex },
+    /// Offer, accept or give back tickets, or cancel their offer. Needs format 10.
+    Transfer(Box<TransferRequest>),
+    /// Put sold seats on sale again. Needs format 10.
+    ListForResale {
+        buyer: BuyerId,
+        order: OrderId,
+        seats: Seats,
+        /// Whether a bank account is stored for the payout.
+        to_account: bool,
+    },
+    /// Take listed seats back.
+    WithdrawFromResale {
+        /// The seller; none for an administrator or the node.
+        buyer: Option<BuyerId>,
+        order: OrderId,
+        /// Empty for all.
+        seats: Seats,
+    },
+    /// The node's wish: the next step of transfer or resale that is due by [`State::next_follow_up`].
+    FollowUp,
+    /// The node's wish: a step of a ballot. Needs format 10.
+    Ballot(Box<BallotRequest>),
     /// Take free seats out of the sale.
     Block { seats: Seats },
     /// Put blocked seats back into the sale.
@@ -597,11 +660,16 @@ impl Action {
             | Action::BeginOutsidePayment { buyer, .. }
             | Action::JoinWaitlist { buyer, .. }
             | Action::LeaveWaitlist { buyer, .. }
+            | Action::JoinGroup { buyer, .. }
+            | Action::LeaveGroup { buyer, .. }
+            | Action::ListForResale { buyer, .. }
+            | Action::WithdrawFromResale { buyer: Some(buyer), .. }
             | Action::BeginRefund { by: RefundBy::Buyer(buyer), .. }
             | Action::CancelDeposit { buyer: Some(buyer), .. } => Some(buyer),
             Action::SellHold(sale) => Some(&sale.buyer),
             Action::IssueComplimentary(gift) => Some(&gift.buyer),
             Action::ExchangeSeats(swap) => swap.buyer.as_ref(),
+            Action::Transfer(request) => request.buyer.as_ref(),
             _ => None,
         }
     }
@@ -621,6 +689,7 @@ impl Action {
             | Action::ExpireHold { .. }
             | Action::RenewOffer { .. }
             | Action::ForgetOrders { .. }
+| Action::FollowUp
             | Action::ForgetRequests => Urgency::Internal,
             Action::BeginPayment { .. }
             | Action::BeginOutsidePayment { .. }
@@ -639,6 +708,7 @@ impl Action {
             | Action::CreateScanner(_)
             | Action::RevokeScanner { .. }
             | Action::Admit(_)
+            | Action::Ballot(_)
             | Action::Unblock { .. } => Urgency::Urgent,
             Action::Hold { .. }
             | Action::HoldBestAvailable { .. }
@@ -649,6 +719,11 @@ impl Action {
             | Action::JoinWaitlist { .. }
             // Behind the joins that were sent before it: else who joins and leaves at once stays in line.
             | Action::LeaveWaitlist { .. }
+            | Action::JoinGroup { .. }
+            | Action::LeaveGroup { .. }
+| Action::Transfer(_)
+| Action::ListForResale { .. }
+| Action::WithdrawFromResale { .. }
             | Action::Block { .. } => Urgency::Normal,
         }
     }

@@ -63,8 +63,12 @@ impl State {
     pub fn refund_without_asker(&self, id: OrderId) -> Option<RefundId> {
         let order = self.orders.find(id).filter(|order| order.state == OrderStateName::Refunding)?;
         let last = *order.refunds.last()?;
-        let is_ours =
-            |reason| matches!(reason, RefundReason::PerformanceCancelled | RefundReason::LateCapture);
+        let is_ours = |reason| {
+            matches!(
+                reason,
+                RefundReason::PerformanceCancelled | RefundReason::LateCapture | RefundReason::Resale
+            )
+        };
         let refund = self.orders.find_refund(last)?;
         (refund.state == RefundState::Pending && is_ours(refund.reason)).then_some(last)
     }

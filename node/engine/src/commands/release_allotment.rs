@@ -14,5 +14,6 @@ pub(super) fn decide(state: &State, now: Timestamp, chance: Chance, id: &str) ->
         return Ok(Events::new());
     }
     state.require_form(Form::V9)?;
+    state.require_unlocked(id)?;
     Ok(release_and_offer(state, now, chance, allotment))
 }

@@ -16,7 +16,12 @@ pub(super) fn decide(
         return Err(Rejection::OrderState(order.state));
     }
     let quote = RefundQuote {
-        seats: order.seats_left.clone(),
+        seats: order
+            .seats
+            .iter()
+            .copied()
+            .filter(|seat| order.seats_left.contains(seat) || order.resale_of(*seat).is_some())
+            .collect(),
         paid_minor: 0,
         fee_minor: 0,
         amount_minor: 0,

@@ -20,7 +20,7 @@ pub(super) fn is_over(state: &State, time: Timestamp, events: &[Event]) -> bool 
 pub(super) fn withhold_offers(state: &State, true_time: Timestamp, events: &mut Events) -> bool {
     let count = events.len();
     if count > 1 && is_over(state, true_time, events) {
-        events.retain(|event| !matches!(event, Event::Offered { .. }));
+        events.retain(|event| !event.is_offer());
     }
     events.len() < count
 }

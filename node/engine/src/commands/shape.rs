@@ -23,6 +23,11 @@ pub(super) fn check(state: &State, action: &Action) -> Result<(), Rejection> {
         Action::JoinWaitlist { seat, .. } | Action::LeaveWaitlist { seat, .. } => {
             check_range(state, &[*seat])
         }
+        &Action::JoinGroup { category, count, .. } => check_wish(
+            state,
+            &Wish { count, category: Some(category), zone: None },
+            state.settings().limits.seats_per_hold_max,
+        ),
         Action::BeginRefund { seats, .. } => check_distinct(seats),
         Action::Block { seats } | Action::Unblock { seats } => {
             if seats.is_empty() {

@@ -182,7 +182,11 @@ macro_rules! convert_events {
                     Event::OrdersForgotten { .. } | Event::DepositCancelled { .. } | Event::AllotmentReleased { .. } | Event::SeatsExchanged { .. }
                     | Event::TicketReissued { .. } | Event::Scanned { .. } | Event::ScanAmended { .. } | Event::ScanUndone { .. }
                     | Event::ScannerCreated { .. } | Event::ScannerRevoked { .. } | Event::Admitted { .. } | Event::RequestRecorded
-                    | Event::IntentCreated(_) => {
+                    | Event::IntentCreated(_) | Event::Postponed(_)
+                    | Event::GroupJoined { .. } | Event::GroupLeft { .. } | Event::GroupOffered { .. }
+                    | Event::TransferOffered(_) | Event::TransferCancelled(_) | Event::TransferAccepted { .. } | Event::TransferReturned { .. }
+                    | Event::Listed(_) | Event::ListingEnded(_) | Event::ListingRecalled(_) | Event::Resold(_)
+                    | Event::BallotLocked(_) | Event::BallotEnded(_) => {
                         unreachable!("that is not decided in form 4")
                     }
                     Event::TermsChanged { terms } => {

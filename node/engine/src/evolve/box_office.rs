@@ -47,6 +47,7 @@ impl Application<'_> {
         for (old, &seat) in old_tickets.into_iter().zip(new_seats) {
             self.continue_line(old, seat);
         }
+        self.move_holders(id, old_seats, new_seats);
         if !is_box_office {
             self.bar_seats(buyer, old_seats);
         }

@@ -8,7 +8,7 @@ use crate::state::seats::Claim;
 use crate::state::slots::BuyerSlot;
 use crate::{
     Answer, CouponUse, Form, HoldId, OrderId, OrderStateName, PaymentIntent, Receipt, RefundId, RefundReason,
-    RefundState, SeatCharge, SeatIndex, Seats, State, Timestamp,
+    RefundState, ResaleStage, SeatCharge, SeatIndex, Seats, State, Timestamp,
 };
 
 impl Application<'_> {
@@ -156,6 +156,13 @@ impl Application<'_> {
 
     pub(super) fn refund_begun(&mut self, id: RefundId, refund: Refund) -> Answer {
         let (order_id, amount_minor, reason) = (refund.order, refund.amount_minor, refund.reason);
+        if self.state.handovers.is_some() {
+            self.change_resales(order_id, &refund.seats, |line| {
+                if line.stage() == ResaleStage::Sold {
+                    line.set_stage(ResaleStage::Owed);
+                }
+            });
+        }
         self.state.orders.push_refund(id, refund);
         let order = self.change_order(order_id);
         order.state = OrderStateName::Refunding;
@@ -171,21 +178,34 @@ impl Application<'_> {
         Answer::RefundBegun { refund: id, order, amount_minor: refund.amount_minor }
     }
 
-    /// SOLD → FREE, for the seats that the refund has.
+    /// SOLD → FREE, for the seats that the refund has. A listed or resold line has no seat to free.
     pub(super) fn complete_refund(&mut self, id: RefundId, order_id: OrderId) -> Answer {
         let refund = self.state.orders.settle_refund(id, self.at, RefundState::Completed);
         let (seats, amount_minor, fee_minor) = (refund.seats.clone(), refund.amount_minor, refund.fee_minor);
         let gives_back = refund.reason == RefundReason::Buyer && self.state.form >= Form::V4;
+        let (lines, mut seats) = (seats.len() as u32, seats);
+        if let Some(extras) = &mut self.state.orders.get_mut(order_id).extras {
+            extras.resales.retain(|line| {
+                let place = seats.iter().position(|seat| seat.0 == line.seat);
+                place.map(|place| seats.remove(place)).is_none()
+            });
+        }
         self.end_tickets(&seats);
         let order = self.change_order(order_id);
         order.refunded_minor += amount_minor;
         order.fees_minor += fee_minor;
         order.seats_left.retain(|seat| !seats.contains(seat));
-        order.state =
-            if order.seats_left.is_empty() { OrderStateName::Refunded } else { OrderStateName::Paid };
+        order.state = if order.seats_left.is_empty() && order.resales().is_empty() {
+            OrderStateName::Refunded
+        } else {
+            OrderStateName::Paid
+        };
         let buyer = order.buyer;
         self.claim_all(&seats, Claim::Sold(order_id.into()), Claim::Free);
-        self.give_up_claims(buyer, seats.len() as u32);
+        self.give_up_claims(buyer, lines);
+        if self.state.handovers.is_some() {
+            self.follow_order(order_id);
+        }
         if gives_back {
             self.bar_seats(buyer, &seats);
         }

@@ -44,8 +44,12 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) -> Found {
         });
     }
     let sender = match asked_for {
-        Some(Event::Held { buyer, .. } | Event::WaitlistJoined { buyer, .. }) => buyers.slot_of(buyer),
-        Some(Event::WaitlistLeft { buyer, .. }) => {
+        Some(
+            Event::Held { buyer, .. }
+            | Event::WaitlistJoined { buyer, .. }
+            | Event::GroupJoined { buyer, .. },
+        ) => buyers.slot_of(buyer),
+        Some(Event::WaitlistLeft { buyer, .. } | Event::GroupLeft { buyer, .. }) => {
             buyers.slot_of(buyer).inspect(|&waiter| track_records.begin_if_missing(buyers, waiter, entry.at))
         }
         Some(Event::Released { .. }) => ended_hold.map(|hold| hold.buyer),

@@ -24,6 +24,7 @@ impl State {
             self.cancelled_at.is_none()
                 && !self.is_deleted
                 && self.allotment_released_at(&allotment.id).is_none()
+                && self.ballot_lock(&allotment.id).is_none()
         };
         let pending = self.settings().allotments().iter().filter(is_pending);
         pending.filter_map(|allotment| Some((allotment.release_at()?, allotment))).min_by_key(|(at, _)| *at)
@@ -33,6 +34,11 @@ impl State {
     #[must_use]
     pub fn hold_origin(&self, hold: HoldId) -> Option<&HoldOrigin> {
         self.holds.find(hold)?.origin.as_deref()
+    }
+
+    /// The long holds, in no order. A deadline may have passed.
+    pub fn long_holds(&self) -> impl Iterator<Item = crate::HoldView<'_>> {
+        self.holds.iter().filter(|(_, hold)| hold.is_long()).filter_map(|(_, hold)| self.hold(hold.id))
     }
 
     /// The reservation under which the seats of a live hold count towards an access code.
@@ -53,15 +59,16 @@ impl State {
     /// How many seats have each [`State::public_status`].
     #[must_use]
     pub fn public_counts(&self) -> Counts {
-        let (counts, allotted) = (self.seats.counts(self.waitlists.waiters()), self.seats.free_allotted());
+        let (counts, allotted) = (self.seats.counts(self.count_waiters()), self.seats.free_allotted());
         Counts { free: counts.free - allotted, blocked: counts.blocked + allotted, ..counts }
     }
 
-    /// The tags that seats have under these settings.
+    /// The tags that seats have under these settings. A listed seat has none.
     pub(crate) fn tags_under(&self, settings: &Settings) -> Tags {
         Tags::new(settings.allotments(), self.layout.capacity(), |id| {
             self.released_allotments.contains_key(id)
         })
+        .without(self.listed_seats())
     }
 
     /// Tags the seats anew, after a release or a change of terms. An allotment that has left the terms is forgotten.

@@ -1,11 +1,13 @@
 //! Buyers as the engine knows them: a record for whoever has a hold, an order, a place in a waitlist or a track record, and no longer.
 
 use smallvec::SmallVec;
+use thin_vec::ThinVec;
 
+use super::groups::GroupWait;
 use super::key_index::KeyIndex;
 use super::slab::Slab;
 use super::slots::{BuyerSlot, HoldSlot, OrderSlot, TrackRecordSlot};
-use crate::{BuyerId, OrderId, SeatIndex};
+use crate::{BuyerId, CategoryIndex, OrderId, SeatIndex};
 
 /// What the engine remembers of a buyer.
 #[derive(Clone, Debug)]
@@ -22,7 +24,9 @@ pub(crate) struct Buyer {
     /// Empty for [`BuyerId::nobody`], who holds the resting seats: with a whole hall in this list, to remove one would take long.
     pub(crate) holds: SmallVec<[HoldSlot; 4]>,
     /// At most `waitlist_entries_per_buyer_max`, so it is searched by a scan.
-    pub(crate) waits: Vec<Wait>,
+    pub(crate) waits: ThinVec<Wait>,
+    /// By category. Most buyers wait for nothing, so each of the two lists takes only a pointer.
+    pub(crate) groups: ThinVec<GroupWait>,
     pub(crate) track_record: Option<TrackRecordSlot>,
 }
 
@@ -34,6 +38,8 @@ pub(crate) struct Wait {
     pub(crate) lot: u32,
     /// Where in the waitlist: see [`super::waitlist::Waitlist`].
     pub(crate) ticket: u64,
+    /// The buyer comes after the waiting groups up to this [`GroupWait::number`], and before all others.
+    pub(crate) groups_before: u64,
 }
 
 impl Buyer {
@@ -50,6 +56,15 @@ impl Buyer {
             self.holds.push(hold);
         }
         self.claims += seats;
+    }
+
+    pub(crate) fn group_in(&self, category: CategoryIndex) -> Option<GroupWait> {
+        self.groups.iter().find(|wait| wait.category == category).copied()
+    }
+
+    /// The places in all waitlists, of seats and of groups.
+    pub(crate) fn count_waits(&self) -> usize {
+        self.waits.len() + self.groups.len()
     }
 
     pub(crate) fn wait_of(&self, seat: SeatIndex) -> Option<Wait> {
@@ -89,7 +104,8 @@ impl Buyers {
             last_order: None,
             unpaid_deposits: 0,
             holds: SmallVec::new(),
-            waits: Vec::new(),
+            waits: ThinVec::new(),
+            groups: ThinVec::new(),
             track_record: None,
         });
         self.index.insert(&self.records.get(slot).name, slot);
@@ -109,7 +125,8 @@ impl Buyers {
     #[inline]
     pub(crate) fn forget_unused(&mut self, slot: BuyerSlot) {
         let buyer = self.get(slot);
-        if buyer.claims == 0 && buyer.orders == 0 && buyer.waits.is_empty() && buyer.track_record.is_none() {
+        if buyer.claims == 0 && buyer.orders == 0 && buyer.count_waits() == 0 && buyer.track_record.is_none()
+        {
             assert!(buyer.holds.is_empty(), "each hold has seats, and there are none");
             let forgotten = self.records.remove(slot.0);
             self.index.remove(&forgotten.name, slot.0);

@@ -27,6 +27,10 @@ impl Hold {
     pub(crate) fn is_box_office(&self) -> bool {
         self.origin.as_ref().is_some_and(|origin| origin.is_box_office)
     }
+
+    pub(crate) fn is_long(&self) -> bool {
+        self.origin.as_ref().is_some_and(|origin| origin.long_until_ms.is_some())
+    }
 }
 
 #[derive(Clone, Debug)]

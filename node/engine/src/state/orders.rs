@@ -13,9 +13,9 @@ use super::shareable::Shareable;
 use super::slots::{BuyerSlot, OrderSlot};
 use crate::payment_route::DEFAULT_ROUTE;
 use crate::{
-    CouponUse, Exchange, HoldId, OrderExtras, OrderId, OrderOrigin, OrderStateName, PaymentIntent,
-    PaymentRoute, ProviderRoute, Receipt, RefundId, RefundReason, SalesChannel, SeatCharge, SeatIndex, Seats,
-    Sequence, Timestamp,
+    CouponUse, Exchange, HANDOVERS_PER_ORDER_MAX, HoldId, LimitKind, OrderExtras, OrderId, OrderOrigin,
+    OrderStateName, PaymentIntent, PaymentRoute, ProviderRoute, Receipt, RefundId, RefundReason, Rejection,
+    ResaleLine, SalesChannel, SeatCharge, SeatIndex, Seats, Sequence, Timestamp, Transfer,
 };
 
 /// Why an order was declined whose caller has not said in time what became of the money.
@@ -82,7 +82,7 @@ impl Order {
             return None;
         }
         let left_minor = self.amount_minor - self.refunded_minor - self.fees_minor;
-        if seats.len() == self.seats_left.len() {
+        if seats.len() == self.seats_left.len() && self.resales().is_empty() {
             return Some(left_minor);
         }
         let charges = self.seats.iter().zip(&self.charges).filter(|(seat, _)| seats.contains(seat));
@@ -158,6 +158,24 @@ impl Order {
 
     pub(crate) fn exchanges(&self) -> &[Exchange] {
         self.extras.as_ref().map_or(&[], |extras| &extras.exchanges)
+    }
+
+    pub(crate) fn transfers(&self) -> &[Transfer] {
+        self.extras.as_ref().map_or(&[], |extras| &extras.transfers)
+    }
+
+    pub(crate) fn resales(&self) -> &[ResaleLine] {
+        self.extras.as_ref().map_or(&[], |extras| &extras.resales)
+    }
+
+    pub(crate) fn require_handover_left(&self) -> Result<(), Rejection> {
+        if self.extras.as_ref().is_some_and(|extras| extras.handovers >= HANDOVERS_PER_ORDER_MAX) {
+            return Err(Rejection::LimitReached {
+                limit: LimitKind::Handovers,
+                max: HANDOVERS_PER_ORDER_MAX.into(),
+            });
+        }
+        Ok(())
     }
 
     /// Whether a deposit is or was awaited, and has not come.

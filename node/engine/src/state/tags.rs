@@ -19,6 +19,15 @@ impl Tags {
         Self(tags.into())
     }
 
+    /// Makes these seats public.
+    pub(crate) fn without(mut self, seats: impl Iterator<Item = SeatIndex>) -> Self {
+        let tags = Arc::make_mut(&mut self.0);
+        for seat in seats {
+            tags.get_mut(seat.as_usize()).into_iter().for_each(|tag| *tag = 0);
+        }
+        self
+    }
+
     /// The position of the seat's allotment in the terms; none for a public seat.
     #[inline]
     pub(crate) fn of(&self, seat: SeatIndex) -> Option<usize> {

@@ -75,7 +75,7 @@ impl State {
         let lot = self.lot_of(seat, slot).unwrap_or_else(|| self.add_lot(seat, slot));
         let buyer = self.buyers.get_mut(slot);
         assert!(buyer.wait_of(seat).is_none(), "a buyer waits once for a seat");
-        buyer.waits.push(Wait { seat, lot, ticket });
+        buyer.waits.push(Wait { seat, lot, ticket, groups_before: self.groups.last_waiting_number() });
         self.sort_lots_of(slot);
         position
     }

@@ -78,6 +78,16 @@ impl Waitlist {
         self.is_live(ticket).then(|| self.entries[self.entry_of(ticket)])
     }
 
+    /// The tickets from the first live one on, dead ones included. A draw picks one of them.
+    pub(crate) fn count_tickets(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// The waiter at this place among [`Self::count_tickets`], if that ticket is live.
+    pub(crate) fn buyer_at(&self, place: usize) -> Option<BuyerSlot> {
+        self.buyer_of(self.first_ticket + place as u64)
+    }
+
     pub(crate) fn needs_compaction(&self) -> bool {
         let dead = self.entries.len() - self.live_count as usize;
         dead > DEAD_MIN_TO_COMPACT && dead > self.entries.len() / 2

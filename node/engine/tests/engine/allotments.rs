@@ -130,6 +130,8 @@ fn hold(random: &mut StdRng, state: &State, model: &AccessModel, buyer: &BuyerId
     let grade = if random.random_bool(0.8) { id } else { other };
     let allotment = if random.random_bool(0.5) { id } else { "" };
     let origin = HoldOrigin {
+        long_until_ms: None,
+        ballot: None,
         allotment: allotment.into(),
         is_box_office: random.random_bool(0.15),
         code_reservation: None,

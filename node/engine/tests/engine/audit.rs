@@ -205,7 +205,8 @@ impl Audit {
             Event::PerformanceDeleted => assert!(self.holds.is_empty() && self.orders.is_empty()),
             // The caller brings the settings that hold after the entry.
             Event::TermsChanged { .. } => {}
-            Event::RequestRecorded => {}
+            Event::RequestRecorded | Event::Postponed(_) | Event::BallotLocked(_) | Event::BallotEnded(_) => {
+            }
             Event::Admitted { .. } => {
                 assert!(!self.cancelled && !self.paused, "I20: only an open sale admits")
             }

@@ -7,12 +7,15 @@ mod codec;
 mod forms;
 mod generate;
 mod generate_box_office;
+mod handovers;
 mod histories;
 mod model;
 mod model_act;
 mod model_admissions;
 mod model_best;
 mod model_box_office;
+#[allow(dead_code, reason = "the simulation uses the rest")]
+mod model_market;
 mod model_money;
 mod model_over_time;
 mod model_pricing;

@@ -94,7 +94,7 @@ impl Model {
             Action::FailRefund { refund, reason } => self.fail_refund(now, *refund, reason),
             Action::Admit(batch) => self.admit(now, batch),
             Action::CancelPerformance => self.cancel(now),
-            Action::HoldWithAccess { .. } | Action::ReleaseAllotment { .. } => {
+            Action::HoldWithAccess { .. } | Action::ReleaseAllotment { .. } | Action::Ballot(_) => {
                 unreachable!("allotments.rs has their model")
             }
             Action::ReissueTicket { .. }
@@ -102,6 +102,12 @@ impl Model {
             | Action::UndoCheckIn { .. }
             | Action::CreateScanner(_)
             | Action::RevokeScanner { .. } => unreachable!("door_tests.rs has their model"),
+            Action::JoinGroup { .. }
+            | Action::LeaveGroup { .. }
+            | Action::Transfer(_)
+            | Action::ListForResale { .. }
+            | Action::WithdrawFromResale { .. }
+            | Action::FollowUp => unreachable!("handovers.rs has their model"),
             Action::RecordIntent(_) => unreachable!("the histories have no routes"),
             // The model remembers few. These commands have tests of their own.
             Action::ForgetRequests | Action::ForgetOrders { .. } => Err(Rejection::NotDue),

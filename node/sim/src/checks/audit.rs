@@ -33,6 +33,21 @@ pub(super) fn read_reports(
     reports.iter().zip(&records.journals).flat_map(read).collect()
 }
 
+/// Audits a performance outside the sale's model. A fault may have delayed any of its expiries.
+pub(super) async fn find_spare_violations(crowd: &Crowd, name: &str) -> Vec<String> {
+    match crowd.hire("auditor", 0).probe(None, || v1::AuditPerformanceRequest { name: name.to_owned() }).await
+    {
+        Ok(report) => {
+            let examples = report.checks.iter().flat_map(|check| &check.examples);
+            examples
+                .filter(|example| parse_late_expiry(example).is_none())
+                .map(|example| format!("audit: {name}: {example}"))
+                .collect()
+        }
+        Err(error) => vec![format!("L1: {name} cannot be audited: {error}")],
+    }
+}
+
 /// The audit's own figures must be those of the journal.
 fn compare_counts(report: &v1::AuditReport, journal: &SaleJournal) -> Vec<String> {
     let last = journal.len().min(report.last_sequence as usize);
@@ -80,6 +95,7 @@ fn read_report(
             |(sequence, late_ms)| {
                 let expired_ms = journal.entry(sequence).at.0;
                 records.sale().profile.rebalances
+                    || records.sale().profile.has_tiny_queues
                     || allowances.may_delay_expiry(expired_ms - late_ms, expired_ms)
             },
         )

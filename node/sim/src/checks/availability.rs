@@ -34,6 +34,12 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
             Reason::RequestIdReused => !records.outside.erased.iter().any(|buyer| names_buyer(call, buyer)),
             Reason::PerformanceNotFound => call.performance.is_some(),
             Reason::OlderNodes => records.sale().has_newest_format(),
+            // The late repetition of a refused postponement can name a time that has passed.
+            Reason::InvalidField
+                if failure.metadata.values().any(|field| field == "full_refund_close_time") =>
+            {
+                false
+            }
             Reason::InvalidField | Reason::InvalidPerformance => {
                 !["SettleRefund", "SkipDelivery"].iter().any(|name| call.request.method().ends_with(name))
                     && !records.sale().may_lose_commits

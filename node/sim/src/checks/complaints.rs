@@ -5,13 +5,14 @@ use crate::logs::take_complaints;
 use crate::sale::Sale;
 
 /// Parts of the messages that the clients, the provider and the receiver cause without any fault.
-const EXPECTED: [&str; 6] = [
+const EXPECTED: [&str; 7] = [
     "waits for an account",
     "a job failed",
     "an order and the provider's record of it differ",
     "not what the order costs",
     "refused a caller",
     "another payment than the one",
+    "a date gives a ballot no seats",
 ];
 /// Parts of the errors that faults cause.
 const EXPECTED_AFTER_FAULTS: [&str; 3] = [

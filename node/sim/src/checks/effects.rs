@@ -196,8 +196,17 @@ fn find_difference(
         }
         Event::RefundBegun { order: number, refund, .. }
         | Event::RefundAccountGiven { order: number, refund } => {
-            let known = latest.orders[&number.0].wire.refunds.iter().find(|known| known.number == refund.0);
-            let has_failed = known.is_some_and(|known| known.state() == RefundState::Failed);
+            // A cashier may report a refused refund as paid a moment later.
+            let has_failed = evidence
+                .window(attempt)
+                .filter_map(|at| evidence.journal.state(at).orders.get(&number.0))
+                .any(|order| {
+                    order
+                        .wire
+                        .refunds
+                        .iter()
+                        .any(|known| known.number == refund.0 && known.state() == RefundState::Failed)
+                });
             is_order(number.0)
                 && order.is_some_and(|order| order.refunds.iter().any(|told| told.number == refund.0))
                 || is_refused_for(Reason::RefundFailed) && has_failed

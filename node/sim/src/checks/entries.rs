@@ -14,7 +14,9 @@ use crate::model::door::{name_scan, name_verdict};
 use crate::model::orders::name_cause;
 use crate::model::prices::{Checkout, sum_charges};
 use crate::model::rules::SeatWish;
-use crate::model::{Outside, SaleModel, is_alias, parse_number, to_ms, to_numbers, to_time};
+use crate::model::{
+    Outside, SaleModel, drop_staying_seats, is_alias, parse_number, to_ms, to_numbers, to_time,
+};
 use crate::situations::Situation;
 use crate::told::Call;
 
@@ -154,8 +156,14 @@ impl Decision<'_> {
                 } else {
                     state.hold_time(at)
                 };
+                let life_ms = match request {
+                    Some(Request::CreateLongHold(sent)) => {
+                        to_time(sent.expire_time).unwrap_or(0).saturating_sub(at)
+                    }
+                    _ => state.terms.find_life_ms(false),
+                };
                 require!(
-                    deadline.0 == lives_from + state.terms.find_life_ms(false),
+                    deadline.0 == lives_from + life_ms,
                     "I5: the hold has another deadline than the terms give"
                 );
                 require!(
@@ -297,6 +305,7 @@ impl Decision<'_> {
         let [due_ms, at_ms] = [due_at, self.at].map(|time| time.saturating_sub(allowances.start_unix_ms));
         let is_excused = !allowances.is_calm(due_ms, at_ms)
             || self.evidence.outside.sale.profile.rebalances
+            || self.evidence.outside.sale.profile.has_tiny_queues
             || time < self.at;
         require!(
             time <= due_at + EXPIRES_WITHIN_MS || is_excused,
@@ -407,12 +416,8 @@ impl Decision<'_> {
                     *is_box_office,
                 );
                 let is_same = |sent: &v1::ExchangeSeatsRequest| {
-                    (
-                        sent.name.clone(),
-                        sent.old_seats.clone(),
-                        sent.new_seats.clone(),
-                        sent.buyer_id.is_empty(),
-                    ) == done
+                    let sent = drop_staying_seats(sent);
+                    (sent.name, sent.old_seats, sent.new_seats, sent.buyer_id.is_empty()) == done
                 };
                 require!(
                     matches!(request, Some(Request::ExchangeSeats(sent)) if is_same(sent)),

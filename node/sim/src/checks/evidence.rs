@@ -187,8 +187,12 @@ pub(super) fn read_order(call: &Call, attempt: &Attempt) -> Option<v1::Order> {
     let method = call.request.method();
     let is_of_order = method.starts_with("Orders/")
         && !matches!(*call.request, Request::ListOrders(_) | Request::QuoteRefund(_));
-    (is_of_order || method.starts_with("BoxOffice/") || matches!(*call.request, Request::EndRefund(_)))
-        .then(|| attempt.reply())?
+    (is_of_order
+        || matches!(
+            *call.request,
+            Request::SellHold(_) | Request::IssueComplimentary(_) | Request::EndRefund(_)
+        ))
+    .then(|| attempt.reply())?
 }
 
 /// No buyer's id in a run is a part of another's.

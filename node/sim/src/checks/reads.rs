@@ -23,10 +23,18 @@ pub(super) fn strip_order(outside: &Outside<'_>, mut order: v1::Order) -> v1::Or
     outside.hide_erased(&mut order.buyer_id);
     (order.virtual_account, order.deposit_deadline) = (None, order.deposit_deadline.and(wire_time(0)));
     order.next_action = None;
+    strip_booking_reference(&mut order.booking_reference, &order.name);
     for refund in order.refunds.iter_mut().filter(|refund| refund.state() == RefundState::AwaitingAccount) {
         refund.set_state(RefundState::Pending);
     }
     order
+}
+
+/// Its letters are not in the journal. A reference with another order's number stays, and so fits no state.
+fn strip_booking_reference(reference: &mut String, order: &str) {
+    if reference.ends_with(&format!("-{}", parse_number(order))) {
+        reference.clear();
+    }
 }
 
 pub(super) fn show_order(outside: &Outside<'_>, state: &SaleModel, name: &str) -> Option<v1::Order> {
@@ -72,12 +80,13 @@ fn check_durable_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &
                     .into_iter()
                     .filter_map(|seat| state.show_position(&sent.buyer_id, seat))
                     .collect();
-                Some(v1::ListWaitlistEntriesResponse { entries })
+                Some(v1::ListWaitlistEntriesResponse { entries, ..Default::default() })
             })
         }
         Request::ListTickets(sent) => {
             let strip = |mut ticket: v1::IssuedTicket| {
                 outside.hide_erased(&mut ticket.buyer_id);
+                strip_booking_reference(&mut ticket.booking_reference, &ticket.order);
                 v1::IssuedTicket { code: String::new(), reveal_time: None, ..ticket }
             };
             let tickets = attempt.reply::<v1::ListTicketsResponse>()?.tickets;
@@ -115,7 +124,7 @@ fn check_durable_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &
             })
         }
         Request::GetScannerTable(_) => check_scanner_table(evidence, told),
-        Request::GetPerformance(_) | Request::UpdatePerformance(_) => {
+        Request::GetPerformance(_) | Request::UpdatePerformance(_) | Request::PostponePerformance(_) => {
             let mut terms = v1::Performance {
                 create_time: None,
                 payment_order_id_prefix: String::new(),
@@ -124,6 +133,10 @@ fn check_durable_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &
             terms.cancellation = terms
                 .cancellation
                 .map(|told| message!(PerformanceCancellation { cancel_time: told.cancel_time }));
+            // An update is stamped before its entry, a postponement with it.
+            let updates =
+                terms.former_starts.iter_mut().filter(|former| former.full_refund_close_time.is_none());
+            updates.for_each(|former| former.change_time = None);
             terms.return_policy =
                 terms.return_policy.filter(|policy| policy.draw || to_ms(policy.rest_max) > 0);
             // Other nodes may be a moment behind, and a retried update has its first terms with today's pause.

@@ -8,7 +8,8 @@ use earlybird_proto::names;
 use provider_sim::Line;
 
 use super::journal::SaleJournal;
-use crate::clients::Crowd;
+use super::market::MarketJournal;
+use crate::clients::{Crowd, MARKET_KEY};
 use crate::methods::Request;
 use crate::model::{Outside, SaleModel, last_segment};
 use crate::receiver::Arrival;
@@ -26,7 +27,9 @@ pub(super) struct Records<'s> {
     pub jobs: Vec<JobRow>,
     /// The buyers in the room's log, in the order of their arrival. An erased one is empty.
     pub entrants: Vec<String>,
+    /// Without the payments of the market.
     pub ledger: Vec<Line>,
+    pub market: Option<MarketJournal>,
     /// The payments with a failing refund that the store lists as differences.
     pub differing_keys: BTreeSet<String>,
     pub arrivals: Vec<Arrival>,
@@ -45,6 +48,7 @@ impl<'s> Records<'s> {
             jobs: Vec::new(),
             entrants: Vec::new(),
             ledger: Vec::new(),
+            market: None,
             differing_keys: BTreeSet::new(),
             arrivals: Vec::new(),
             now: 0,
@@ -72,7 +76,13 @@ impl<'s> Records<'s> {
     pub(super) async fn catch_up(&mut self, crowd: &Crowd, store: &dyn Store) -> anyhow::Result<()> {
         self.told = crowd.told.lock().clone();
         self.now = crowd.around.world.store_unix_ms().cast_unsigned();
-        self.ledger = crowd.around.provider.list_payments();
+        let (traded, others) = crowd
+            .around
+            .provider
+            .list_payments()
+            .into_iter()
+            .partition(|line| line.payment_key.contains(MARKET_KEY));
+        (self.ledger, self.market) = (others, MarketJournal::read(store, &self.told, traded).await?);
         self.differing_keys.clear();
         for line in self.ledger.iter().filter(|line| line.payment_key.contains("refund-fails")) {
             self.differing_keys

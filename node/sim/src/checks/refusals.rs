@@ -125,7 +125,10 @@ fn is_contested(evidence: &Evidence<'_>, refused: &Attempt, seat: u32) -> bool {
             Request::HoldSeats(sent) => sent.seats.contains(&seat),
             Request::ExchangeSeats(sent) => sent.new_seats.contains(&seat),
             Request::UnblockSeats(_) | Request::ReleaseAllotment(_) | Request::UpdatePerformance(_) => true,
-            Request::HoldBestAvailable(_) | Request::IssueComplimentary(_) => true,
+            Request::HoldBestAvailable(_) | Request::IssueComplimentary(_) | Request::CreateLongHold(_) => {
+                true
+            }
+            Request::PostponePerformance(_) => true,
             _ => false,
         };
         let is_from_memory = evidence.is_acked_from_memory(call)

@@ -56,12 +56,16 @@ fn is_same_answer(records: &Records<'_>, call: &Call, first: &Attempt, retry: &A
         return retry.reply::<v1::Order>().is_some_and(|again| again.name == order.name);
     }
     match *call.request {
-        Request::ExtendHold(_) | Request::ReleaseHold(_) => true,
+        Request::ExtendHold(_) | Request::ReleaseHold(_) | Request::CreateLongHold(_) => true,
+        Request::ListForResale(_) | Request::WithdrawFromResale(_) => {
+            first.reply::<v1::Order>().map(|order| order.name)
+                == retry.reply::<v1::Order>().map(|order| order.name)
+        }
         Request::StartJob(_) | Request::IssueCoupons(_) => {
             first.reply::<v1::Job>().map(|job| job.name) == retry.reply::<v1::Job>().map(|job| job.name)
         }
         // The reply has today's pause and cancellation.
-        Request::UpdatePerformance(_) | Request::CreatePerformance(_) => {
+        Request::UpdatePerformance(_) | Request::PostponePerformance(_) | Request::CreatePerformance(_) => {
             let [first, retry] = [first, retry].map(|attempt| {
                 attempt.reply().map(|terms| v1::Performance { pause: None, cancellation: None, ..terms })
             });

@@ -18,6 +18,10 @@ pub(super) struct Board {
     pub scanners: Vec<(usize, v1::Scanner)>,
     pub blocked: Vec<(usize, u32)>,
     pub coupons: Vec<v1::Coupon>,
+    /// The links of transfers in the market, also used ones.
+    pub links: Vec<v1::TicketTransfer>,
+    /// The codes that its traders have seen.
+    pub market_codes: Vec<String>,
     /// The offline table of each performance.
     pub tables: BTreeMap<usize, v1::ScannerTable>,
 }
@@ -32,7 +36,7 @@ impl Board {
         };
         match &*call.request {
             _ if !attempt.is_replied() => {}
-            Request::HoldSeats(_) | Request::HoldBestAvailable(_) => {
+            Request::HoldSeats(_) | Request::HoldBestAvailable(_) | Request::CreateLongHold(_) => {
                 self.holds.extend(attempt.reply().map(|hold| (index, hold)))
             }
             Request::PayHold(_)

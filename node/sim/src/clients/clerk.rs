@@ -5,6 +5,8 @@ use earlybird_proto::v1;
 use super::buyer::Credentials;
 use super::caller::{Client, Gone, Step};
 use crate::methods::message;
+use crate::model::wire_time;
+use crate::world::DAY_MS;
 
 #[derive(Clone, Copy, Debug)]
 enum CounterChore {
@@ -91,6 +93,19 @@ impl Client {
                     request_id,
                     allotment,
                     box_office: true
+                }))
+                .await?
+            }
+            5..7 if self.sale.has_newest_format() => {
+                let expire_time =
+                    wire_time(self.now_ms() + self.dice.pick(&[700, 4_000, 9_000, 15 * DAY_MS]));
+                self.obtain(message!(CreateLongHoldRequest {
+                    performance,
+                    buyer_id,
+                    seats,
+                    allotment,
+                    expire_time,
+                    request_id
                 }))
                 .await?
             }

@@ -3,6 +3,7 @@
 //! Each role is a file of methods of [`Client`]. `caller.rs` retries and records their requests.
 
 mod action;
+mod ballot;
 mod board;
 mod buyer;
 mod caller;
@@ -11,6 +12,7 @@ mod clerk;
 mod curator;
 mod drills;
 mod inspector;
+mod market;
 mod operator;
 mod organiser;
 mod promoter;
@@ -34,6 +36,7 @@ use tokio::time::{Instant, sleep};
 use self::board::Board;
 pub(crate) use self::caller::Client;
 use self::caller::Step;
+pub(crate) use self::market::MARKET_KEY;
 pub(crate) use self::readers::Readers;
 use crate::dice::Dice;
 use crate::node::Surroundings;
@@ -86,6 +89,8 @@ impl Crowd {
         let dice = Dice::new(world, &format!("arrivals at {}", world.elapsed_ms()));
         let mut tasks = JoinSet::new();
         self.send_buyers(&dice, round, &mut tasks);
+        self.send_traders(end, &mut tasks);
+        self.send_applicants(end, &mut tasks);
         for fault in &round.faults {
             let Some(Range { start: mut delay, end: last_delay }) = fault.find_hasty_span() else { continue };
             while delay < last_delay {

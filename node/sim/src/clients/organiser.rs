@@ -5,7 +5,9 @@ use prost_types::FieldMask;
 
 use super::caller::{Client, Gone, Step};
 use crate::methods::message;
+use crate::model::{to_time, wire_time};
 use crate::set_up::terms::{ALLOTMENTS, TermsDraft};
+use crate::world::DAY_MS;
 
 const CHANGEABLE_FIELDS: [&str; 15] = [
     "display_name",
@@ -32,6 +34,7 @@ enum SaleChore {
     Pause,
     Resume,
     UpdateTerms,
+    Postpone,
     ReleaseAllotment,
     Cancel,
     TendRoom,
@@ -51,6 +54,7 @@ impl Client {
             (Pause, 14),
             (Resume, 2),
             (UpdateTerms, 32),
+            (Postpone, 8),
             (ReleaseAllotment, 8),
             (Cancel, 4),
             (TendRoom, 14),
@@ -89,7 +93,8 @@ impl Client {
                 .ok();
             }
             Resume => drop(self.insist(v1::ResumeSaleRequest { performance, request_id }).await?),
-            UpdateTerms => self.update_terms().await?,
+            Postpone if self.sale.has_newest_format() => self.postpone().await?,
+            UpdateTerms | Postpone => self.update_terms().await?,
             ReleaseAllotment => drop(
                 self.insist(v1::ReleaseAllotmentRequest {
                     performance,
@@ -107,6 +112,22 @@ impl Client {
             Cancel | LookAtSale => self.look_at_sale().await?,
         }
         Ok(())
+    }
+
+    async fn postpone(&self) -> Step {
+        let present = self.obtain(v1::GetPerformanceRequest { name: self.target() }).await?;
+        let start_ms = to_time(present.start_time).ok_or(Gone)?.max(self.now_ms())
+            + self.dice.pick(&[DAY_MS, 9 * DAY_MS]);
+        self.insist(v1::PostponePerformanceRequest {
+            name: present.name,
+            start_time: wire_time(start_ms),
+            reason: "the roof leaks".into(),
+            full_refund_close_time: wire_time(self.now_ms() + self.dice.pick(&[3_000, DAY_MS / 2])),
+            etag: present.etag,
+            request_id: self.dice.uuid(),
+        })
+        .await
+        .map(drop)
     }
 
     async fn update_terms(&self) -> Step {

@@ -70,6 +70,7 @@ impl Client {
                 grade,
                 request_id: self.dice.uuid(),
                 access_code,
+                ..Default::default()
             }
         };
         if self.insist(join(seat)).await?.is_err_and(|failure| failure.reason != Reason::AlreadyWaiting) {
@@ -114,6 +115,7 @@ impl Client {
                     performance: self.target(),
                     seat,
                     buyer_id: buyer_id.clone(),
+                    ..Default::default()
                 })
                 .await?,
             ),
@@ -125,6 +127,7 @@ impl Client {
                 seat,
                 buyer_id,
                 request_id: self.dice.uuid(),
+                ..Default::default()
             })
             .await?
             .ok();

@@ -133,7 +133,10 @@ impl Client {
                 v1::ExtendHoldRequest { name: hold.name, buyer_id: hold.buyer_id, request_id }.into()
             }
             (2..5, _) => message!(JoinWaitlistRequest { performance, seat, buyer_id, request_id }).into(),
-            (5, _) => v1::LeaveWaitlistRequest { performance, seat, buyer_id, request_id }.into(),
+            (5, _) => {
+                v1::LeaveWaitlistRequest { performance, seat, buyer_id, request_id, ..Default::default() }
+                    .into()
+            }
             _ => message!(HoldSeatsRequest { performance, buyer_id, seats: vec![seat], request_id }).into(),
         }
     }

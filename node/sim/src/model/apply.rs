@@ -5,6 +5,7 @@ use std::sync::Arc;
 use earlybird_engine::{Entry, Event};
 use earlybird_proto::v1;
 
+use super::terms::SaleTerms;
 use super::{Claim, LiveHold, Outside, SaleModel, Turn, to_numbers, to_time, wire_time};
 use crate::methods::Request;
 
@@ -32,6 +33,7 @@ impl SaleModel {
                     Some(Request::HoldSeats(sent)) => (sent.allotment.clone(), sent.box_office),
                     Some(Request::HoldBestAvailable(sent)) => (sent.allotment.clone(), sent.box_office),
                     Some(Request::IssueComplimentary(sent)) => (sent.allotment.clone(), true),
+                    Some(Request::CreateLongHold(sent)) => (sent.allotment.clone(), true),
                     _ => (String::new(), false),
                 };
                 self.add_hold(
@@ -39,6 +41,7 @@ impl SaleModel {
                     LiveHold {
                         allotment,
                         is_box_office,
+                        is_long: matches!(request, Some(Request::CreateLongHold(_))),
                         ..self.draft_hold(&buyer.0, to_numbers(seats), at, deadline.0)
                     },
                 )?;
@@ -76,11 +79,18 @@ impl SaleModel {
             }
             Event::SaleResumed => self.resume(at),
             Event::TermsChanged { .. } => {
-                let Some(Request::UpdatePerformance(sent)) = request else {
-                    return Err("I8: the terms change without a request".into());
+                let terms = match request {
+                    Some(Request::UpdatePerformance(sent)) => self.terms.update(sent),
+                    Some(Request::PostponePerformance(sent)) => self.terms.postpone(sent, at),
+                    _ => return Err("I8: the terms change without a request".into()),
                 };
-                self.update_terms(sent, at, find_true_time(entry));
+                let is_told = entry.events.iter().any(|event| matches!(event, Event::Postponed(_)));
+                if is_told != matches!(request, Some(Request::PostponePerformance(_))) {
+                    return Err("feed: exactly a postponement must be told as one".into());
+                }
+                self.update_terms(terms, at, find_true_time(entry));
             }
+            Event::Postponed(_) => {}
             Event::AllotmentReleased { id } => _ = self.released.insert(id.to_string()),
             Event::Admitted { buyer, deadline, .. } => {
                 Arc::make_mut(&mut self.admissions)
@@ -138,6 +148,7 @@ impl SaleModel {
             extensions: 0,
             is_offer: false,
             is_box_office: false,
+            is_long: false,
             allotment: String::new(),
             order: None,
             terms: Arc::clone(&self.terms),
@@ -214,10 +225,10 @@ impl SaleModel {
     }
 
     /// If the update puts off a sale with a waiting room, admissions keep their remaining time for the new opening.
-    fn update_terms(&mut self, sent: &v1::UpdatePerformanceRequest, at: u64, true_time: u64) {
+    fn update_terms(&mut self, terms: SaleTerms, at: u64, true_time: u64) {
         let had_room_on_sale =
             self.terms.find_phase(true_time).is_some_and(|phase| !phase.waiting_room.is_empty());
-        (self.terms, self.has_withheld_offers) = (Arc::new(self.terms.update(sent)), false);
+        (self.terms, self.has_withheld_offers) = (Arc::new(terms), false);
         let terms = Arc::clone(&self.terms);
         self.released.retain(|id| terms.wire.allotments.iter().any(|allotment| allotment.id == *id));
 

@@ -141,6 +141,11 @@ fn describe_event(before: &SaleModel, after: &SaleModel, at: u64, event: &Event)
         }
         Event::SaleResumed => change!(Resumed, hold_shift: wire_span(waited_ms).filter(|_| waited_ms > 0)),
         Event::TermsChanged { .. } => change!(Updated),
+        Event::Postponed(_) => {
+            let former = after.terms.wire.former_starts.last()?.clone();
+            let (former_start_time, start_time) = (before.terms.wire.start_time, after.terms.wire.start_time);
+            change!(Postponed, former_start_time, start_time, expire_time: former.full_refund_close_time, reason: former.reason)
+        }
         Event::PerformanceDeleted => change!(Deleted),
         Event::AllotmentReleased { id } => change!(AllotmentReleased, allotment: id.to_string()),
         Event::TicketReissued { order, seat, .. } => {

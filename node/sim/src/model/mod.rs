@@ -6,6 +6,8 @@
 mod apply;
 pub(crate) mod changes;
 pub(crate) mod door;
+#[path = "../../../engine/tests/engine/model_market.rs"]
+pub(crate) mod market;
 pub(crate) mod orders;
 mod pace;
 pub(crate) mod prices;
@@ -66,6 +68,7 @@ pub(crate) struct LiveHold {
     pub extensions: u32,
     pub is_offer: bool,
     pub is_box_office: bool,
+    pub is_long: bool,
     pub allotment: String,
     /// The order that is being paid.
     pub order: Option<u64>,
@@ -237,4 +240,20 @@ pub(crate) fn wire_span(ms: u64) -> Option<prost_types::Duration> {
 
 pub(crate) fn to_numbers(seats: &[earlybird_engine::SeatIndex]) -> Vec<u32> {
     seats.iter().map(|seat| seat.0).collect()
+}
+
+/// An exchange without the seats that are in both of its lists. Each such seat joins its two pairs into one.
+pub(crate) fn drop_staying_seats(sent: &v1::ExchangeSeatsRequest) -> v1::ExchangeSeatsRequest {
+    let mut short = sent.clone();
+    while let Some((from, to)) = short
+        .old_seats
+        .iter()
+        .enumerate()
+        .find_map(|(to, old)| Some((short.new_seats.iter().position(|new| new == old)?, to)))
+    {
+        short.new_seats[from] = short.new_seats[to];
+        short.new_seats.remove(to);
+        short.old_seats.remove(to);
+    }
+    if short.old_seats.is_empty() { sent.clone() } else { short }
 }

@@ -342,5 +342,6 @@ pub(crate) fn name_cause(reason: RefundReason) -> Cause {
         RefundReason::DepositReverted => Cause::DepositReverted,
         RefundReason::PaidOutside => Cause::PaidOutside,
         RefundReason::PaidByProvider => Cause::PaidByProvider,
+        RefundReason::Resale => Cause::Resale,
     }
 }

@@ -9,6 +9,7 @@ use crate::methods::Request;
 use crate::told::{Call, Failure};
 
 const BOX_OFFICE_SEATS_MAX: u32 = 100;
+const LONG_HOLD_MAX_MS: u64 = 14 * crate::world::DAY_MS;
 
 #[derive(Debug)]
 pub(crate) struct Objection {
@@ -83,6 +84,9 @@ impl<'r> SeatWish<'r> {
                     };
                     (&sent.buyer_id, &sent.allotment, ("", "", true), choice)
                 }
+                Request::CreateLongHold(sent) => {
+                    (&sent.buyer_id, &sent.allotment, ("", "", true), named(&sent.seats))
+                }
                 _ => return None,
             };
         Some(Self { buyer, grade, access_code, allotment, is_box_office, seats, count, category, zone })
@@ -110,6 +114,13 @@ impl SaleModel {
         let mut judge = Judge { model: self, outside, now, true_time, objections: Vec::new() };
         if let Some(wish) = SeatWish::of_request(&call.request) {
             judge.judge_hold(&wish);
+            if let Request::CreateLongHold(sent) = &*call.request {
+                let until = to_time(sent.expire_time).unwrap_or(0);
+                judge.object_if(until <= now, Reason::HoldExpired);
+                judge
+                    .object_if(until > now + LONG_HOLD_MAX_MS, Reason::LimitReached)
+                    .map(|objection| objection.breaks("limits"));
+            }
         } else if let Some(checkout) = Checkout::of_request(&call.request) {
             judge.judge_payment(&checkout);
         } else if !judge.judge_sale(&call.request)
@@ -360,7 +371,7 @@ impl<'m> Judge<'m> {
                 self.limit(
                     "hold_extensions_max",
                     hold.extensions as usize + 1,
-                    model.terms.limits.hold_extensions_max(),
+                    if hold.is_long { 0 } else { model.terms.limits.hold_extensions_max() },
                 );
                 if model.find_extended_deadline(hold, self.now) <= hold.deadline {
                     self.object(Reason::LimitReached).with("limit", "hold_total_max").breaks("limits");
@@ -409,6 +420,14 @@ impl<'m> Judge<'m> {
                     model.terms.wire.allotments.iter().all(|allotment| allotment.id != sent.allotment),
                     Reason::AllotmentNotFound,
                 );
+            }
+            Request::PostponePerformance(sent) => {
+                self.check_not_cancelled();
+                self.object_if(sent.etag != model.terms.revision.to_string(), Reason::EtagMismatch);
+                // The node compares the end of the refunds with its clock before the entry gets its time.
+                if to_time(sent.full_refund_close_time) <= Some(self.now) {
+                    self.allow(Reason::InvalidField);
+                }
             }
             Request::UpdatePerformance(sent) => {
                 self.check_not_cancelled();

@@ -31,7 +31,7 @@ impl SaleModel {
         let fee_minor = match fee_minor {
             Some(fee_minor) if fee_minor > paid_minor => return Err(Reason::InvalidFee),
             Some(fee_minor) => fee_minor,
-            None if self.cancelled_at.is_some() => 0,
+            None if self.cancelled_at.is_some() || self.terms.refunds_in_full(&order.wire, now) => 0,
             None => {
                 // Until the performance begins, a buyer gets the better of the terms at the purchase and the present ones.
                 let present = self.terms.find_refund_fee(now, paid_at, &charges);
@@ -283,6 +283,7 @@ impl<'m> Judge<'m> {
     }
 
     fn judge_exchange(&mut self, sent: &v1::ExchangeSeatsRequest) {
+        let sent = &super::drop_staying_seats(sent);
         let (model, now, buyer) = (self.model, self.now, &*sent.buyer_id);
         self.check_not_cancelled();
         let order = self.find_own_seats(&sent.name, buyer, &sent.old_seats);

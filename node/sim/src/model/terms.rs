@@ -6,6 +6,8 @@ use earlybird_proto::{Reason, v1};
 use super::{to_ms, to_time, wire_span, wire_time};
 use crate::world::DAY_MS;
 
+const FORMER_STARTS_MAX: usize = 10;
+
 /// The only time zone of the runs is that of Seoul, which has no summer time.
 const ZONE_OFFSET_MS: u64 = 9 * 3_600_000;
 /// `17:00`, the only `CloseBeforeStart.time` of the runs.
@@ -77,7 +79,45 @@ impl SaleTerms {
         {
             last.close_time = wire.start_time;
         }
+        if self.wire.start_time.is_some() && wire.start_time != self.wire.start_time {
+            wire.former_starts
+                .push(v1::FormerStart { start_time: self.wire.start_time, ..Default::default() });
+            wire.former_starts.drain(..wire.former_starts.len().saturating_sub(FORMER_STARTS_MAX));
+        }
         Self::new(wire, self.revision + 1)
+    }
+
+    /// The terms after a postponement at `at`. No run has a sale at the door.
+    pub(super) fn postpone(&self, sent: &v1::PostponePerformanceRequest, at: u64) -> Self {
+        let (mut wire, start) = (self.wire.clone(), to_time(sent.start_time).unwrap_or(0));
+        let shift = |time: &mut Option<prost_types::Timestamp>| {
+            *time = to_time(*time).and_then(|time| wire_time(time + start - self.starts_at()))
+        };
+        wire.phases.last_mut().into_iter().for_each(|last| shift(&mut last.close_time));
+        wire.refund_policy.iter_mut().for_each(|policy| shift(&mut policy.close_time));
+        wire.allotments
+            .iter_mut()
+            .filter(|it| to_time(it.release_time) > Some(at))
+            .for_each(|it| shift(&mut it.release_time));
+        shift(&mut wire.companion_release_time);
+        wire.former_starts.push(v1::FormerStart {
+            start_time: std::mem::replace(&mut wire.start_time, sent.start_time),
+            change_time: wire_time(at),
+            reason: sent.reason.clone(),
+            full_refund_close_time: sent.full_refund_close_time,
+        });
+        wire.former_starts.drain(..wire.former_starts.len().saturating_sub(FORMER_STARTS_MAX));
+        Self::new(wire, self.revision + 1)
+    }
+
+    /// Whether a postponement since the order still gives all its money back.
+    pub(super) fn refunds_in_full(&self, order: &v1::Order, now: u64) -> bool {
+        let mut later = self
+            .wire
+            .former_starts
+            .iter()
+            .filter(|former| to_time(former.change_time) >= to_time(order.create_time));
+        now < self.starts_at() && later.any(|former| to_time(former.full_refund_close_time) > Some(now))
     }
 
     pub(crate) fn find_phase(&self, time: u64) -> Option<&v1::SalePhase> {
@@ -153,6 +193,8 @@ impl SaleTerms {
                 .days_after_payment_max
                 .is_none_or(|days| to_day(now) <= to_day(paid_at) + u64::from(days));
             is_soon
+                && (step.hours_after_payment_max == 0
+                    || now <= paid_at + u64::from(step.hours_after_payment_max) * 3_600_000)
                 && (step.days_before_start_min == 0
                     || to_day(now) + u64::from(step.days_before_start_min) <= to_day(self.starts_at()))
         });

@@ -36,12 +36,12 @@ impl SaleModel {
 
     pub(crate) fn show_position(&self, buyer: &str, seat: u32) -> Option<v1::WaitlistEntry> {
         let (performance, position) = (self.name().to_owned(), self.find_position(buyer, seat)?);
-        Some(v1::WaitlistEntry {
+        Some(message!(WaitlistEntry {
             performance,
             seat: self.hall.waitlist_of(seat),
             buyer_id: buyer.to_owned(),
             position,
-        })
+        }))
     }
 
     /// Without its code.

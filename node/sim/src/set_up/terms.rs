@@ -194,6 +194,7 @@ impl TermsDraft<'_> {
         let dice = self.dice;
         let draw_step = |_| v1::RefundStep {
             days_after_payment_max: dice.pick(&[None, None, Some(0)]),
+            hours_after_payment_max: if self.has_feature(10, 0.3) { 24 } else { 0 },
             days_before_start_min: dice.pick(&[0, 2, 4, 7]),
             fee_basis_points: dice.pick(&[None, Some(1_000), Some(3_333)]),
             fee_per_seat_minor: dice.pick(&[None, Some(2_000)]),

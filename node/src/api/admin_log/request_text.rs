@@ -60,7 +60,7 @@ impl SaidValues {
     /// Bytes and most messages are left out: those are a buyer's bank account, members, or a seating plan.
     fn read_value(&mut self, field: &FieldDescriptor, value: Value<'_>) {
         match (field.kind(), value) {
-            _ if field.name() == "request_id" || CODE_FIELDS.contains(&field.name()) => {}
+            _ if matches!(field.name(), "request_id" | "email") || CODE_FIELDS.contains(&field.name()) => {}
             (Kind::Message(inner), Value::Bytes(entry)) if field.is_map() => self.read_entry(&inner, entry),
             (Kind::Message(inner), Value::Bytes(message)) => self.read_message(&inner, message),
             // Erasure looks for the stored form of a buyer id.

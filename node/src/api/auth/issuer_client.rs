@@ -80,6 +80,11 @@ impl IssuerClient {
             .ok()
     }
 
+    /// Fetches the keys without using them.
+    pub(crate) async fn count_keys(&self) -> anyhow::Result<usize> {
+        Ok(self.fetch_key_set().await?.len())
+    }
+
     async fn fetch_key_set(&self) -> anyhow::Result<Vec<PublicKey>> {
         let url = match &self.location {
             KeyLocation::KeySet(url) => url.clone(),

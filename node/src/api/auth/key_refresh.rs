@@ -19,6 +19,8 @@ const CALL_RETRY_AFTER: Duration = Duration::from_secs(1);
 pub(super) struct KeyRefresh {
     every: Duration,
     pause: Duration,
+    /// The error of a call whose key is not known after a failed fetch.
+    failure: &'static str,
     fetches: watch::Sender<KeyFetches>,
     waiting: Semaphore,
 }
@@ -38,9 +40,15 @@ pub(super) fn fetch_retries() -> Backoff {
 
 impl KeyRefresh {
     pub(super) fn new(config: &AuthConfig) -> Self {
+        let failure = "the token's kid is not known, and the issuer's keys cannot be fetched; retry later";
+        Self::with_periods(config.key_refresh_every, config.key_refresh_pause, failure)
+    }
+
+    pub(super) fn with_periods(every: Duration, pause: Duration, failure: &'static str) -> Self {
         Self {
-            every: config.key_refresh_every,
-            pause: config.key_refresh_pause,
+            every,
+            pause,
+            failure,
             fetches: watch::Sender::default(),
             waiting: Semaphore::new(WAITING_CALLS_MAX),
         }
@@ -97,9 +105,7 @@ impl KeyRefresh {
                 return Ok(());
             }
             if now.ended > begun_before {
-                let message =
-                    "the token's kid is not known, and the issuer's keys cannot be fetched; retry later";
-                return if now.has_last_failed { Err(retry(message)) } else { Ok(()) };
+                return if now.has_last_failed { Err(retry(self.failure)) } else { Ok(()) };
             }
             // A running fetch may bring the key, so the next one is requested only after it.
             self.fetches.send_if_modified(|fetches| {

@@ -10,6 +10,7 @@
 //!
 //! It is off by default: then tokens are ignored, except those of scanners, and every caller may do everything.
 
+mod api_keys;
 mod claims;
 mod failed_checks;
 mod issuer_client;
@@ -21,6 +22,7 @@ mod organiser;
 mod scanners;
 mod sessions;
 mod signature;
+mod staff;
 mod verifier;
 
 use std::sync::Arc;
@@ -32,11 +34,13 @@ use earlybird_engine::{Timestamp, caller_name};
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Status};
 
+pub(crate) use api_keys::{draw_secret, hash_token, parse_key_role};
 pub use earlybird_proto::methods::{Access, Role};
 pub use failed_checks::FailedChecks;
 pub(crate) use issuer_client::IssuerClient;
 pub use keys::{KeyError, TokenKeys};
 pub(crate) use sessions::BrowserSessions;
+pub(crate) use staff::{STAFF_PREFIX, StaffTokens};
 pub use verifier::Verifier;
 
 use super::errors::{Problem, Reason};
@@ -146,7 +150,7 @@ impl Caller {
     /// `PERMISSION_DENIED`.
     pub fn require_role(&self, role: Role) -> Result<(), Status> {
         match role {
-            Role::Buyer => Ok(()),
+            Role::Buyer | Role::Public => Ok(()),
             Role::Bff => self.require_bff(),
             Role::Cashier => {
                 self.require_any(&[Role::Cashier, Role::Admin], "this needs the role cashier or admin")

@@ -3,7 +3,7 @@
 //! Whose something is stands in its id, as `blue--carmen` is of the organiser `blue`. So every node can tell it at once, and it never
 //! changes. Members belong to all organisers.
 
-use earlybird_proto::names::{organiser_of, organiser_prefix};
+use earlybird_proto::names::{is_organiser, organiser_of, organiser_prefix};
 use tonic::Status;
 
 use super::{Access, Caller, permission_denied};
@@ -44,6 +44,23 @@ impl Caller {
             }
             _ => Ok(()),
         }
+    }
+
+    /// The organiser that a request is for: the one that it names, or else the caller's. Empty for the house.
+    ///
+    /// # Errors
+    /// `INVALID_FIELD` for `field`, or `PERMISSION_DENIED` for another organiser than the caller's.
+    pub(crate) fn choose_organiser(&self, field: &'static str, named: String) -> Result<String, Problem> {
+        if named.is_empty() {
+            return Ok(self.organiser().unwrap_or_default().to_owned());
+        }
+        if !is_organiser(&named) {
+            return Err(Problem::invalid_field(
+                field,
+                "must have 1 to 18 of a-z, 0-9 and single hyphens, and start with a letter",
+            ));
+        }
+        self.may_see(&organiser_prefix(&named)).map(|()| named)
     }
 
     /// Behind which id a page of a list begins that is in the order of ids: `last` is the last one of the page before. What is an

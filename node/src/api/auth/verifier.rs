@@ -7,20 +7,23 @@ use arc_swap::ArcSwap;
 use earlybird_core::config::AuthConfig;
 use earlybird_core::runtime::clock::{Clock, millis};
 use earlybird_engine::Timestamp;
+use earlybird_persistence::{ApiKeyStore, StaffStore};
+use futures::future::Either;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use parking_lot::Mutex;
 use quick_cache::sync::Cache;
-use ring::digest::{SHA256, digest};
 use tokio::signal::unix::Signal;
 use tonic::Status;
 
+use super::api_keys::{ApiKeyCache, SECRET_PREFIX, hash_token};
 use super::claims::{Claims, malformed, read_claims};
 use super::issuer_client::IssuerClient;
 use super::jwt::Jwt;
 use super::key_refresh::KeyRefresh;
 use super::keys::{KeyError, TokenKeys};
 use super::signature::{PUBLIC_KEY_ALGORITHMS, use_ring};
+use super::staff::{self, StaffCache, StaffTokens};
 use super::{Caller, FailedChecks, TokenLife, unauthenticated};
 use crate::api::errors::{Problem, Reason};
 use crate::net::reload::follow_files;
@@ -42,6 +45,8 @@ pub struct Verifier {
     /// Held while `current` is replaced, because the files and the issuer change independently.
     replacing: Mutex<()>,
     refresh: KeyRefresh,
+    api_keys: ApiKeyCache,
+    staff: Option<StaffCache>,
 }
 
 /// The keys in use, and what they have verified.
@@ -82,7 +87,27 @@ impl Verifier {
             current: ArcSwap::from_pointee(KnownTokens::new(keys)),
             replacing: Mutex::default(),
             refresh: KeyRefresh::new(config),
+            api_keys: ApiKeyCache::new(),
+            staff: None,
         }
+    }
+
+    /// Also accepts the tokens of staff accounts.
+    #[must_use]
+    pub(crate) fn with_staff(self, tokens: StaffTokens) -> Self {
+        Self { staff: Some(StaffCache::new(tokens)), ..self }
+    }
+
+    /// Follows the staff accounts in the store until the process ends.
+    pub(crate) async fn watch_staff(self: Arc<Self>, store: Arc<dyn StaffStore>) {
+        if let Some(staff) = &self.staff {
+            staff.follow_store(&*store).await;
+        }
+    }
+
+    /// The accounts, if the token is of one.
+    fn staff_for(&self, token: &str) -> Option<&StaffCache> {
+        self.staff.as_ref().filter(|_| token.starts_with(staff::TOKEN_PREFIX))
     }
 
     /// Follows the key files until the process ends.
@@ -112,6 +137,16 @@ impl Verifier {
         self.refresh.run(has_keys, fetch).await;
     }
 
+    /// Follows the API keys in the store until the process ends.
+    pub(crate) async fn watch_api_keys(self: Arc<Self>, store: Arc<dyn ApiKeyStore>) {
+        if !self.config.accepts_jwts() && store.api_keys(false).await.is_ok_and(|keys| keys.is_empty()) {
+            tracing::warn!(
+                "no caller can authenticate: create the first API key with `earlybird keys create`"
+            );
+        }
+        self.api_keys.follow_store(&*store).await;
+    }
+
     fn replace_keys(&self, change: impl FnOnce(&TokenKeys) -> TokenKeys) {
         let _replacing = self.replacing.lock();
         let before = self.current.load_full();
@@ -125,23 +160,37 @@ impl Verifier {
         }
     }
 
-    /// If the issuer may have a new key for the token of a call, returns a future to await before the token is verified.
+    /// If the issuer or the store may have a new key for the token of a call, returns a future to await before the token is verified.
     /// The future fails with `OVERLOADED` if the keys cannot be fetched.
     pub(crate) fn wait_for_key(
         self: &Arc<Self>,
         headers: &HeaderMap,
     ) -> Option<impl Future<Output = Result<(), Problem>> + Send + use<>> {
+        let token = headers.contains_key(AUTHORIZATION).then(|| bearer_token(headers).ok())??;
+        let is_unknown = match self.staff_for(token) {
+            Some(staff) => staff.lacks_account(token),
+            None => token.starts_with(SECRET_PREFIX) && self.api_keys.find_caller(token).is_none(),
+        };
+        if is_unknown {
+            let (verifier, token) = (Arc::clone(self), token.to_owned());
+            return Some(Either::Left(async move {
+                match verifier.staff_for(&token) {
+                    Some(staff) => staff.wait_for_account(&token).await,
+                    None => verifier.api_keys.wait_for_key(&token).await,
+                }
+            }));
+        }
         if !self.config.fetches_keys() {
             return None;
         }
-        let header = Jwt::parse(bearer_token(headers).ok()?)?.header;
+        let header = Jwt::parse(token)?.header;
         if !PUBLIC_KEY_ALGORITHMS.contains(&header.alg) || self.current.load().keys.has_key_for(&header) {
             return None;
         }
         let verifier = Arc::clone(self);
-        Some(async move {
+        Some(Either::Right(async move {
             verifier.refresh.wait_for_key(|| verifier.current.load().keys.has_key_for(&header)).await
-        })
+        }))
     }
 
     /// Verifies the token in the headers of a call, and returns its caller. `checks` are those of the call's connection.
@@ -150,7 +199,14 @@ impl Verifier {
     /// `UNAUTHENTICATED` without a valid token, `PERMISSION_DENIED` when the token gives no role, `OVERLOADED` when the connection had
     /// too many wrong ones.
     pub fn authenticate(&self, headers: &HeaderMap, checks: &FailedChecks) -> Result<Caller, Status> {
-        let token = self.find_token(headers, checks)?;
+        let token = bearer_token(headers)?;
+        if token.starts_with(SECRET_PREFIX) {
+            return self.authenticate_key(token);
+        }
+        if let Some(staff) = self.staff_for(token) {
+            return staff.authenticate(token, self.clock.store_time());
+        }
+        let token = self.find_token(token, checks)?;
         if self.clock.store_time().0 > token.expires_at.0.saturating_add(self.leeway_ms) {
             return Err(unauthenticated("the token has expired"));
         }
@@ -163,16 +219,35 @@ impl Verifier {
     /// # Errors
     /// As [`Verifier::authenticate`], but for a token that has expired.
     pub fn authenticate_forwarded(&self, headers: &HeaderMap) -> Result<Caller, Status> {
+        let token = bearer_token(headers)?;
+        if token.starts_with(SECRET_PREFIX) {
+            return self.authenticate_key(token);
+        }
+        if let Some(staff) = self.staff_for(token) {
+            return staff.authenticate(token, self.clock.store_time());
+        }
         // That node has counted the wrong ones of its client.
-        let token = self.find_token(headers, &FailedChecks::default())?;
+        let token = self.find_token(token, &FailedChecks::default())?;
         Ok(Caller { token: None, ..token.caller })
     }
 
-    /// The token of a call, which may have expired.
-    fn find_token(&self, headers: &HeaderMap, checks: &FailedChecks) -> Result<VerifiedToken, Status> {
-        let token = bearer_token(headers)?;
-        let mut hash = [0; 32];
-        hash.copy_from_slice(digest(&SHA256, token.as_bytes()).as_ref());
+    fn authenticate_key(&self, secret: &str) -> Result<Caller, Status> {
+        let caller = self
+            .api_keys
+            .find_caller(secret)
+            .ok_or_else(|| unauthenticated("the API key is not known, or is revoked"))?;
+        if caller.token().is_some_and(|life| self.clock.store_time() >= life.streams_until) {
+            return Err(unauthenticated("the API key has expired"));
+        }
+        Ok(caller)
+    }
+
+    /// The JWT of a call, which may have expired.
+    fn find_token(&self, token: &str, checks: &FailedChecks) -> Result<VerifiedToken, Status> {
+        if !self.config.accepts_jwts() {
+            return Err(unauthenticated("this node accepts only API keys, which begin with ebk_"));
+        }
+        let hash = hash_token(token);
         let known = self.current.load();
         let token = match known.verified.get(&hash) {
             Some(remembered) => remembered,

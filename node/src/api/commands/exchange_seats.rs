@@ -1,6 +1,9 @@
 //! `ExchangeSeats` replaces seats of a paid order with free seats.
 
-use earlybird_engine::SeatSwap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::iter::successors;
+
+use earlybird_engine::{BOX_OFFICE_SEATS_MAX, SeatSwap};
 
 use super::*;
 
@@ -23,9 +26,11 @@ impl Mutation for v1::ExchangeSeatsRequest {
             return Err(Problem::invalid_field("new_seats", "must have one seat for each of old_seats"));
         }
         let old_seats = validate::seats(&self.old_seats, validate::SEATS_NAMED_MAX)?;
-        let pairs = old_seats.into_iter().zip(self.new_seats.iter().copied().map(SeatIndex)).collect();
+        let pairs = skip_staying_seats(
+            old_seats.into_iter().zip(self.new_seats.iter().copied().map(SeatIndex)).collect(),
+        );
         let stamp = self.stamp(&self.request_id, by)?;
-        let buyer = Some(self.buyer_id).filter(|id| !id.is_empty()).map(validate::buyer).transpose()?;
+        let buyer = validate::buyer_if_named(self.buyer_id)?;
         if buyer.is_none() && !self.access_code.is_empty() {
             return Err(Problem::invalid_field(
                 "access_code",
@@ -39,11 +44,26 @@ impl Mutation for v1::ExchangeSeatsRequest {
     }
 }
 
+/// Leaves out the seats that are both given back and wanted, so that 4 to 5 and 5 to 6 become 4 to 6. Lists that the engine refuses
+/// stay as they are: those that are too long, name a seat twice, or only reorder the same seats.
+fn skip_staying_seats(pairs: Vec<(SeatIndex, SeatIndex)>) -> Vec<(SeatIndex, SeatIndex)> {
+    let next: BTreeMap<SeatIndex, SeatIndex> = pairs.iter().copied().collect();
+    let wanted: BTreeSet<SeatIndex> = next.values().copied().collect();
+    let is_left = |(old, _): &&(SeatIndex, SeatIndex)| !wanted.contains(old);
+    if wanted.len() < pairs.len()
+        || pairs.len() > BOX_OFFICE_SEATS_MAX as usize
+        || !pairs.iter().any(|pair| is_left(&pair))
+    {
+        return pairs;
+    }
+    let follow = |&(old, new): &(SeatIndex, SeatIndex)| {
+        (old, successors(Some(new), |seat| next.get(seat).copied()).last().unwrap_or(new))
+    };
+    pairs.iter().filter(is_left).map(follow).collect()
+}
+
 impl WriteReply<v1::ExchangeSeatsRequest> for v1::Order {
     fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
-        Some(async move {
-            let (_, order) = names::order("name", &decided.name)?;
-            api.order_now(&decided.shard, order).await
-        })
+        Some(read_named_order(api, decided))
     }
 }

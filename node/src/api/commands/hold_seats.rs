@@ -49,7 +49,7 @@ pub(super) fn hold_with_access(
     }
     let request = AccessHold {
         seats,
-        origin: HoldOrigin { allotment, is_box_office, code_reservation: None },
+        origin: HoldOrigin { allotment, is_box_office, ..HoldOrigin::default() },
         has_claim: false,
     };
     Ok(Action::HoldWithAccess { buyer, grade, request: Box::new(request) })

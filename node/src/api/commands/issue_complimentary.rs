@@ -1,7 +1,7 @@
 //! `IssueComplimentary` gives free seats away as a paid order of zero.
 
 use earlybird_engine::best_available::Wish;
-use earlybird_engine::{Complimentary, SeatChoice};
+use earlybird_engine::{Complimentary, SeatChoice, Seats};
 
 use super::*;
 use crate::api::request::Filter;
@@ -19,29 +19,40 @@ impl Mutation for v1::IssueComplimentaryRequest {
         let named = validate::seats(&self.seats, validate::SEATS_NAMED_MAX)?;
         let stamp = self.stamp(&self.request_id, by)?;
         let id_len = names::performance("performance", &self.performance)?.len();
-        let has_filter = !self.category.is_empty() || !self.zone.is_empty();
-        let seats = match (named.is_empty(), self.count) {
-            (true, count @ 1..) => SeatChoice::Best(Wish { count, category: None, zone: None }),
-            (false, 0) if has_filter => {
-                let field = if self.category.is_empty() { "zone" } else { "category" };
-                return Err(Problem::invalid_field(field, "is for count; leave it out with seats"));
-            }
-            (false, 0) => SeatChoice::Named(named),
-            _ => return Err(Problem::invalid_field("count", "exactly one of seats and count is required")),
-        };
+        let (seats, filter) = choose_seats(named, self.count, self.category, self.zone)?;
         validate::optional_text("allotment", &self.allotment)?;
         validate::optional_text("note", &self.note)?;
         let buyer = validate::buyer(self.buyer_id)?;
         let gift = Complimentary { buyer, seats, allotment: self.allotment, note: self.note };
         let mut checked =
             Self::checked(self.performance, id_len, stamp, Action::IssueComplimentary(Box::new(gift)));
-        checked.filter = has_filter.then(|| Box::new(Filter { category: self.category, zone: self.zone }));
+        checked.filter = filter;
         Ok(checked)
     }
 
     fn check_caller(caller: &Caller) -> Result<(), Status> {
         caller.require_admin()
     }
+}
+
+/// Reads a request that has either `seats`, or `count` with `category` and `zone`.
+pub(super) fn choose_seats(
+    named: Seats,
+    count: u32,
+    category: String,
+    zone: String,
+) -> Result<(SeatChoice, Option<Box<Filter>>), Problem> {
+    let has_filter = !category.is_empty() || !zone.is_empty();
+    let seats = match (named.is_empty(), count) {
+        (true, count @ 1..) => SeatChoice::Best(Wish { count, category: None, zone: None }),
+        (false, 0) if has_filter => {
+            let field = if category.is_empty() { "zone" } else { "category" };
+            return Err(Problem::invalid_field(field, "is for count; leave it out with seats"));
+        }
+        (false, 0) => SeatChoice::Named(named),
+        _ => return Err(Problem::invalid_field("count", "exactly one of seats and count is required")),
+    };
+    Ok((seats, has_filter.then(|| Box::new(Filter { category, zone }))))
 }
 
 impl WriteReply<v1::IssueComplimentaryRequest> for v1::Order {

@@ -1,6 +1,9 @@
-//! `JoinWaitlist` adds a buyer to the waitlist of a seat.
+//! `JoinWaitlist` adds a buyer to the waitlist of a seat, or to the queue of a group.
+
+use earlybird_engine::CategoryIndex;
 
 use super::*;
+use crate::api::request::Filter;
 use crate::api::response::write_waitlist_entry;
 
 impl Mutation for v1::JoinWaitlistRequest {
@@ -12,14 +15,24 @@ impl Mutation for v1::JoinWaitlistRequest {
     fn write_fingerprint(&self, body: &mut Body<'_>) {
         body.add_text(&self.performance).add_number(self.seat.into());
         body.add_text(&self.buyer_id).add_text(&self.grade).add_access_code(&self.access_code);
+        body.add_group(&self.category, self.count);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
         let id_len = names::performance("performance", &self.performance)?.len();
         let (buyer, grade) = (validate::buyer(self.buyer_id)?, validate::grade(self.grade)?);
-        let action = Action::JoinWaitlist { buyer, grade, seat: SeatIndex(self.seat) };
+        let action = match (self.category.is_empty(), self.count) {
+            (true, 0) => Action::JoinWaitlist { buyer, grade, seat: SeatIndex(self.seat) },
+            (true, _) => return Err(Problem::invalid_field("category", "required with count")),
+            (false, 0) => return Err(Problem::invalid_field("count", "must be at least 1 with category")),
+            (false, _) if self.seat != 0 => {
+                return Err(Problem::invalid_field("seat", "must be left out with category"));
+            }
+            (false, count) => Action::JoinGroup { buyer, grade, category: CategoryIndex(0), count },
+        };
         let mut checked = Self::checked(self.performance, id_len, stamp, action);
+        checked.filter = Filter::of_group(self.category);
         checked.set_access_code(&self.access_code)?;
         Ok(checked)
     }
@@ -27,7 +40,6 @@ impl Mutation for v1::JoinWaitlistRequest {
 
 impl WriteReply<v1::JoinWaitlistRequest> for v1::WaitlistEntry {
     fn write_reply(_: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
-        let Answer::WaitlistJoined { seat, position } = decided.answer else { return None };
-        Some(ready(Ok(write_waitlist_entry(&decided.shard, decided.buyer, seat, position))))
+        write_waitlist_entry(&decided.shard, decided.buyer, &decided.answer).map(|entry| ready(Ok(entry)))
     }
 }

@@ -4,6 +4,7 @@
 mod begin_payment;
 mod block_seats;
 mod cancel_deposit;
+mod create_long_hold;
 mod create_scanner;
 mod delete_performance;
 mod exchange_seats;
@@ -19,8 +20,10 @@ mod refund_order;
 mod reissue_ticket;
 mod release_allotment;
 mod release_hold;
+mod resale;
 mod resume_sale;
 mod sell_hold;
+mod transfer;
 mod unblock_seats;
 
 use std::future::ready;
@@ -64,6 +67,13 @@ pub(super) const MUTATIONS: &[(CommandKind, &str, Option<u32>)] = &[
     describe::<v1::ExchangeSeatsRequest>(),
     describe::<v1::ReissueTicketRequest>(),
     describe::<v1::CreateScannerRequest>(),
+    describe::<v1::CreateLongHoldRequest>(),
+    describe::<v1::TransferTicketRequest>(),
+    describe::<v1::AcceptTransferRequest>(),
+    describe::<v1::CancelTransferRequest>(),
+    describe::<v1::ReturnTicketRequest>(),
+    describe::<v1::ListForResaleRequest>(),
+    describe::<v1::WithdrawFromResaleRequest>(),
     (CHECK_IN, "check_in", None),
     (UNDO_CHECK_IN, "undo_check_in", None),
     (REVOKE_SCANNER, "revoke_scanner", None),
@@ -110,7 +120,7 @@ pub(super) fn check_session_command(
 
 /// The request of a method that becomes one command of the engine.
 pub(super) trait Mutation: Sized {
-    /// The number of the method. Stored fingerprints begin with it, so it must never change. `UpdatePerformance` has 13.
+    /// The number of the method. Stored fingerprints begin with it, so it must never change. `fingerprint.rs` has 13 and 27.
     const KIND: CommandKind;
     /// The value of the label `command` in metrics.
     const LABEL: &str;
@@ -172,6 +182,12 @@ impl<M> WriteReply<M> for v1::Hold {
     fn write_reply(_: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
         write_hold(&decided.shard, decided.buyer, decided.answer).map(|hold| ready(Ok(hold)))
     }
+}
+
+/// The order that the request names, as it is now.
+async fn read_named_order(api: &Api, decided: DecidedMutation) -> Result<v1::Order, Problem> {
+    let (_, order) = names::order("name", &decided.name)?;
+    api.order_now(&decided.shard, order).await
 }
 
 /// A response without fields.

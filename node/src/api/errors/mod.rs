@@ -11,9 +11,11 @@
 //! `coupon.rs`.
 
 mod access_code;
+mod ballot;
 mod coupon;
 mod details;
 mod failure;
+mod mail;
 mod rejection;
 mod render;
 mod waiting_room;

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use earlybird_core::runtime::time::rfc3339;
 use earlybird_engine::{
-    AllotmentRefusal, ExchangeRefusal, LimitKind, LimitOverTimeKind, OrderStateName, Rejection, SeatIndex,
-    SeatList, Timestamp,
+    AllotmentRefusal, ExchangeRefusal, LimitKind, LimitOverTimeKind, OrderStateName, Rejection,
+    ResaleRefusal, SeatIndex, SeatList, Timestamp, TransferRefusal,
 };
 use earlybird_proto::names;
 use smallvec::smallvec;
@@ -96,6 +96,21 @@ impl Problem {
                     .with_fact("ticket_type", ticket_type)
             }
             Rejection::ExchangeNotAllowed(refusal) => exchange_not_allowed(refusal),
+            Rejection::TransferNotAllowed(refusal) => transfer_not_allowed(refusal),
+            Rejection::TransferNotFound => Self::new(
+                Reason::TransferNotFound,
+                "no such transfer: it was accepted or cancelled, or its tickets are void",
+            ),
+            Rejection::TicketsTransferred(seats) => Self::new(
+                Reason::TicketTransferred,
+                "another buyer holds these tickets, or an open transfer offers them",
+            )
+            .with_seats(seats),
+            Rejection::ResaleNotAllowed(refusal) => resale_not_allowed(refusal),
+            Rejection::SeatsListed(seats) => {
+                Self::new(Reason::SeatListed, "these seats are listed for resale, or resold")
+                    .with_seats(seats)
+            }
             door @ (Rejection::TicketUsed(_)
             | Rejection::TicketNotFound(_)
             | Rejection::ScanNotFound
@@ -220,6 +235,8 @@ fn without_facts(rejection: &Rejection) -> Problem {
         Rejection::NotWaiting => (Reason::NotWaiting, "the buyer is not on the waitlist for the seat"),
         Rejection::SeatFree => (Reason::SeatFree, "the seat is free: hold it"),
         Rejection::AlreadyHolder => (Reason::AlreadyHolder, "the buyer has the seat already"),
+        // A failover of the store has lost the refund since `SettleRefund` found it.
+        Rejection::RefundNotFound => return Problem::invalid_field("refund", "the order has no such refund"),
         // The rest are rejections of commands from the node's timers and payments. No request gets them.
         _ => (Reason::Internal, "internal error: the server issued an invalid command"),
     };
@@ -254,6 +271,9 @@ fn allotment_closed(refusal: AllotmentRefusal) -> Problem {
         AllotmentRefusal::Released => {
             ("RELEASED", "the allotment was released: hold its seats without `allotment`", None)
         }
+        AllotmentRefusal::InBallot => {
+            ("IN_BALLOT", "a ballot keeps the allotment as it is until its last round has ended", None)
+        }
         AllotmentRefusal::NotForBuyer => ("NOT_FOR_BUYER", "the allotment is not for this buyer", None),
     };
     with_open_time(Problem::new(Reason::AllotmentClosed, message).with_fact("cause", cause), opens_at)
@@ -268,6 +288,34 @@ fn exchange_not_allowed(refusal: ExchangeRefusal) -> Problem {
         ExchangeRefusal::OtherPrice(seat) => problem("OTHER_PRICE").with_seats(smallvec![seat]),
         ExchangeRefusal::SeatRefunded(seat) => problem("SEAT_REFUNDED").with_seats(smallvec![seat]),
         ExchangeRefusal::NoCharges => problem("NO_CHARGES"),
+    }
+}
+
+fn transfer_not_allowed(refusal: TransferRefusal) -> Problem {
+    let problem =
+        |cause| Problem::new(Reason::TransferNotAllowed, refusal.to_string()).with_fact("cause", cause);
+    match refusal {
+        TransferRefusal::Disabled => problem("DISABLED"),
+        TransferRefusal::Closed { closed_at } => {
+            problem("CLOSED").with_fact("close_time", rfc3339(closed_at))
+        }
+        TransferRefusal::Expired => problem("EXPIRED"),
+        TransferRefusal::OwnTickets => problem("OWN_TICKETS"),
+    }
+}
+
+fn resale_not_allowed(refusal: ResaleRefusal) -> Problem {
+    let problem =
+        |cause| Problem::new(Reason::ResaleNotAllowed, refusal.to_string()).with_fact("cause", cause);
+    match refusal {
+        ResaleRefusal::Disabled => problem("DISABLED"),
+        ResaleRefusal::Closed { closed_at } => problem("CLOSED").with_fact("close_time", rfc3339(closed_at)),
+        ResaleRefusal::NotSoldOut => problem("NOT_SOLD_OUT"),
+        ResaleRefusal::Complimentary => problem("COMPLIMENTARY"),
+        ResaleRefusal::NoCharges => problem("NO_CHARGES"),
+        ResaleRefusal::NotListed => problem("NOT_LISTED"),
+        ResaleRefusal::PaymentTooOld => problem("PAYMENT_TOO_OLD"),
+        ResaleRefusal::Disputed => problem("DISPUTED"),
     }
 }
 
@@ -305,6 +353,8 @@ fn limit_reached(limit: LimitKind, max: u64) -> Problem {
         LimitKind::ScansPerBatch => ("scans", "scans in one request"),
         LimitKind::Scanners => ("scanners", "scanners of one performance"),
         LimitKind::Admissions => ("admissions", "admitted buyers of one performance"),
+        LimitKind::Groups => ("groups", "waiting groups of one performance"),
+        LimitKind::Handovers => ("transfers_and_listings", "transfers and listings of one order"),
     };
     Problem::limit_reached(subject, format!("at most {max} {what}")).with_fact("max", max.to_string())
 }

@@ -224,7 +224,7 @@ fn table() -> Vec<(Rejection, Reason, Code, Metadata)> {
         ),
         (Rejection::RequestIdReused, Reason::RequestIdReused, InvalidArgument, &[]),
         (Rejection::NotDue, Reason::Internal, Internal, &[]),
-        (Rejection::RefundNotFound, Reason::Internal, Internal, &[]),
+        (Rejection::RefundNotFound, Reason::InvalidField, InvalidArgument, &[("field", "refund")]),
     ]
 }
 

@@ -36,7 +36,7 @@ use super::oversize;
 use super::places::{Trust, Visitor};
 use super::refusals::{Refusals, out_of_memory, overloaded, refuse_call};
 use super::request_body::RequestBody;
-use crate::api::auth::{Access, BrowserSessions, Caller, FailedChecks, Verifier};
+use crate::api::auth::{Access, BrowserSessions, Caller, FailedChecks, Role, Verifier};
 use crate::api::errors::{Problem, Reason};
 
 /// The longest request with a seating plan. It leaves more room around the plan than a request needs, so that a plan
@@ -335,6 +335,10 @@ impl Gate {
         let caller = match &self.verifier {
             _ if let Some(caller) = session.and_then(|sessions| sessions.find_forwarded(headers)) => caller,
             None => Caller::default(),
+            // All callers without a token share the limits of one buyer.
+            Some(_) if access.role == Role::Public => {
+                Caller::with_organiser("anonymous", [Role::Buyer], None)
+            }
             Some(verifier) if is_forwarded => verifier.authenticate_forwarded(headers)?,
             Some(verifier) => verifier.authenticate(headers, checks)?,
         };
@@ -378,7 +382,7 @@ impl Gate {
 
     /// Has the body fail if it does not arrive in time, or if it is longer than a buyer needs.
     fn limit_body(&self, request: &mut Request<Body>, caller: &Caller, call: Arc<OpenCall>) {
-        let is_import = request.uri().path() == oversize::IMPORT;
+        let is_import = oversize::IMPORTS.contains(&request.uri().path());
         let arrives_by = Instant::now() + if is_import { IMPORT_TIMEOUT } else { self.request_timeout };
         // The services limit the requests of other callers.
         let bytes_max = if caller.buyer().is_some() { BUYER_REQUEST_BYTES_MAX } else { usize::MAX };

@@ -67,7 +67,7 @@ where
 impl<S: Service<Request<Body>>> Gated<S> {
     fn admit_call(&mut self, mut request: Request<Body>) -> GatedCall<S::Future> {
         let _traced = traces::enter(Some(TraceContext::of_call(request.headers())));
-        let is_import = request.uri().path() == oversize::IMPORT;
+        let is_import = oversize::IMPORTS.contains(&request.uri().path());
         match self.gate.admit_call(&self.connection, &mut request) {
             Ok(call) => {
                 let _traced = call.open.span.enter();

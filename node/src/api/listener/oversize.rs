@@ -8,8 +8,9 @@ use tonic::{Code, Status};
 
 use crate::api::errors::{Problem, Reason};
 
-/// The path of the only call with a seating plan.
-pub(crate) const IMPORT: &str = "/earlybird.v1.Catalog/ImportVenue";
+/// The paths of the calls with a seating plan.
+pub(crate) const IMPORTS: [&str; 2] =
+    ["/earlybird.v1.Catalog/ImportVenue", "/earlybird.v1.Catalog/PreviewVenue"];
 
 /// Returns the response to an import unchanged, or the API's own error if the plan was too long.
 pub(crate) fn explain_oversize(response: Response<Body>) -> Response<Body> {

@@ -142,6 +142,16 @@ impl Admin for Services {
         self.0.run_mutation(request).await
     }
 
+    async fn postpone_performance(
+        &self,
+        request: Request<v1::PostponePerformanceRequest>,
+    ) -> Result<Response<v1::Performance>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        let expires_at = deadline::of_call(request.metadata(), self.0.config.request_timeout);
+        self.0.postpone_performance(&caller, request.get_ref(), expires_at).await.map(Response::new)
+    }
+
     async fn resume_sale(
         &self,
         request: Request<v1::ResumeSaleRequest>,

@@ -1,9 +1,18 @@
 //! The `BoxOffice` service.
 
+use earlybird_engine::State;
+use earlybird_persistence::BuyerId;
 use earlybird_proto::v1::{self, box_office_server::BoxOffice};
 use tonic::{Request, Response, Status};
 
 use crate::api::Services;
+use crate::api::auth::{Caller, Role};
+use crate::api::errors::Problem;
+use crate::api::response::wire_hold;
+use crate::api::wire::names;
+use crate::api::wire::page::Listing;
+
+const LONG_HOLDS: Listing = Listing { name: "long-holds", size_default: 200, size_max: 1_000 };
 
 impl BoxOffice for Services {
     async fn sell_hold(&self, request: Request<v1::SellHoldRequest>) -> Result<Response<v1::Order>, Status> {
@@ -15,5 +24,54 @@ impl BoxOffice for Services {
         request: Request<v1::IssueComplimentaryRequest>,
     ) -> Result<Response<v1::Order>, Status> {
         self.0.run_mutation(request).await
+    }
+
+    async fn create_long_hold(
+        &self,
+        request: Request<v1::CreateLongHoldRequest>,
+    ) -> Result<Response<v1::Hold>, Status> {
+        self.0.run_mutation(request).await
+    }
+
+    async fn list_long_holds(
+        &self,
+        request: Request<v1::ListLongHoldsRequest>,
+    ) -> Result<Response<v1::ListLongHoldsResponse>, Status> {
+        let (caller, v1::ListLongHoldsRequest { parent, page_size, page_token }) =
+            (Caller::of_request(&request), request.get_ref());
+        caller.require_role(Role::Cashier)?;
+        let id = names::performance("parent", parent)?;
+        caller.may_see(id)?;
+        let (size, after) = LONG_HOLDS.check_page(parent, *page_size, page_token)?;
+        let shard = self.0.find_shard(id).await?;
+        let now = shard.now();
+        let read = |state: &State| {
+            let live = state
+                .long_holds()
+                .filter(|hold| state.ballot_turn(hold).is_none())
+                .filter_map(|hold| state.live_hold(now, hold));
+            let placed = live.map(|hold| (format!("{:020} {:020}", hold.deadline.0, hold.hold.0), hold));
+            let later = placed.filter(|(place, _)| Some(place) > after.as_ref());
+            later.map(|(place, hold)| (place, wire_hold(&shard, now, &hold))).collect::<Vec<_>>()
+        };
+        let mut holds = self.0.read_durably(&shard, read).await?;
+        holds.sort_unstable_by(|(first, _), (second, _)| first.cmp(second));
+        let next_page_token = LONG_HOLDS.cut_page(parent, &mut holds, size, |(place, _)| place.clone());
+        let buyers: Vec<BuyerId> = holds.iter().map(|(_, hold)| hold.buyer_id.as_str().into()).collect();
+        let contacts = self.0.node.contacts.of_buyers(&buyers).await.map_err(Problem::from)?;
+        let long_holds = holds.into_iter().zip(&buyers).map(|((_, hold), buyer)| {
+            let contact = contacts.for_performance(buyer, id);
+            v1::LongHold { hold: Some(hold), buyer_name: contact.name, buyer_phone: contact.phone }
+        });
+        Ok(Response::new(v1::ListLongHoldsResponse { long_holds: long_holds.collect(), next_page_token }))
+    }
+
+    async fn get_cash_up(
+        &self,
+        request: Request<v1::GetCashUpRequest>,
+    ) -> Result<Response<v1::CashUp>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_role(Role::Cashier)?;
+        Ok(Response::new(self.0.get_cash_up(&caller, request.get_ref()).await?))
     }
 }

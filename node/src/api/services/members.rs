@@ -6,13 +6,14 @@ use std::sync::Arc;
 use earlybird_core::members::{parse_birth_date, show_birth_date, stored_buyer_id};
 use earlybird_core::runtime::time::{from_store, to_calendar, to_store};
 use earlybird_engine::Timestamp;
-use earlybird_persistence::{MEMBERS_MAX, MemberFilter, MemberRow};
+use earlybird_persistence::{ContactRow, MEMBERS_MAX, MemberFilter, MemberRow};
 use earlybird_proto::v1::{self, members_server::Members};
 use earlybird_text::names::{Matching, comparison_key, is_invisible};
 use futures::Stream;
 use jiff::civil::Date;
 use tonic::{Request, Response, Status, Streaming};
 
+use super::contact_fields::set_fields;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::stream_end::StreamEnd;
@@ -35,6 +36,15 @@ struct Import {
     end: StreamEnd,
 }
 
+/// The valid parts of one message, and the faults of the rest.
+#[derive(Default)]
+struct CheckedMembers {
+    rows: Vec<MemberRow>,
+    contacts: Vec<ContactRow>,
+    faults: Vec<v1::MemberFault>,
+    contact_faults: Vec<v1::MemberFault>,
+}
+
 impl Import {
     /// Waits for the next message and stores its members; none when the client has closed its side.
     async fn next(&mut self) -> Result<Option<v1::ImportMembersResponse>, Status> {
@@ -47,32 +57,62 @@ impl Import {
             let what = format!("has {} entries, at most {MEMBERS_MAX} in a message", message.members.len());
             return Err(Problem::invalid_field("members", what).into());
         }
-        let (rows, faults) = self.check_members(message.members);
+        let CheckedMembers { rows, contacts, faults, mut contact_faults } =
+            self.check_members(message.members);
+        match self.api.require_format_10("a contact") {
+            _ if contacts.is_empty() => {}
+            Ok(()) => {
+                self.progress.contacts_written +=
+                    self.api.node.contacts.import(contacts).await.map_err(Problem::from)?
+            }
+            // A list with names could be imported before this format, so its members are still stored.
+            Err(problem) => {
+                let (field, description) = ("contact".to_owned(), problem.message.into_owned());
+                contact_faults = vec![v1::MemberFault { row: self.progress.received, field, description }];
+            }
+        }
         let written = self.api.node.members.put_members(&rows, self.caller.name_as_cause(None)).await;
         self.progress.written += written.map_err(Problem::from)?;
         metrics::counter!("earlybird_members_imported_total").increment(rows.len() as u64);
-        Ok(Some(v1::ImportMembersResponse { faults, ..self.progress.clone() }))
+        Ok(Some(v1::ImportMembersResponse { faults, contact_faults, ..self.progress.clone() }))
     }
 
-    /// Returns the rows to store, and the errors of invalid members.
-    fn check_members(&mut self, members: Vec<v1::Member>) -> (Vec<MemberRow>, Vec<v1::MemberFault>) {
+    fn check_members(&mut self, members: Vec<v1::Member>) -> CheckedMembers {
         let now = self.api.node.clock.now();
-        let today = latest_date(now);
-        let (mut rows, mut faults) = (Vec::with_capacity(members.len()), Vec::new());
-        for member in members {
+        let (today, mut checked) = (latest_date(now), CheckedMembers::default());
+        for mut member in members {
             self.progress.received += 1;
+            let number = self.progress.received;
+            let add_fault = |faults: &mut Vec<_>, field: &str, description: &str| {
+                if faults.len() < FAULTS_TOLD_MAX {
+                    faults.push(v1::MemberFault {
+                        row: number,
+                        field: field.to_owned(),
+                        description: description.to_owned(),
+                    });
+                }
+            };
+            let v1::MemberContact { name, email, phone, language } =
+                member.contact.take().unwrap_or_default();
             match check_member(member, now, today) {
-                Ok(row) => rows.push(row),
+                Ok(row) => {
+                    let mut contact =
+                        ContactRow { updated_at: row.updated_at, ..ContactRow::blank(row.id.clone(), "") };
+                    for (field, what) in
+                        set_fields(&mut contact, [&name, &email, &phone, &language].map(Some))
+                    {
+                        add_fault(&mut checked.contact_faults, field, what);
+                    }
+                    checked.contacts.extend(Some(contact).filter(|contact| !contact.is_blank()));
+                    checked.rows.push(row);
+                }
                 Err((field, description)) => {
                     self.progress.rejected += 1;
-                    if faults.len() < FAULTS_TOLD_MAX {
-                        let field = field.to_owned();
-                        faults.push(v1::MemberFault { row: self.progress.received, field, description });
-                    }
+                    add_fault(&mut checked.faults, field, &description);
                 }
             }
         }
-        (rows, faults)
+        checked
     }
 }
 
@@ -127,12 +167,13 @@ fn latest_date(now: Timestamp) -> Date {
     ahead.to_zoned(jiff::tz::TimeZone::UTC).date()
 }
 
-fn wire_member(member: &MemberRow) -> v1::Member {
+pub(super) fn wire_member(member: &MemberRow) -> v1::Member {
     v1::Member {
         member_id: member.id.to_string(),
         grade: member.grade.as_deref().unwrap_or_default().to_owned(),
         birth_date: member.birth.map(show_birth_date).unwrap_or_default(),
         update_time: Some(wire_time(from_store(member.updated_at))),
+        contact: None,
     }
 }
 

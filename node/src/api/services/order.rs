@@ -33,15 +33,17 @@ pub(crate) async fn read_durable_order(
         message.virtual_account = account.map(|account| wire_account(account, deadline));
     }
     show_awaited_account(node, &shard.performance().id, order, &mut message);
+    message.booking_reference = node.contacts.booking_reference(&shard.performance().id, order.0).await?;
     Ok(message)
 }
 
 /// The message of an order from the store. Whether its refund waits for a bank account is known for performances of
 /// this node alone.
-pub(crate) fn listed_order(node: &Node, row: &OrderRow) -> v1::Order {
+pub(crate) async fn listed_order(node: &Node, row: &OrderRow) -> Result<v1::Order, Problem> {
     let mut message = from_row(row);
     show_awaited_account(node, &row.performance, OrderId(row.order.0), &mut message);
-    message
+    message.booking_reference = node.contacts.booking_reference(&row.performance, row.order.0).await?;
+    Ok(message)
 }
 
 fn show_awaited_account(
@@ -163,6 +165,16 @@ fn from_details(details: &OrderDetails, seats: impl Iterator<Item = u32>) -> v1:
         payment_intent: details.payment_intent.to_string(),
         channel: channel_number(details.channel.as_deref()),
         note: details.note.to_string(),
+        transferred_seats: details.transferred_seats.clone(),
+        resales: details
+            .resales
+            .iter()
+            .map(|line| v1::ResaleSeat {
+                seat: line.seat,
+                payout_minor: line.payout_minor,
+                resold: line.resold,
+            })
+            .collect(),
         exchanges: details.exchanges.iter().map(wire_exchange).collect(),
         ..v1::Order::default()
     }

@@ -29,11 +29,23 @@ impl Api {
     ) -> Result<v1::ListOrdersResponse, Problem> {
         let page_size = std::mem::take(&mut request.page_size);
         let page_token = std::mem::take(&mut request.page_token);
+        let with_names = std::mem::take(&mut request.with_names);
         let mut filter = check_filter(&request)?;
         let own = caller.organiser().map(names::organiser_prefix);
         match &filter.performance {
             Some(performance) => caller.may_see(performance.as_str())?,
             None => filter.performance_prefix = own.map(Into::into),
+        }
+        if let Some(order) = self.find_referenced_order(caller, &request.text).await?
+            && filter.performance.as_ref().is_none_or(|wanted| *wanted == order.performance)
+        {
+            filter = OrderFilter {
+                performance: Some(order.performance),
+                performance_prefix: None,
+                order: Some(order.order),
+                text: None,
+                ..filter
+            };
         }
         let list = identify_list(&request);
         let (size, after) = ORDERS.check_page(&list, page_size, &page_token)?;
@@ -49,10 +61,31 @@ impl Api {
             None => last,
         });
         let next = next.map(|last| ORDERS.page_token(&list, &write_cursor(&last)));
-        Ok(v1::ListOrdersResponse {
-            orders: rows.iter().map(|row| order::listed_order(&self.node, row)).collect(),
-            next_page_token: next.unwrap_or_default(),
-        })
+        let buyers =
+            rows.iter().filter(|_| with_names).map(|row| (row.buyer.as_str(), row.performance.as_str()));
+        let mut names = self.find_names(&buyers.collect::<Vec<_>>()).await?.into_iter();
+        let mut orders = Vec::with_capacity(rows.len());
+        for row in &rows {
+            orders.push(v1::Order {
+                buyer_name: names.next().unwrap_or_default(),
+                ..order::listed_order(&self.node, row).await?
+            });
+        }
+        Ok(v1::ListOrdersResponse { orders, next_page_token: next.unwrap_or_default() })
+    }
+
+    /// The order whose whole booking reference the text is, if the caller may see it.
+    pub(super) async fn find_referenced_order(
+        &self,
+        caller: &Caller,
+        text: &str,
+    ) -> Result<Option<OrderRow>, Problem> {
+        match self.node.contacts.resolve_reference(text).await? {
+            Some((performance, order)) if caller.sees(performance.as_str()) => {
+                Ok(self.node.store.order(&performance, order).await?)
+            }
+            _ => Ok(None),
+        }
     }
 
     /// A page of the orders of a show: those of its performances, merged. There is an index for each performance, and none for a show. A
@@ -93,7 +126,10 @@ impl Api {
 /// The text that ties a page token to its list. An empty reference and no channels are left out, so that tokens stay valid between nodes of
 /// this release and of 7bf3f11.
 fn identify_list(request: &v1::ListOrdersRequest) -> String {
-    format!("{request:?}").replace(", channels: [] }", " }").replace(r#", reference: "" }"#, " }")
+    format!("{request:?}")
+        .replace(", with_names: false }", " }")
+        .replace(", channels: [] }", " }")
+        .replace(r#", reference: "" }"#, " }")
 }
 
 /// Where a page ends for whoever sees only performances whose ids begin so: an order of another one would tell what others sell. As many of
@@ -155,6 +191,7 @@ fn check_filter(request: &v1::ListOrdersRequest) -> Result<OrderFilter, Problem>
     Ok(OrderFilter {
         performance,
         performance_prefix: None,
+        order: None,
         buyer,
         reference: validate::optional_text("reference", &request.reference)?.map(Into::into),
         from: from.map(to_store),
@@ -318,6 +355,7 @@ mod tests {
             states: vec!["REFUNDED", "PAID"],
             channels: vec!["COMPLIMENTARY", "ONLINE"],
             text: Some("Key".into()),
+            order: None,
             oldest_first: true,
         };
         assert_eq!(check_filter(&asked).ok(), Some(expected));

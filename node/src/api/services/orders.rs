@@ -14,6 +14,7 @@ use tonic::{Request, Response, Status};
 use super::order;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
+use crate::api::wire::time::wire_time;
 use crate::api::wire::validate::SEATS_NAMED_MAX;
 use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
@@ -97,6 +98,40 @@ impl Api {
             return Err(Problem::owner_lost());
         }
         order::read_durable_order(&self.node, &current, order).await
+    }
+
+    async fn quote_resale(
+        &self,
+        caller: &Caller,
+        request: v1::QuoteResaleRequest,
+    ) -> Result<v1::QuoteResaleResponse, Status> {
+        let ((id, order), seats) =
+            (names::order("name", &request.name)?, validate::seats(&request.seats, SEATS_NAMED_MAX)?);
+        let buyer = validate::buyer(request.buyer_id)?;
+        caller.may_act_in(id, &buyer.0)?;
+        let shard = self.find_shard(id).await?;
+        let quote = |state: &State| {
+            let is_deposit = state.order(order).is_some_and(|view| view.deposit_deadline.is_some());
+            (
+                state.quote_resale(shard.now(), &buyer, order, &seats),
+                state.settings().resale_closes_at(),
+                is_deposit,
+            )
+        };
+        let (listing, closes_at, is_deposit) = self.read_durably(&shard, quote).await?;
+        let listing =
+            listing.map_err(|rejection| Problem::from_rejection(rejection, &shard.performance().name))?;
+        let (payout_minor, lines) =
+            (listing.payouts_minor.iter().sum(), listing.seats.iter().zip(&listing.payouts_minor));
+        Ok(v1::QuoteResaleResponse {
+            seats: lines
+                .map(|(&seat, &payout_minor)| v1::ResaleSeat { seat, payout_minor, resold: false })
+                .collect(),
+            payout_minor,
+            currency_code: shard.performance().settings.currency.to_string(),
+            close_time: Some(wire_time(closes_at)),
+            refund_account_required: is_deposit && payout_minor > 0,
+        })
     }
 
     /// Calculates what a refund would pay back now.
@@ -206,6 +241,28 @@ impl Orders for Services {
         request: Request<v1::ExchangeSeatsRequest>,
     ) -> Result<Response<v1::Order>, Status> {
         self.0.run_mutation(request).await
+    }
+
+    async fn list_for_resale(
+        &self,
+        request: Request<v1::ListForResaleRequest>,
+    ) -> Result<Response<v1::Order>, Status> {
+        self.0.run_mutation(request).await
+    }
+
+    async fn withdraw_from_resale(
+        &self,
+        request: Request<v1::WithdrawFromResaleRequest>,
+    ) -> Result<Response<v1::Order>, Status> {
+        self.0.run_mutation(request).await
+    }
+
+    async fn quote_resale(
+        &self,
+        request: Request<v1::QuoteResaleRequest>,
+    ) -> Result<Response<v1::QuoteResaleResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        Ok(Response::new(self.0.quote_resale(&caller, request.into_inner()).await?))
     }
 
     async fn cancel_deposit(

@@ -10,7 +10,7 @@ use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_core::runtime::traces;
 use earlybird_core::sale::directory::ActivateError;
 use earlybird_engine::{OrderId, Timestamp};
-use earlybird_persistence::{DifferenceClosure, DifferenceCursor, DifferenceRow, PerformanceId, UnixMillis};
+use earlybird_persistence::{DifferenceClosure, DifferenceCursor, DifferenceRow, UnixMillis};
 use earlybird_proto::v1::{self, payments_server::Payments, reconcile_response::Event};
 use futures::Stream;
 use tokio::sync::mpsc;
@@ -18,10 +18,11 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
 
 use super::order::channel_number;
+use super::sheets::{minor, name_orders, wire_taxes};
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
-use crate::api::wire::time::{parse_time, wire_time};
+use crate::api::wire::time::{parse_time, required_time, wire_time};
 use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
 
@@ -52,7 +53,7 @@ impl Api {
         Ok(v1::ListDifferencesResponse { differences, next_page_token })
     }
 
-    async fn get_report(
+    pub(super) async fn get_report(
         &self,
         caller: &Caller,
         request: v1::GetReportRequest,
@@ -174,6 +175,15 @@ impl Payments for Services {
         Ok(Response::new(self.0.get_report(&caller, request.into_inner()).await?))
     }
 
+    async fn get_settlement(
+        &self,
+        request: Request<v1::GetSettlementRequest>,
+    ) -> Result<Response<v1::Settlement>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        Ok(Response::new(self.0.get_settlement(&caller, &request.get_ref().performance).await?))
+    }
+
     async fn list_differences(
         &self,
         request: Request<v1::ListDifferencesRequest>,
@@ -205,7 +215,6 @@ async fn send_summary(sender: &mpsc::Sender<Result<v1::ReconcileResponse, Status
 }
 
 fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::Report {
-    let minor = |sum: i128| sum.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
     let lines = report.lines.into_iter().map(|(line, sums)| v1::ReportLine {
         performance: names::of_performance(&line.performance),
         category: line.category.into(),
@@ -221,45 +230,25 @@ fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::R
         channel: channel_number(line.channel.as_deref()),
         allotment: line.allotment.into(),
     });
-    let taxes = report.taxes.into_iter().map(|(line, sums)| v1::ReportTax {
-        performance: names::of_performance(&line.performance),
-        currency_code: line.currency.into(),
-        basis_points: line.rate.as_ref().map(|(basis_points, _)| *basis_points),
-        sold_minor: minor(sums.sold_minor),
-        sold_tax_minor: line.rate.as_ref().map(|_| minor(sums.sold_tax_minor)),
-        refunded_minor: minor(sums.refunded_minor),
-        refunded_tax_minor: line.rate.as_ref().map(|_| minor(sums.refunded_tax_minor)),
-        rate: line.rate.map(|(_, name)| name.into()).unwrap_or_default(),
-    });
     let comparison = report.books.map(|books| v1::ReportComparison {
         payments: books.payments,
         differing: books.differing,
         payment_keys: books.named,
         other_sums: books.other_sums,
         gaps: books.gaps,
+        outside_orders: books.outside_orders,
     });
     v1::Report {
         lines: lines.collect(),
         comparison,
         damaged_orders: name_orders(&report.damaged),
         journals,
-        taxes: taxes.collect(),
+        taxes: wire_taxes(report.taxes),
     }
-}
-
-fn name_orders(orders: &[(PerformanceId, OrderId)]) -> Vec<String> {
-    let name =
-        |(performance, order): &(_, OrderId)| names::of_order(&names::of_performance(performance), *order);
-    orders.iter().map(name).collect()
 }
 
 fn wire_event(event: Event) -> v1::ReconcileResponse {
     v1::ReconcileResponse { event: Some(event) }
-}
-
-fn required_time(field: &'static str, wire: Option<prost_types::Timestamp>) -> Result<Timestamp, Problem> {
-    let time = wire.ok_or_else(|| Problem::invalid_field(field, "required"))?;
-    parse_time(&time).map_err(|message| Problem::invalid_field(field, message))
 }
 
 fn wire_listed_difference(row: DifferenceRow) -> v1::PaymentDifference {

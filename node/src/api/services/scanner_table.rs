@@ -51,7 +51,12 @@ impl Api {
             let rows = self.node.clock.machine().run_blocking(async move { list_rows(&venue.venue) }).await;
             table.rows = rows.map_err(|_| Problem::new(Reason::Internal, "cannot list the rows"))?;
         }
-        let update = shard.read_scanner_table(request.version, self.node.ack_timeout).await?;
+        let read_tickets = || shard.read_scanner_table(request.version.clone(), self.node.ack_timeout);
+        let mut update = read_tickets().await?;
+        // A cancellation since the head was read may have voided the tickets, and the table must say why.
+        if !table.cancelled && shard.read_state(|state| state.cancelled_at().is_some()) {
+            (table.cancelled, update) = (true, read_tickets().await?);
+        }
         Ok(v1::ScannerTable {
             version: update.version,
             is_complete: update.is_complete,

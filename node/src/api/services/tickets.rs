@@ -10,6 +10,7 @@ use earlybird_engine::{BuyerId, Millis, OrderId, SeatIndex, State};
 use earlybird_proto::v1::{self, tickets_server::Tickets};
 use tonic::{Request, Response, Status};
 
+use super::contact_fields::check_language;
 use super::order::read_durable_order;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::Problem;
@@ -32,10 +33,77 @@ impl Tickets for Services {
         Ok(Response::new(self.0.list_tickets(&caller, request.into_inner()).await?))
     }
 
+    async fn get_tickets_pdf(
+        &self,
+        request: Request<v1::GetTicketsPdfRequest>,
+    ) -> Result<Response<v1::TicketsPdf>, Status> {
+        let (caller, request) = (Caller::of_request(&request), request.into_inner());
+        let ((id, order), language) =
+            (names::order("order", &request.order)?, check_language(&request.language)?);
+        caller.may_see(id)?;
+        let shard = self.0.find_shard(id).await?;
+        let payer = read_durable_order(&self.0.node, &shard, order).await?.buyer_id;
+        let holder = validate::buyer_if_named(request.buyer_id)?.map_or(payer, |buyer| buyer.0.into_string());
+        caller.may_read_orders(&holder)?;
+        let is_staff = caller.require_role(Role::Cashier).is_ok();
+        Ok(Response::new(
+            self.0
+                .node
+                .mail
+                .print_tickets(shard, (order, &holder), language, is_staff)
+                .await
+                .map_err(Problem::from)?,
+        ))
+    }
+
     async fn reissue_ticket(
         &self,
         request: Request<v1::ReissueTicketRequest>,
     ) -> Result<Response<v1::IssuedTicket>, Status> {
+        self.0.run_mutation(request).await
+    }
+
+    async fn transfer_ticket(
+        &self,
+        request: Request<v1::TransferTicketRequest>,
+    ) -> Result<Response<v1::TicketTransfer>, Status> {
+        self.0.transfer_ticket(request).await
+    }
+
+    async fn get_transfer(
+        &self,
+        request: Request<v1::GetTransferRequest>,
+    ) -> Result<Response<v1::TicketTransfer>, Status> {
+        let caller = Caller::of_request(&request);
+        Ok(Response::new(self.0.get_transfer(&caller, request.into_inner()).await?))
+    }
+
+    async fn list_transfers(
+        &self,
+        request: Request<v1::ListTransfersRequest>,
+    ) -> Result<Response<v1::ListTransfersResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        Ok(Response::new(self.0.list_transfers(&caller, request.into_inner()).await?))
+    }
+
+    async fn accept_transfer(
+        &self,
+        request: Request<v1::AcceptTransferRequest>,
+    ) -> Result<Response<v1::TicketTransfer>, Status> {
+        self.0.run_mutation(request).await
+    }
+
+    async fn cancel_transfer(
+        &self,
+        request: Request<v1::CancelTransferRequest>,
+    ) -> Result<Response<v1::TicketTransfer>, Status> {
+        self.0.run_mutation(request).await
+    }
+
+    async fn return_ticket(
+        &self,
+        request: Request<v1::ReturnTicketRequest>,
+    ) -> Result<Response<v1::TicketTransfer>, Status> {
         self.0.run_mutation(request).await
     }
 
@@ -69,7 +137,8 @@ impl Api {
         caller: &Caller,
         request: v1::ListTicketsRequest,
     ) -> Result<v1::ListTicketsResponse, Status> {
-        let v1::ListTicketsRequest { parent, buyer_id, page_size, page_token, without_codes } = request;
+        let v1::ListTicketsRequest { parent, buyer_id, page_size, page_token, without_codes, with_names } =
+            request;
         let (id, order) = if parent.contains("/orders/") {
             names::order("parent", &parent).map(|(id, order)| (id, Some(order)))?
         } else {
@@ -83,13 +152,15 @@ impl Api {
         let list = format!("{parent} {buyer_id}");
         let (size, last) = TICKETS.check_page(&list, page_size, &page_token)?;
         let first = last.and_then(|last| last.parse::<u32>().ok()).map_or(0, |last| last.saturating_add(1));
-        let buyer = (!buyer_id.is_empty()).then(|| validate::buyer(buyer_id)).transpose()?;
+        let mut buyer = validate::buyer_if_named(buyer_id)?;
 
         let shard = self.find_shard(id).await?;
         if let Some(order) = order {
             let owner = read_durable_order(&self.node, &shard, order).await?.buyer_id;
             if buyer.is_none() {
                 caller.may_read_orders(&owner)?;
+                // The payer does not see the code of a transferred ticket.
+                buyer = caller.require_role(Role::Cashier).is_err().then(|| owner.as_str().into());
             }
         }
         let mut tickets = TicketFilter { order, buyer }.read_tickets(&shard, SeatIndex(first), size + 1);
@@ -99,10 +170,12 @@ impl Api {
             Ok(()) => CodeRelease::AtOnce,
             Err(_) => CodeRelease::AfterRevealTime,
         };
-        Ok(v1::ListTicketsResponse {
-            tickets: self.sign_tickets(&shard, tickets, release).await?,
-            next_page_token,
-        })
+        let mut tickets = self.sign_tickets(&shard, tickets, release).await?;
+        let buyers: Vec<_> =
+            tickets.iter().filter(|_| with_names).map(|ticket| (ticket.buyer_id.as_str(), id)).collect();
+        let names = self.find_names(&buyers).await?;
+        tickets.iter_mut().zip(names).for_each(|(ticket, name)| ticket.buyer_name = name);
+        Ok(v1::ListTicketsResponse { tickets, next_page_token })
     }
 }
 
@@ -120,6 +193,7 @@ impl TicketFilter {
             .unwrap_or_else(|| (0..info.spec.capacity).map(SeatIndex).collect());
         seats.retain(|seat| *seat >= first);
         seats.sort_unstable();
+        seats.dedup();
         let mut tickets = Vec::new();
         for group in seats.chunks(SEATS_PER_LOCK) {
             let room = limit - tickets.len();
@@ -148,6 +222,7 @@ impl TicketFilter {
                 .orders_of(self.buyer.as_ref()?)
                 .flat_map(|order| order.lines.sold_seats())
                 .copied()
+                .chain(state.received_by(self.buyer.as_ref()?).map(|(_, seat)| seat))
                 .collect(),
         })
     }

@@ -1,9 +1,10 @@
 //! The `Waitlist` service.
 
-use earlybird_core::sale::directory::ActivateError;
+use earlybird_core::sale::directory::{ActivateError, list_waitlist_entries};
 use earlybird_engine::{Rejection, SeatIndex, State};
 use earlybird_persistence::PerformanceId;
 use earlybird_proto::v1::{self, waitlist_server::Waitlist};
+use earlybird_text::names::find_name;
 use futures::stream::BoxStream;
 use tonic::{Request, Response, Status};
 
@@ -41,16 +42,22 @@ impl Waitlist for Services {
         let buyer = validate::buyer(request.buyer_id)?;
         caller.may_act_in(id, &buyer.0)?;
         let shard = self.0.find_shard(id).await?;
-        let seat = shard.performance().layout.waitlist_of(SeatIndex(request.seat));
-        let position = self.0.read_durably(&shard, |state| state.waitlist_position(&buyer, seat)).await?;
-        let position = position
-            .ok_or_else(|| Problem::from_rejection(Rejection::NotWaiting, &shard.performance().name))?;
-        Ok(Response::new(v1::WaitlistEntry {
-            performance: request.performance,
-            seat: seat.0,
-            buyer_id: buyer.0.into_string(),
-            position,
-        }))
+        let layout = &shard.performance().layout;
+        let list = |state: &State| list_waitlist_entries(&request.performance, state, &buyer);
+        let listed = self.0.read_durably(&shard, list).await?;
+        let entry = if request.category.is_empty() {
+            listed
+                .entries
+                .into_iter()
+                .find(|entry| entry.seat == layout.waitlist_of(SeatIndex(request.seat)).0)
+        } else {
+            let category =
+                find_name(&layout.categories, &request.category).map(|index| &*layout.categories[index]);
+            listed.group_entries.into_iter().find(|entry| Some(&*entry.category) == category)
+        };
+        Ok(Response::new(
+            entry.ok_or_else(|| Problem::from_rejection(Rejection::NotWaiting, &shard.performance().name))?,
+        ))
     }
 
     async fn list_waitlist_entries(
@@ -63,20 +70,8 @@ impl Waitlist for Services {
         let buyer = validate::buyer(request.buyer_id)?;
         caller.may_act_in(id, &buyer.0)?;
         let shard = self.0.find_shard(id).await?;
-        let waits = |state: &State| -> Vec<v1::WaitlistEntry> {
-            let place = |seat: SeatIndex| {
-                Some(v1::WaitlistEntry {
-                    performance: request.parent.clone(),
-                    seat: seat.0,
-                    buyer_id: buyer.0.to_string(),
-                    position: state.waitlist_position(&buyer, seat)?,
-                })
-            };
-            state.waits_of(&buyer).filter_map(place).collect()
-        };
-        let mut entries = self.0.read_durably(&shard, waits).await?;
-        entries.sort_unstable_by_key(|entry| entry.seat);
-        Ok(Response::new(v1::ListWaitlistEntriesResponse { entries }))
+        let list = |state: &State| list_waitlist_entries(&request.parent, state, &buyer);
+        Ok(Response::new(self.0.read_durably(&shard, list).await?))
     }
 
     async fn watch_offers(

@@ -77,10 +77,12 @@ impl Session {
             return;
         };
         let message = match answer {
-            Answer::WaitlistJoined { seat, position } => {
-                Ok(Message::WaitlistEntry(write_waitlist_entry(shard, buyer, seat, position)))
+            Answer::WaitlistJoined { .. } | Answer::GroupJoined { .. } => {
+                Ok(Message::WaitlistEntry(write_waitlist_entry(shard, buyer, &answer).unwrap_or_default()))
             }
-            Answer::WaitlistLeft { .. } => Ok(Message::Left(v1::LeaveWaitlistResponse {})),
+            Answer::WaitlistLeft { .. } | Answer::GroupLeft => {
+                Ok(Message::Left(v1::LeaveWaitlistResponse {}))
+            }
             Answer::PaymentBegun { order, .. } => {
                 let (api, shard) = (Arc::clone(&self.api), Arc::clone(shard));
                 let settling = async move { api.settle_payment(&shard, order, expires_at).await };

@@ -8,8 +8,9 @@ use earlybird_proto::v1;
 use prost::Message;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// The number of the method. The others are `Mutation::KIND`.
+/// The numbers of two methods. The others are `Mutation::KIND`.
 const UPDATE_PERFORMANCE: u8 = 13;
+const POSTPONE_PERFORMANCE: u8 = 27;
 
 /// Enough for a hold. A unary call has a new buffer, which would otherwise grow five times.
 const USUAL_BYTES: usize = 192;
@@ -99,6 +100,15 @@ impl Body<'_> {
         if url.is_empty() { self } else { self.add_number(u64::MAX - 16).add_text(url) }
     }
 
+    /// Adds the wish of a group, if there is one. Like a reference, it follows a number that is no length.
+    pub(crate) fn add_group(&mut self, category: &str, count: u32) -> &mut Self {
+        if category.is_empty() {
+            self
+        } else {
+            self.add_number(u64::MAX - 17).add_text(category).add_number(count.into())
+        }
+    }
+
     /// Adds the allotment and `box_office` of a hold, unless it is an ordinary one. They follow a number that is no length.
     #[inline]
     pub(crate) fn add_hold_origin(&mut self, allotment: &str, box_office: bool) -> &mut Self {
@@ -126,6 +136,11 @@ impl Body<'_> {
 pub(crate) fn fingerprint_update(request: &v1::UpdatePerformanceRequest) -> u64 {
     let fields = v1::UpdatePerformanceRequest { request_id: String::new(), ..request.clone() };
     Fingerprinter::default().hash_body(UPDATE_PERFORMANCE, |body| body.add_message(&fields))
+}
+
+pub(crate) fn fingerprint_postponement(request: &v1::PostponePerformanceRequest) -> u64 {
+    let fields = v1::PostponePerformanceRequest { request_id: String::new(), ..request.clone() };
+    Fingerprinter::default().hash_body(POSTPONE_PERFORMANCE, |body| body.add_message(&fields))
 }
 
 #[cfg(test)]
@@ -368,6 +383,21 @@ mod tests {
             5_306_030_492_344_254_448,
             CreateScannerRequest { performance: performance, scanner: scanner }
         );
+        check!(
+            15_101_631_731_600_859_387,
+            CreateLongHoldRequest { performance: performance, buyer_id: "a", count: 2_u32 }
+        );
+        check!(7_790_328_204_294_996_492, TransferTicketRequest { order: order, buyer_id: "a", seats: [1] });
+        check!(
+            11_338_418_642_475_079_008,
+            AcceptTransferRequest { performance: performance, token: "t", buyer_id: "a" }
+        );
+        check!(131_425_080_534_214_916, CancelTransferRequest { performance: performance, token: "t" });
+        check!(15_475_822_971_592_027_968, ReturnTicketRequest { order: order, buyer_id: "a" });
+        check!(14_566_379_017_532_424_057, ListForResaleRequest { name: order, buyer_id: "a", seats: [1] });
+        check!(14_715_432_530_630_800_739, WithdrawFromResaleRequest { name: order });
+        let postponement = request!(PostponePerformanceRequest { name: performance, reason: "ill" });
+        assert_eq!(fingerprint_postponement(&postponement), 12_669_340_077_594_596_245);
         let wanted = v1::Performance { name: performance.into(), ..Default::default() };
         let mask = prost_types::FieldMask { paths: vec!["phases".into()] };
         let update = request!(UpdatePerformanceRequest { performance: wanted, update_mask: mask });

@@ -5,6 +5,8 @@ use earlybird_engine::{Millis, Timestamp};
 use earlybird_proto::time;
 use jiff::tz::TimeZone;
 
+use crate::api::errors::Problem;
+
 /// Parses a time, and cuts it to the millisecond.
 pub(crate) fn parse_time(wire: &prost_types::Timestamp) -> Result<Timestamp, String> {
     let in_range = (0..=SECONDS_MAX).contains(&wire.seconds) && (0..1_000_000_000).contains(&wire.nanos);
@@ -12,6 +14,14 @@ pub(crate) fn parse_time(wire: &prost_types::Timestamp) -> Result<Timestamp, Str
         return Err("must be a time from 1970 to 9999".into());
     }
     Ok(Timestamp(time::unix_ms(wire)))
+}
+
+pub(crate) fn required_time(
+    field: &'static str,
+    wire: Option<prost_types::Timestamp>,
+) -> Result<Timestamp, Problem> {
+    let time = wire.ok_or_else(|| Problem::invalid_field(field, "required"))?;
+    parse_time(&time).map_err(|message| Problem::invalid_field(field, message))
 }
 
 pub(crate) fn wire_time(at: Timestamp) -> prost_types::Timestamp {

@@ -425,6 +425,19 @@ pub(crate) fn has_control_characters(text: &str) -> bool {
     !is_plain && text.chars().any(is_control)
 }
 
+/// None for an empty id, which an administrator or the box office sends.
+pub(crate) fn buyer_if_named(id: String) -> Result<Option<BuyerId>, Problem> {
+    (!id.is_empty()).then(|| buyer(id)).transpose()
+}
+
+/// The order and the secret in the token of a transfer.
+pub(crate) fn transfer_token(token: &str) -> Result<(earlybird_engine::OrderId, Box<str>), Problem> {
+    let parsed = earlybird_proto::names::parse_transfer_token(token.trim());
+    let (order, secret) =
+        parsed.ok_or_else(|| Problem::invalid_field("token", "must be the token of a transfer"))?;
+    Ok((earlybird_engine::OrderId(order), secret.into()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -11,6 +11,7 @@ use earlybird_persistence::check_postgres_address;
 
 use crate::api::auth::TokenKeys;
 use crate::clients::connect_provider;
+use crate::clients::mailer::open_mailer;
 use crate::tls::Tls;
 
 /// One message for each group of files that would keep a node from starting. No port is bound and no store is opened.
@@ -31,5 +32,9 @@ pub(super) async fn find_file_faults(config: &Config) -> Vec<String> {
         results.push(ClusterKey::read(path, &config.node_address(), &clock).map(drop));
     }
     results.push(check_gateway_keys(&config.payments, connect_provider));
+    match open_mailer(&config.mail) {
+        Ok((_, faults)) => results.extend(faults.into_iter().map(|fault| Err(anyhow::Error::msg(fault)))),
+        Err(error) => results.push(Err(error)),
+    }
     results.into_iter().filter_map(Result::err).map(|error| format!("{error:#}")).collect()
 }

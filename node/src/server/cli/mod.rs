@@ -3,6 +3,8 @@
 mod audit;
 mod check_files;
 mod demo;
+mod doctor;
+mod keys;
 mod reconcile;
 mod serve;
 
@@ -37,6 +39,11 @@ enum Command {
     /// Sells out an arena on this machine: runs `rush demo` with the same flags
     #[command(disable_help_flag = true)]
     Demo(demo::DemoArgs),
+    /// Checks the settings, reaches each configured service, and says what to fix; it changes nothing
+    Doctor(doctor::DoctorArgs),
+    /// Creates the first API key directly in the database
+    #[command(subcommand)]
+    Keys(keys::KeysCommand),
     /// Runs a node: the gRPC API, and HTTP for metrics and health probes
     Serve(serve::ServeArgs),
     /// Reconciles orders with the payment provider's records, through a running node
@@ -50,6 +57,8 @@ impl Cli {
         match self.command {
             Command::Audit(args) => audit::run(&args),
             Command::Demo(args) => demo::run(&args),
+            Command::Doctor(args) => doctor::run(args),
+            Command::Keys(command) => keys::run(command),
             Command::Reconcile(args) => reconcile::run(&args),
             Command::Serve(args) => serve::run(args),
         }

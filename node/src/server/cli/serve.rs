@@ -53,11 +53,15 @@ impl ServeArgs {
         if self.insecure {
             overrides.push(("auth.allow_insecure", "true".into()));
         }
-        let environment = std::env::vars_os()
-            .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
-            .collect();
-        Sources { file: self.config.clone(), environment, overrides }
+        add_environment(self.config.clone(), overrides)
     }
+}
+
+pub(super) fn add_environment(file: Option<PathBuf>, overrides: Vec<(&'static str, String)>) -> Sources {
+    let environment = std::env::vars_os()
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
+        .collect();
+    Sources { file, environment, overrides }
 }
 
 pub(super) fn run(args: ServeArgs) -> ExitCode {

@@ -6,6 +6,7 @@
 
 use earlybird_core::audit;
 use earlybird_core::jobs;
+use earlybird_core::mail::MAIL_OUTCOMES;
 use earlybird_core::node::SEAT_STATES;
 use earlybird_core::payments::DifferenceKind;
 use earlybird_core::payments::webhooks::WebhookOutcome;
@@ -35,6 +36,11 @@ static COUNTERS: &[(&str, &str)] = &[
         "spans that the receiver of traces has not taken: see traces.otlp_endpoint",
     ),
     ("earlybird_scan_conflicts_total", "scans that an offline scanner decided otherwise than the node"),
+    (
+        "earlybird_mail_warnings_total",
+        "uses of a broken template, tickets that lack a font, and damaged changes that get no mail",
+    ),
+    ("earlybird_ballot_steps_failed_total", "tries of a ballot's draw or seating that must be repeated"),
     ("earlybird_snapshots_total", "snapshots written"),
     ("earlybird_snapshots_failed_total", "snapshots that could not be made"),
     ("earlybird_audits_total", "audits of performances on sale"),
@@ -72,6 +78,8 @@ static GAUGES: &[(&str, &str)] = &[
         "earlybird_performances_unreadable",
         "performances of this node whose journal or snapshot cannot be decoded",
     ),
+    ("earlybird_mail_waiting", "messages that are ready and not sent; one node reports those of the cluster"),
+    ("earlybird_mail_oldest_seconds", "the wait of the oldest of those messages"),
     ("earlybird_waiters", "waitlist places of the performances in memory"),
     ("earlybird_inbox_depth", "commands that wait for their performance"),
     (
@@ -150,6 +158,12 @@ fn register_labelled() {
         "webhooks by what became of them",
         "outcome",
         WebhookOutcome::names(),
+    );
+    register_counters(
+        "earlybird_mail_total",
+        "tries to send a message to a buyer, by outcome",
+        "outcome",
+        MAIL_OUTCOMES,
     );
     register_counters(
         "earlybird_deliveries_total",

@@ -4,9 +4,12 @@ use earlybird_persistence::testing::TempPostgres;
 use earlybird_proto::v1;
 use earlybird_proto::v1::campaign::Discount;
 use earlybird_proto::v1::jobs_client::JobsClient;
+use serde_json::json;
 
 use super::coupon_orders::{issue, spring};
 use super::house::*;
+use crate::ports::reserve_port;
+use crate::released::calls::call;
 use crate::support::{Options, run};
 
 const GUEST: &str = "somebody-who-leaves";
@@ -43,6 +46,8 @@ async fn nor_has_any_column_on_postgresql() {
 
 /// Returns a house whose node has ended, and whose audit is clean.
 async fn erase_guest(plan: Plan) -> House {
+    let (_mail_port, address) = reserve_port();
+    let plan = Plan { server: plan.server.mailing_to(&address), ..plan };
     let mut house = House::build(plan.with("EARLYBIRD_JOBS__LEASE", "1s")).await;
     let mut coupons = spring(&house, Discount::AmountMinor(1_000)).await;
     issue(&mut coupons, GUEST).await;
@@ -58,6 +63,12 @@ async fn erase_guest(plan: Plan) -> House {
     let redeem =
         v1::RedeemAccessCodeRequest { performance: NAME.into(), buyer_id: GUEST.into(), code: "FAN".into() };
     codes.redeem_access_code(redeem).await.expect("a valid code");
+    let contact = json!({"buyer_id": GUEST, "name": GUEST, "email": format!("{GUEST}@example.com")});
+    call(&house.server, "Contacts/UpdateContact", json!({"contact": contact})).await;
+    call(&house.server, "Contacts/RequestErasure", json!({"buyer_id": GUEST})).await;
+    let member = json!({"member_id": GUEST, "contact": {"email": contact["email"]}});
+    call(&house.server, "Members/ImportMembers", json!({"members": [member]})).await;
+    call(&house.server, "SignIn/BeginSignIn", json!({"email": contact["email"]})).await;
     house.hold(OTHER, &[1]).await.expect("a free seat");
     let hold = house.hold(GUEST, &[0]).await.expect("a free seat");
     house.seating.clone().release_hold(release_request(&hold)).await.expect("it lives");

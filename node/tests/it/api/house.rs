@@ -111,9 +111,7 @@ impl House {
 
     /// The value of a series, by its name with its labels.
     pub(super) async fn metric(&self, series: &str) -> f64 {
-        let (_, metrics) = self.server.get("/metrics").await;
-        let value = metrics.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' '));
-        value.expect("there is such a series").parse().expect("a number")
+        self.server.metric(series).await
     }
 
     /// A house of another kind.

@@ -71,6 +71,7 @@ async fn a_buyer_who_joins_and_leaves_without_end_is_told_to_wait() {
             seat: 0,
             buyer_id: "bob".into(),
             request_id: request_id(),
+            ..Default::default()
         };
         waitlist.leave_waitlist(leave).await.expect("bob waits");
     }

@@ -10,7 +10,12 @@ use tonic::transport::Channel;
 use super::house::{House, Plan, failure, general, hold_request, join_request, presale, request_id};
 
 fn member(id: &str, grade: &str, birth_date: &str) -> v1::Member {
-    v1::Member { member_id: id.into(), grade: grade.into(), birth_date: birth_date.into(), update_time: None }
+    v1::Member {
+        member_id: id.into(),
+        grade: grade.into(),
+        birth_date: birth_date.into(),
+        ..Default::default()
+    }
 }
 
 fn client(house: &House) -> MembersClient<Channel> {

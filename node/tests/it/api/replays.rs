@@ -96,6 +96,7 @@ async fn releases_extensions_refunds_and_waits_replay() {
         seat: 0,
         buyer_id: "bob".into(),
         request_id: request_id(),
+        ..Default::default()
     };
     waitlist.leave_waitlist(leave.clone()).await.expect("bob waits");
     waitlist.leave_waitlist(leave).await.expect("a replay");

@@ -89,6 +89,7 @@ async fn every_command_is_answered_as_a_unary_call_is() {
         seat: 0,
         buyer_id: "carol".into(),
         request_id: request_id(),
+        ..Default::default()
     };
     let Message::Left(_) = session.send(Command::LeaveWaitlist(leave)).await else { panic!() };
     let Message::Order(order) = session.send(Command::PayHold(pay_request(&hold, "key"))).await else {

@@ -113,7 +113,12 @@ async fn numbers_and_waitlist_of_a_venue_without_a_plan_survive_a_kill() {
         hold_best(&house, first).await.expect("the retry gets its answer, although the area is sold out");
     assert_eq!((&again.name, &again.entry_numbers[..]), (&ann.name, &[1, 2][..]));
     house.seating.clone().release_hold(release_request(&ann)).await.expect("the hold lives");
-    let request = v1::GetWaitlistEntryRequest { performance: GIG.into(), seat: 2, buyer_id: "eve".into() };
+    let request = v1::GetWaitlistEntryRequest {
+        performance: GIG.into(),
+        seat: 2,
+        buyer_id: "eve".into(),
+        ..Default::default()
+    };
     let entry = house.waitlist.clone().get_waitlist_entry(request).await.expect("eve waits").into_inner();
     assert_eq!((entry.seat, entry.position), (0, 1));
     house.server.kill9().await;

@@ -11,6 +11,7 @@ use stripe_sim::{Account, ActionEnd, Behaviour, SECRET_KEY, Simulator, WEBHOOK_S
 use tonic::Status;
 
 use super::house::*;
+use crate::released::calls::{call, try_call};
 use crate::support::{paying_through_stripe, start_stripe};
 
 struct StripeShop {
@@ -204,6 +205,26 @@ async fn webhooks_end_actions_and_report_disputes_and_failed_refunds() {
     shop.house.orders.clone().refund_order(refund(&order, &[])).await.expect("it is accepted");
     assert_eq!(shop.wait_for_difference(Kind::BankRefundFailed).await.order, order.name);
     wait_for_state(&shop.house, &order.name, State::Refunded).await;
+}
+
+#[tokio::test]
+async fn dispute_withdraws_a_listing_and_forbids_a_new_one() {
+    let shop = StripeShop::open(Plan::default()).await;
+    shop.send_webhooks();
+    let server = &shop.house.server;
+    let terms = json!({"performance": {"name": NAME, "resale_policy": {}}, "update_mask": "resalePolicy"});
+    call(server, "Admin/UpdatePerformance", terms).await;
+    let order = shop.pay(0, "delay-1").await.expect("it is paid");
+    let listing = json!({"name": order.name, "buyer_id": order.buyer_id, "seats": [0]});
+    assert_eq!(call(server, "Orders/ListForResale", listing.clone()).await["seats_left"], json!([]));
+    shop.stripe.provider().change(|account| account.set_dispute(&order.payment_intent, "needs_response"));
+    let is_back = async || {
+        (call(server, "Orders/GetOrder", json!({"name": order.name})).await["seats_left"] == json!([0]))
+            .then_some(())
+    };
+    eventually("the seat is back", is_back).await;
+    let refusal = try_call(server, "Orders/ListForResale", listing).await.expect_err("it is disputed");
+    assert!(refusal.message().contains("disputed"), "{refusal:?}");
 }
 
 #[tokio::test]

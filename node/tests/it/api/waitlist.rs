@@ -20,7 +20,12 @@ async fn next(stream: &mut Streaming<v1::WatchOffersResponse>) -> News {
 }
 
 fn entry_request(buyer: &str, seat: u32) -> v1::GetWaitlistEntryRequest {
-    v1::GetWaitlistEntryRequest { performance: NAME.into(), seat, buyer_id: buyer.into() }
+    v1::GetWaitlistEntryRequest {
+        performance: NAME.into(),
+        seat,
+        buyer_id: buyer.into(),
+        ..Default::default()
+    }
 }
 
 #[tokio::test]
@@ -38,6 +43,7 @@ async fn places_are_given_in_order_and_move_up() {
         seat: 0,
         buyer_id: "bob".into(),
         request_id: request_id(),
+        ..Default::default()
     };
     waitlist.leave_waitlist(leave.clone()).await.expect("bob waits");
     let entry = waitlist.get_waitlist_entry(entry_request("dave", 0)).await.expect("dave waits").into_inner();

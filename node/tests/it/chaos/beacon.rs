@@ -22,14 +22,14 @@ struct Signer {
     is_down: AtomicBool,
 }
 
-pub(super) struct LoopbackBeacon {
+pub(crate) struct LoopbackBeacon {
     pub(super) url: String,
     signer: Arc<Signer>,
     _server: AbortOnDropHandle<()>,
 }
 
 impl LoopbackBeacon {
-    pub(super) async fn start() -> Self {
+    pub(crate) async fn start() -> Self {
         let signer =
             Arc::new(Signer { key: TestBeacon::new(1), genesis_s: now_s() - 100, is_down: false.into() });
         let routes =
@@ -41,19 +41,30 @@ impl LoopbackBeacon {
         Self { url, signer, _server: AbortOnDropHandle::new(server) }
     }
 
-    pub(super) fn public_key(&self) -> String {
+    pub(crate) fn public_key(&self) -> String {
         HEXLOWER.encode(&self.signer.key.public_key())
     }
 
+    /// The settings of a node, each without `EARLYBIRD_`.
+    pub(crate) fn list_settings(&self) -> [(&'static str, String); 4] {
+        [
+            ("WAITING_ROOMS__BEACON_URL", self.url.clone()),
+            ("WAITING_ROOMS__BEACON_PUBLIC_KEY", self.public_key()),
+            ("WAITING_ROOMS__BEACON_GENESIS_TIME", self.signer.genesis_s.to_string()),
+            ("WAITING_ROOMS__BEACON_PERIOD", "1s".to_owned()),
+        ]
+    }
+
     pub(super) fn configure(&self, site: Site) -> Site {
-        site.with("WAITING_ROOMS__BEACON_URL", &self.url)
-            .with("WAITING_ROOMS__BEACON_PUBLIC_KEY", &self.public_key())
-            .with("WAITING_ROOMS__BEACON_GENESIS_TIME", &self.signer.genesis_s.to_string())
-            .with("WAITING_ROOMS__BEACON_PERIOD", "1s")
+        self.list_settings().iter().fold(site, |site, (key, value)| site.with(key, value))
+    }
+
+    pub(crate) fn come_back(&self) {
+        self.signer.is_down.store(false, Ordering::Relaxed);
     }
 
     /// From now on, every request fails.
-    pub(super) fn go_down(&self) {
+    pub(crate) fn go_down(&self) {
         self.signer.is_down.store(true, Ordering::Relaxed);
     }
 }

@@ -25,7 +25,22 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 20] = [
+const METHODS: [(&str, &[(&str, For)]); 26] = [
+    (
+        "Ballots",
+        &[
+            ("CreateBallot", Administrators),
+            ("UpdateBallot", Administrators),
+            ("CancelBallot", Administrators),
+            ("GetBallot", Buyers),
+            ("ListBallots", Buyers),
+            ("Apply", Buyers),
+            ("WithdrawApplication", Buyers),
+            ("GetApplication", Buyers),
+            ("ListApplications", Administrators),
+            ("GetBallotRecord", Buyers),
+        ],
+    ),
     (
         "AccessCodes",
         &[
@@ -45,6 +60,7 @@ const METHODS: [(&str, &[(&str, For)]); 20] = [
             ("PauseSale", Administrators),
             ("ResumeSale", Administrators),
             ("UpdatePerformance", Administrators),
+            ("PostponePerformance", Administrators),
             ("DeletePerformance", Administrators),
             ("CancelPerformance", Administrators),
             ("EndRefund", Administrators),
@@ -54,12 +70,69 @@ const METHODS: [(&str, &[(&str, For)]); 20] = [
     ),
     // Without a buyer's name, the list is for the box office.
     ("Allotments", &[("ListAllotments", Cashiers), ("ReleaseAllotment", Administrators)]),
-    ("BoxOffice", &[("SellHold", Cashiers), ("IssueComplimentary", Administrators)]),
+    (
+        "ApiKeys",
+        &[
+            ("CreateApiKey", Administrators),
+            ("ListApiKeys", Administrators),
+            ("RevokeApiKey", Administrators),
+        ],
+    ),
+    (
+        "Contacts",
+        &[
+            ("UpdateContact", Buyers),
+            ("GetContact", Buyers),
+            ("SearchContacts", FrontendsAndCashiers),
+            ("ListBuyerClaims", Buyers),
+            ("ExportBuyer", Buyers),
+            ("RequestErasure", Frontends),
+            ("ListErasureRequests", Administrators),
+            ("DismissErasureRequest", Administrators),
+        ],
+    ),
+    (
+        "Mail",
+        &[
+            ("ListMail", Administrators),
+            ("PreviewMail", Administrators),
+            ("ResendMail", Administrators),
+            ("SendAnnouncement", Administrators),
+            ("SendTestMail", Administrators),
+        ],
+    ),
+    (
+        "SignIn",
+        &[("BeginSignIn", Frontends), ("CompleteSignIn", Frontends), ("SignInWithIdentity", Frontends)],
+    ),
+    (
+        "BoxOffice",
+        &[
+            ("SellHold", Cashiers),
+            ("IssueComplimentary", Administrators),
+            ("CreateLongHold", Cashiers),
+            ("ListLongHolds", Cashiers),
+            ("GetCashUp", Cashiers),
+        ],
+    ),
+    // The two methods of the sign-in need no token at all.
+    (
+        "Staff",
+        &[
+            ("InviteStaff", Administrators),
+            ("ListStaff", Administrators),
+            ("RemoveStaff", Administrators),
+            ("GetCaller", Buyers),
+            ("BeginStaffSignIn", Buyers),
+            ("CompleteStaffSignIn", Buyers),
+        ],
+    ),
     ("Browsers", &[("CreateBrowserSession", Frontends)]),
     (
         "Catalog",
         &[
             ("ImportVenue", Administrators),
+            ("PreviewVenue", Administrators),
             ("UpdateVenue", Administrators),
             ("DeleteVenue", Administrators),
             ("GetVenue", Buyers),
@@ -150,6 +223,9 @@ const METHODS: [(&str, &[(&str, For)]); 20] = [
             ("QuoteRefund", Administrators),
             ("CancelDeposit", Administrators),
             ("ExchangeSeats", Cashiers),
+            ("ListForResale", Buyers),
+            ("QuoteResale", Buyers),
+            ("WithdrawFromResale", Administrators),
         ],
     ),
     (
@@ -157,6 +233,7 @@ const METHODS: [(&str, &[(&str, For)]); 20] = [
         &[
             ("Reconcile", Administrators),
             ("GetReport", Administrators),
+            ("GetSettlement", Administrators),
             ("ListDifferences", Administrators),
             ("CloseDifference", Administrators),
         ],
@@ -191,7 +268,14 @@ const METHODS: [(&str, &[(&str, For)]); 20] = [
         "Tickets",
         &[
             ("ListTickets", FrontendsAndCashiers),
+            ("GetTicketsPdf", Buyers),
             ("ReissueTicket", Cashiers),
+            ("TransferTicket", Buyers),
+            ("GetTransfer", Buyers),
+            ("ListTransfers", Buyers),
+            ("AcceptTransfer", Buyers),
+            ("CancelTransfer", Administrators),
+            ("ReturnTicket", Buyers),
             ("ListTicketKeys", Buyers),
             ("RotateTicketKey", Administrators),
         ],
@@ -299,10 +383,73 @@ fn body(method: &str) -> Vec<u8> {
             ..Default::default()
         }
         .encode_to_vec(),
+        "CreateLongHold" => v1::CreateLongHoldRequest {
+            performance,
+            buyer_id: "alice".into(),
+            seats,
+            expire_time: Some(prost_types::Timestamp { seconds: 4_000_000_000, nanos: 0 }),
+            request_id: request_id(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
+        "PostponePerformance" => v1::PostponePerformanceRequest {
+            name: performance,
+            request_id: request_id(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
         "ListTickets" => v1::ListTicketsRequest { parent: performance, ..Default::default() }.encode_to_vec(),
         "ReissueTicket" => {
             v1::ReissueTicketRequest { performance, seat: 1, request_id: request_id() }.encode_to_vec()
         }
+        // These requests begin with the same two fields.
+        "Apply" | "WithdrawApplication" | "GetApplication" => {
+            v1::GetApplicationRequest { ballot: "ballots/fans".into(), buyer_id: "alice".into() }
+                .encode_to_vec()
+        }
+        "ListApplications" => {
+            v1::ListApplicationsRequest { ballot: "ballots/fans".into(), ..Default::default() }
+                .encode_to_vec()
+        }
+        "WithdrawFromResale" => {
+            v1::WithdrawFromResaleRequest { name, request_id: request_id(), ..Default::default() }
+                .encode_to_vec()
+        }
+        "CancelTransfer" => v1::CancelTransferRequest {
+            performance,
+            token: format!("1-{}", "a".repeat(32)),
+            request_id: request_id(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
+        "TransferTicket" => v1::TransferTicketRequest {
+            order: name,
+            buyer_id: "alice".into(),
+            seats,
+            request_id: request_id(),
+            ..Default::default()
+        }
+        .encode_to_vec(),
+        "AcceptTransfer" => v1::AcceptTransferRequest {
+            performance,
+            token: format!("1-{}", "a".repeat(32)),
+            buyer_id: "alice".into(),
+            request_id: request_id(),
+        }
+        .encode_to_vec(),
+        "ReturnTicket" => {
+            v1::ReturnTicketRequest { order: name, buyer_id: "alice".into(), seats, request_id: request_id() }
+                .encode_to_vec()
+        }
+        "ListForResale" => v1::ListForResaleRequest {
+            name,
+            buyer_id: "alice".into(),
+            seats,
+            request_id: request_id(),
+            refund_account: None,
+        }
+        .encode_to_vec(),
+        "QuoteResale" => v1::QuoteResaleRequest { name, buyer_id: "alice".into(), seats }.encode_to_vec(),
         "QuoteRefund" => v1::QuoteRefundRequest { name, ..Default::default() }.encode_to_vec(),
         "UpdatePerformance" => v1::UpdatePerformanceRequest {
             performance: Some(v1::Performance { name: performance, ..Default::default() }),
@@ -315,7 +462,27 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 11] = [
+const OPEN_TO_ORGANISERS: [&str; 31] = [
+    "ListBallots",
+    "InviteStaff",
+    "ListStaff",
+    "GetCaller",
+    "BeginStaffSignIn",
+    "CompleteStaffSignIn",
+    "GetCashUp",
+    "PreviewVenue",
+    "CreateApiKey",
+    "ListApiKeys",
+    "UpdateContact",
+    "GetContact",
+    "SearchContacts",
+    "ListBuyerClaims",
+    "ExportBuyer",
+    "RequestErasure",
+    "ListMail",
+    "SendTestMail",
+    "BeginSignIn",
+    "CompleteSignIn",
     "ListWaitingRooms",
     "ListTicketKeys",
     "ListVenues",
@@ -359,9 +526,12 @@ fn house_body(method: &str) -> Vec<u8> {
         "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
             "campaigns/summer"
         }
-        "GetOrder" | "CancelPayment" | "EndRefund" | "SettlePayment" | "SettleRefund" => {
-            "performances/night/orders/1"
-        }
+        "RevokeApiKey" => "apiKeys/shop",
+        "RemoveStaff" => "staff/ann",
+        _ if method.contains("Ballot") => "ballots/fans",
+        "PreviewMail" | "ResendMail" => "performances/night/mail/0123456789abcdef0123456789abcdef",
+        "GetOrder" | "ListTransfers" | "GetTicketsPdf" | "CancelPayment" | "EndRefund" | "SettlePayment"
+        | "SettleRefund" => "performances/night/orders/1",
         "TakeTurn" | "AdmitBuyer" | "DrawLocally" => "waitingRooms/lobby",
         _ if method.contains("WaitingRoom") => "waitingRooms/lobby",
         _ => "performances/night",
@@ -429,8 +599,12 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
         "QuoteRefund",
         "CancelDeposit",
         "ExchangeSeats",
+        "WithdrawFromResale",
+        "ListApplications",
+        "CancelTransfer",
         "ListOrders",
         "ListTickets",
+        "SearchContacts",
     ];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {

@@ -1,11 +1,13 @@
 //! Identity providers: their keys, their claims, and the settings that the manual gives for them.
 
+mod api_keys;
 mod claims;
 mod issuer;
 mod keys;
 mod long_subjects;
 mod providers;
 mod signing;
+mod staff;
 
 use earlybird_proto::v1;
 use earlybird_proto::v1::catalog_client::CatalogClient;

@@ -80,19 +80,19 @@ pub(crate) async fn try_call(server: &Server, method: &str, mut fields: Value) -
     Ok(answer.serialize_with_options(serde_json::value::Serializer, &options).expect("JSON"))
 }
 
-pub(super) async fn call(server: &Server, method: &str, fields: Value) -> Value {
+pub(crate) async fn call(server: &Server, method: &str, fields: Value) -> Value {
     let answer = try_call(server, method, fields.clone()).await;
     answer.unwrap_or_else(|status| panic!("{method} {fields}: {:?} {}", status.code(), status.message()))
 }
 
 /// Holds a seat for a buyer.
-pub(super) async fn hold(server: &Server, performance: &str, buyer: &str, seat: u32) -> Value {
+pub(crate) async fn hold(server: &Server, performance: &str, buyer: &str, seat: u32) -> Value {
     call(server, "Seating/HoldSeats", json!({"performance": performance, "buyer_id": buyer, "seats": [seat]}))
         .await
 }
 
 /// Holds a seat and pays for it. Returns the order.
-pub(super) async fn buy(server: &Server, performance: &str, buyer: &str, seat: u32) -> Value {
+pub(crate) async fn buy(server: &Server, performance: &str, buyer: &str, seat: u32) -> Value {
     let hold = hold(server, performance, buyer, seat).await;
     let key = Uuid::new_v4().to_string();
     let payment = json!({"hold": hold["name"], "buyer_id": buyer, "amount_minor": hold["amount_minor"], "payment_key": key});

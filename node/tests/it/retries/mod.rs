@@ -80,7 +80,7 @@ fn every_method_that_changes_something_has_a_case_or_a_reason() {
             let read_only =
                 rules.as_message().and_then(|rules| rules.get_field_by_name("read_only")?.as_bool());
             let name = format!("{}/{}", service.name(), method.name());
-            if method.input().get_field_by_name("request_id").is_some() {
+            if read_only != Some(true) && method.input().get_field_by_name("request_id").is_some() {
                 assert!(
                     covered.contains(&*name),
                     "{name} has a request id, so cases.toml needs a case for it"

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use data_encoding::BASE64;
 use serde_json::{Value, json};
+use tokio::net::TcpSocket;
 use tonic_types::StatusExt as _;
 use toss_sim::Simulator;
 use uuid::Uuid;
 
+use crate::ports::reserve_port;
 use crate::released::calls::{API, try_call};
 use crate::support::{Options, Server, provider};
 
@@ -20,6 +22,8 @@ pub(super) struct Script<'c> {
     /// The last answer of each method, by its name without the service.
     answers: Value,
     _provider: Simulator,
+    /// No server listens there, so all mail waits.
+    _mail_port: TcpSocket,
 }
 
 /// A method and its request, with the request id.
@@ -33,11 +37,13 @@ pub(super) fn split_step(step: &str) -> (&str, &str) {
 impl<'c> Script<'c> {
     pub(super) async fn start(defaults: &'c BTreeMap<String, String>) -> Self {
         let provider = provider(0.0).await;
-        let server = Server::start_with(Options::default().paying_through(&provider)).await;
+        let (mail_port, address) = reserve_port();
+        let server =
+            Server::start_with(Options::default().paying_through(&provider).mailing_to(&address)).await;
         let seats = (1..=SEATS).map(|seat| format!("Floor,A,{seat},Stalls\n"));
         let plan = format!("zone,row,seat,category\n{}", seats.collect::<String>());
         let answers = json!({"plan": BASE64.encode(plan.as_bytes())});
-        Self { server, defaults, answers, _provider: provider }
+        Self { server, defaults, answers, _provider: provider, _mail_port: mail_port }
     }
 
     /// Kills the node and starts it again: with libfaketime, 40 minutes later.
@@ -61,8 +67,8 @@ impl<'c> Script<'c> {
         }
     }
 
-    /// Adds the defaults and a request id. A text such as `$HoldSeats/name` stands for that field of an earlier answer, and `$new` for a
-    /// new id.
+    /// Adds the defaults and a request id. A text such as `$HoldSeats/name` stands for that field of an earlier answer, `$new` for a
+    /// new id, and `$tomorrow` for the time in 24 hours.
     pub(super) fn prepare_step(&self, step: &str) -> Call {
         let (method, fields) = split_step(step);
         let parse = |text: &str| {
@@ -82,6 +88,9 @@ impl<'c> Script<'c> {
 
     fn fill_references(&self, value: &mut Value) {
         match value {
+            Value::String(text) if text == "$tomorrow" => {
+                *text = (jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24)).to_string();
+            }
             Value::String(text) if text == "$new" => *text = Uuid::new_v4().to_string(),
             Value::String(text) if text.starts_with('$') => {
                 *value = self.answers.pointer(&text.replace('$', "/")).expect(text).clone();

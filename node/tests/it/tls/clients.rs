@@ -8,7 +8,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tonic::transport::Channel;
 
 use super::authority::Authority;
-use super::{channel, connect, encrypted, metric, server};
+use super::{channel, connect, encrypted, server};
 use crate::chaos::eventually;
 use crate::support::{Server, exchange, program, workspace_program};
 
@@ -51,7 +51,7 @@ async fn who_speaks_plain_text_is_told_so() {
     let (status, headers, body) = exchange(server.grpc(), request.as_bytes()).await;
     assert_eq!(status, 400, "{headers}");
     assert_eq!(body, b"this port speaks TLS: connect by https://\n");
-    let failures = async || metric(&server, "earlybird_tls_handshakes_failed_total").await;
+    let failures = async || server.metric("earlybird_tls_handshakes_failed_total").await;
     eventually("both are counted", async || (failures().await >= 2.0).then_some(())).await;
 }
 

@@ -5,7 +5,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 use super::authority::Authority;
-use super::{encrypted, metric, shown};
+use super::{encrypted, shown};
 use crate::chaos::eventually;
 use crate::support::{PATIENCE, Server};
 
@@ -18,7 +18,7 @@ async fn silent(server: &Server, count: usize) -> Vec<TcpStream> {
     for _ in 0..count {
         streams.push(TcpStream::connect(server.grpc()).await.expect("it is taken"));
     }
-    let taken = async || (metric(server, "earlybird_connections").await >= count as f64).then_some(());
+    let taken = async || (server.metric("earlybird_connections").await >= count as f64).then_some(());
     eventually("all are taken", taken).await;
     streams
 }
@@ -37,6 +37,6 @@ async fn who_says_nothing_holds_up_nobody_and_is_cut_off() {
         assert!(matches!(end, Ok(0) | Err(_)));
     }
     // A connection is closed first, and counted then.
-    let failures = async || metric(&server, "earlybird_tls_handshakes_failed_total").await;
+    let failures = async || server.metric("earlybird_tls_handshakes_failed_total").await;
     eventually("they are counted", async || (failures().await >= (MAX - 1) as f64).then_some(())).await;
 }

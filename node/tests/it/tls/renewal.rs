@@ -9,7 +9,7 @@ use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
 use super::authority::Authority;
-use super::{channel, metric, server, shown};
+use super::{channel, server, shown};
 use crate::chaos::eventually;
 
 const NOT_AFTER: &str = "earlybird_tls_certificate_not_after_seconds";
@@ -29,7 +29,7 @@ async fn a_new_certificate_is_shown_to_new_connections_and_old_ones_go_on() {
     assert_ne!(first, second);
     let is_shown = async || (shown(server.grpc(), &authority).await == Some(second.clone())).then_some(());
     eventually("the new certificate is shown", is_shown).await;
-    assert_eq!(metric(&server, NOT_AFTER).await, not_after_s);
+    assert_eq!(server.metric(NOT_AFTER).await, not_after_s);
     let venues = CatalogClient::new(old).list_venues(v1::ListVenuesRequest::default()).await;
     venues.expect("the connection goes on");
 
@@ -43,7 +43,7 @@ async fn a_new_certificate_is_shown_to_new_connections_and_old_ones_go_on() {
     eventually("it says what is wrong", refused).await;
     assert!(server.log().contains("is not the key of"), "{}", server.log());
     assert_eq!(shown(server.grpc(), &authority).await, Some(second));
-    assert_eq!(metric(&server, NOT_AFTER).await, not_after_s);
+    assert_eq!(server.metric(NOT_AFTER).await, not_after_s);
 
     files.write("tls.key", &whole);
     server.signal(Signal::HUP);

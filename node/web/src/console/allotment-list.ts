@@ -5,6 +5,7 @@ import { send } from "../element/api";
 import { h, update } from "../element/dom";
 import type { Sale } from "../element/sale";
 import type { ConsoleApi } from "./api";
+import { caller } from "./caller";
 import { button } from "./controls";
 import { clock, count, counterWords as text, explainFailure, words } from "./format";
 
@@ -56,5 +57,5 @@ function describeRow({ id, displayName, capacity, freeSeats, releaseTime, releas
   const name = displayName || id;
   return h("tr", { "data-key": id },
     h("td", {}, h("b", {}, name)), h("td", {}, count(capacity)), h("td", {}, released ? "–" : count(freeSeats.length)), h("td", {}, released ? text.released : clock(releaseTime) || text.byHand),
-    h("td", {}, !released && button("ask", text.releaseOne, { "data-id": id, "aria-label": text.releaseNamed(name) })));
+    h("td", {}, caller.isAdmin && !released && button("ask", text.releaseOne, { "data-id": id, "aria-label": text.releaseNamed(name) })));
 }

@@ -12,9 +12,11 @@ import { SeatState } from "../seat-state";
 import { spreadPrices, THEMES } from "../tokens";
 import { AllotmentList } from "./allotment-list";
 import type { ConsoleApi } from "./api";
+import { caller } from "./caller";
 import { Counter } from "./counter";
 import { Desk } from "./desk";
-import { count, counterWords as text, day, doorWords, explainFailure, money, setTimeZone, words } from "./format";
+import { count, counterWords as text, day, doorWords, explainFailure, money, officeWords, setTimeZone, words } from "./format";
+import { ReservationList } from "./reservation-list";
 import { brand, type Page } from "./sales";
 import { Takings } from "./takings";
 
@@ -22,7 +24,8 @@ const TICK_MS = 1_000;
 const dark = matchMedia("(prefers-color-scheme: dark)");
 const theme = () => THEMES[dark.matches ? "dark" : "light"];
 
-export async function openBoxOffice(api: ConsoleApi, name: string, { head, main }: Page, signal: AbortSignal): Promise<void> {
+/** `order` is the number of an order to show at once; it may be empty. */
+export async function openBoxOffice(api: ConsoleApi, name: string, { head, main }: Page, signal: AbortSignal, order: string): Promise<void> {
   const fail = (error: unknown): void => {
     if (signal.aborted) return;
     update(head, [brand()]);
@@ -64,14 +67,16 @@ export async function openBoxOffice(api: ConsoleApi, name: string, { head, main 
     source = wanted;
     repaint(null);
   };
-  const desk = new Desk(api, sale, signal, () => {}, order => counter.beginExchange(order));
+  const desk = new Desk(api, sale, signal, () => {}, paid => counter.beginExchange(paid));
   const counter: Counter = new Counter(api, sale, {
     change: showCounter,
     order: () => {
       void takings.read();
       desk.refresh();
+      void reservations.read();
     },
   });
+  const reservations: ReservationList = new ReservationList(api, name, counter.state.names, reservation => counter.beginPayment(reservation));
   const allotments = new Allotments(api.buyers, sale, { buyerId: "", accessCode: "", id: null }, {
     seats: seats => {
       repaint(seats);
@@ -88,8 +93,9 @@ export async function openBoxOffice(api: ConsoleApi, name: string, { head, main 
   const allotmentList: AllotmentList = new AllotmentList(api, sale, () => allotments.read());
 
   update(head, [brand(), h("h1", {}, `${text.title}: ${performance.displayName}`, h("span", {}, day(performance.startTime))), desk.search, desk.ordersButton,
-    h("a", { class: "door", href: `#/${name}/door` }, doorWords.title), h("a", { class: "door", href: `#/${name}` }, text.liveSale)]);
-  update(main, [h("div", { class: "left", "data-key": "left" }, h("div", { class: "tools" }, whole), host), h("section", { "data-key": "side" }, desk.element, counter.element, allotmentList.element, takingsPart)]);
+    h("a", { class: "door", href: `#/${name}/door` }, doorWords.title), h("a", { class: "door", href: "#/cash-up" }, officeWords.cashUp),
+    h("a", { class: "door", href: `#/${name}`, hidden: !caller.isAdmin }, text.liveSale)]);
+  update(main, [h("div", { class: "left", "data-key": "left" }, h("div", { class: "tools" }, whole), host), h("section", { "data-key": "side" }, desk.element, counter.element, reservations.element, allotmentList.element, takingsPart)]);
   whole.addEventListener("click", () => map.showHall());
   dark.addEventListener("change", () => repaint(null), { signal });
   const tick = (): void => {
@@ -106,6 +112,8 @@ export async function openBoxOffice(api: ConsoleApi, name: string, { head, main 
   });
   repaint(null);
   counter.open();
+  void reservations.follow(signal);
+  if (order) desk.showOrder(order);
   tick();
   const failure = await sale.follow(signal, repaint);
   if (failure) fail(failure);

@@ -7,9 +7,12 @@ import { h, update } from "../element/dom";
 import type { Sale } from "../element/sale";
 import { SeatState } from "../seat-state";
 import type { ConsoleApi } from "./api";
+import { describeTasks, findRefundTasks, type Task } from "./attention";
+import { caller } from "./caller";
 import { button } from "./controls";
-import { clock, explainFailure, money, words } from "./format";
+import { clock, count, explainFailure, money, officeWords, words } from "./format";
 import { JobList, refunds } from "./jobs";
+import { listReservations } from "./reservation-list";
 import type { Takings } from "./takings";
 
 const REFRESH_MS = 2_000;
@@ -23,6 +26,8 @@ export class Cancellation {
   private isBusy = false;
   private message = "";
   private done: PerformanceCancellation | undefined;
+  private tasks: Task[] = [];
+  private reservations = 0;
   private readonly jobs: JobList;
 
   constructor(private readonly api: ConsoleApi, private readonly sale: Sale, private readonly takings: Takings, signal: AbortSignal) {
@@ -36,6 +41,7 @@ export class Cancellation {
       this.isAsked = does === "ask";
       this.message = "";
       this.render();
+      if (this.isAsked) void this.countReservations();
       this.door.querySelector<HTMLElement>('[data-do="keep"], [data-do="ask"]')?.focus();
     });
     this.done = sale.performance.cancellation;
@@ -55,9 +61,17 @@ export class Cancellation {
     this.done = (await this.api.catalog.getPerformance({ name: this.sale.performance.name })).cancellation;
     this.render();
     if (!this.done) return;
-    // The refunds may have been begun again, by another job.
-    const { jobs } = await this.api.jobs.listJobs({ pageSize: 1000 });
-    this.jobs.show(jobs.filter(job => refunds(job, this.sale.performance.name)).slice(0, 1));
+    // The refunds may have been begun again, by another job. An organiser can read only the first.
+    const jobs = caller.isOperator ? (await this.api.jobs.listJobs({ pageSize: 1000 })).jobs : [await this.api.jobs.getJob({ name: this.done.job })];
+    const latest = jobs.filter(job => refunds(job, this.sale.performance.name)).slice(0, 1);
+    this.jobs.show(latest);
+    this.tasks = latest[0]?.error ? await findRefundTasks(this.api, this.sale.performance.name) : [];
+    this.render();
+  }
+
+  private async countReservations(): Promise<void> {
+    this.reservations = (await listReservations(this.api, this.sale.performance.name).catch(() => [])).length;
+    this.render();
   }
 
   private async cancel(why: string) {
@@ -79,10 +93,11 @@ export class Cancellation {
     band.hidden = !done;
     door.hidden = Boolean(done);
     if (done) {
-      update(band, [h("h2", {}, words.cancelledAt(clock(done.cancelTime), done.cancelledBy)), h("p", { hidden: !done.reason }, done.reason), jobs.element]);
+      update(band, [h("h2", {}, words.cancelledAt(clock(done.cancelTime), done.cancelledBy)), h("p", { hidden: !done.reason }, done.reason), jobs.element, describeTasks(this.tasks)]);
     } else if (this.isAsked) {
       update(door, [
         h("h2", {}, words.askCancel(performance.displayName)), h("p", {}, this.describeLoss()),
+        h("p", { "data-key": "reservations", hidden: !this.reservations }, officeWords.reservationsEnd(count(this.reservations))),
         h("label", { "data-key": "reason" }, words.why, h("input", { name: "reason", maxlength: 200, autocomplete: "off" })),
         h("p", { "data-key": "message", role: "alert", hidden: !message }, message),
         h("div", { class: "acts" }, button("yes", words.cancelNow, { class: "bad main", disabled: isBusy }), button("keep", words.keep, { disabled: isBusy })),

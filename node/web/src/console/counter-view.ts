@@ -5,6 +5,7 @@ import type { Order } from "../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../api/earlybird/v1/seating_pb.js";
 import { h } from "../element/dom";
 import type { Sale } from "../element/sale";
+import { caller } from "./caller";
 import { button } from "./controls";
 import { clock, count, counterWords as text, doorWords, money, nameChannel, shorten, words } from "./format";
 import type { SeatNames } from "./seat-names";
@@ -21,8 +22,13 @@ export type Step =
   /** `types` has the ticket type by seat. While `isStale`, the quote is not for these types. */
   | { is: "pay"; hold: Hold; types: Map<number, string>; quote: PriceQuote | null; isStale: boolean }
   | { is: "give"; wanted: Wanted }
+  /** `until` is the suggested deadline, as a time at the venue. */
+  | { is: "reserve"; wanted: Wanted; until: string }
+  | { is: "reserved"; hold: Hold }
   | { is: "exchange"; order: Order; oldSeats: Set<number> }
   | { is: "done"; order: Order; isExchange: boolean };
+
+export type TypedContact = Record<"name" | "phone" | "email", string>;
 
 export interface CounterState {
   sale: Sale;
@@ -31,6 +37,8 @@ export interface CounterState {
   step: Step;
   chosen: Set<number>;
   buyerId: string;
+  /** As typed. */
+  contact: TypedContact;
   /** Empty for the public sale. */
   allotment: string;
   /** For best available: `category:{name}`, `zone:{name}`, or empty. */
@@ -59,15 +67,18 @@ export function describeCounter(state: CounterState): HTMLElement[] {
 function tellStatus(state: CounterState): string {
   const { step } = state;
   if (step.is === "done") return nameResult(step);
+  if (step.is === "reserved") return text.reserved(clock(step.hold.expireTime));
   return step.is === "pay" && step.quote && !step.isStale ? `${text.total} ${amount(state, step.quote.payableMinor)}` : "";
 }
 
 function describeStep(state: CounterState): Part[] {
   const { step } = state;
   switch (step.is) {
-    case "choose": return describeChoice(state);
+    case "choose": return state.sale.isCancelled ? [h("h2", {}, text.noSale)] : describeChoice(state);
     case "pay": return describePayment(state, step);
     case "give": return describeGift(state, step.wanted);
+    case "reserve": return describeReservation(state, step);
+    case "reserved": return describeReserved(state, step.hold);
     case "exchange": return describeExchange(state, step);
     case "done": return describeResult(state, step);
   }
@@ -80,6 +91,15 @@ const select = (name: string, value: string, choices: Choice[], attributes: Attr
   h("select", { name, "data-value": value, ...attributes }, choices.map(([each, label]) => h("option", { value: each }, label)));
 const describeTotal = (state: CounterState, minor?: number | bigint): HTMLElement =>
   h("p", { class: "total", "data-key": "total" }, text.total, h("b", {}, minor === undefined ? "…" : amount(state, minor)));
+
+function describeContact({ contact, step }: CounterState): HTMLElement[] {
+  const field = (key: keyof TypedContact, attributes: Attributes): HTMLElement =>
+    input(`contact-${key}`, text.contact[key], { "data-value": contact[key], "data-contact": key, spellcheck: "false", ...attributes });
+  return [
+    field("name", { maxlength: 200, dir: "auto", required: step.is === "reserve" }),
+    h("div", { class: "fields", "data-key": "reach" }, field("phone", { type: "tel", maxlength: 40 }), field("email", { inputmode: "email", maxlength: 254 })),
+  ];
+}
 
 function describeSource({ sale, allotment }: CounterState): Part {
   const choices = sale.allotments.filter(each => !each.released).map(({ id, displayName, freeSeats }): Choice => [id, text.sourceWith(displayName || id, count(freeSeats.length))]);
@@ -111,7 +131,7 @@ function describeChoice(state: CounterState): Part[] {
     !chosen.size && h("div", { class: "fields", "data-key": "best" },
       h("label", {}, text.where, select("where", state.where, places)),
       input("count", text.quantity, { "data-value": state.count, type: "number", min: 1, max: ORDER_SEATS_MAX, required: true })),
-    acts(button("hold", chosen.size ? text.hold(chosen.size) : text.holdBest, { class: "main" }), button("complimentary", text.complimentary)),
+    acts(button("hold", chosen.size ? text.hold(chosen.size) : text.holdBest, { class: "main" }), button("ask-reserve", text.reserve), caller.isAdmin && button("complimentary", text.complimentary)),
   ];
 }
 
@@ -131,24 +151,45 @@ function describePayment(state: CounterState, { hold, types, quote, isStale }: S
       own.length > 1 && select("type", types.get(seat) ?? "", own, { "data-seat": seat, "aria-label": text.ticketType(names.name(seat)) }),
       h("strong", {}, charge ? amount(state, charge.priceMinor + charge.feeMinor - charge.discountMinor) : ""));
   });
+  const isReservation = state.till.hold?.isReservation;
   const pay = { class: "main", "aria-disabled": isStale && "true" };
   return [
-    h("h2", {}, hold.buyerId), h("p", { class: "hint" }, text.heldUntil(clock(hold.expireTime))),
+    h("h2", {}, (isReservation && state.contact.name) || hold.buyerId), h("p", { class: "hint" }, text.heldUntil(clock(hold.expireTime))),
     hold.seats.length > 1 && forAll.length > 1 && h("label", { "data-key": "all" }, text.allTypes, select("type", others.length ? VARIOUS : common, others.length ? [...forAll, [VARIOUS, text.variousTypes]] : forAll)),
     h("ul", { class: "lines", "data-key": "lines" }, lines),
     describeTotal(state, isStale ? undefined : quote?.payableMinor),
+    ...describeContact(state),
     input("reference", text.reference, { maxlength: 200 }),
-    acts(button("cash", text.cash, pay), button("card", text.card, pay), isStale && state.message !== "" && button("quote", text.retry), button("release", text.release)),
+    acts(button("cash", text.cash, pay), button("card", text.card, pay), isStale && state.message !== "" && button("quote", text.retry),
+      isReservation ? button("dismiss", text.keepReservation) : button("release", text.release)),
   ];
 }
 
-function describeGift({ buyerId, names, sale }: CounterState, { seats, count: best, category, zone, allotment }: Wanted): Part[] {
+function describeWanted({ buyerId, names, sale }: CounterState, { seats, category, zone, allotment }: Wanted): HTMLElement {
   const source = sale.allotments.find(({ id }) => id === allotment)?.displayName || allotment;
+  return h("p", {}, [buyerId, seats.map(seat => names.name(seat)).join(", "), category, zone, source].filter(Boolean).join(" · "));
+}
+
+function describeReservation(state: CounterState, { wanted, until }: Step & { is: "reserve" }): Part[] {
+  return [
+    h("h2", {}, `${text.reserve}: ${words.countSeats(count(wanted.seats.length || wanted.count))}`), describeWanted(state, wanted), ...describeContact(state),
+    input("until", text.reserveUntil, { type: "datetime-local", value: until, required: true }),
+    acts(button("reserve", text.reserveNow, { class: "main" }), button("back", words.keep)),
+  ];
+}
+
+const describeReserved = ({ contact, names }: CounterState, { buyerId, seats, expireTime }: Hold): Part[] => [
+  h("h2", {}, text.reserved(clock(expireTime))), h("p", {}, `${contact.name.trim() || buyerId} · ${seats.map(seat => names.name(seat)).join(", ")}`),
+  acts(button("next", text.nextCustomer, { class: "main" })),
+];
+
+function describeGift(state: CounterState, wanted: Wanted): Part[] {
   return [
     h("h2", {}, text.complimentary),
-    h("p", {}, [buyerId, seats.map(seat => names.name(seat)).join(", "), category, zone, source].filter(Boolean).join(" · ")),
+    describeWanted(state, wanted),
+    ...describeContact(state),
     input("note", text.note, { maxlength: 200 }),
-    acts(button("give", text.issue(seats.length || best), { class: "main" }), button("back", words.keep)),
+    acts(button("give", text.issue(wanted.seats.length || wanted.count), { class: "main" }), button("back", words.keep)),
   ];
 }
 
@@ -170,7 +211,8 @@ function describeResult(state: CounterState, step: Step & { is: "done" }): Part[
   const lines = order.charges.filter(({ seat }) => order.seatsLeft.includes(seat)).map(({ seat, category, ticketType, priceMinor, feeMinor, discountMinor }) =>
     h("li", {}, h("b", {}, state.names.name(seat)), h("span", {}, [category, ticketType].filter(Boolean).join(" · ")), h("strong", {}, amount(state, priceMinor + feeMinor - discountMinor))));
   return [
-    h("h2", {}, nameResult(step)), h("p", { class: "hint" }, `${order.buyerId} · ${nameChannel(order.channel)}`),
+    h("h2", {}, nameResult(step)), h("p", { class: "hint" }, `${state.contact.name.trim() || order.buyerId} · ${nameChannel(order.channel)}`),
+    h("p", {}, h("b", {}, text.bookedAs(order.bookingReference))),
     h("ul", { class: "lines" }, lines), !isExchange && describeTotal(state, order.amountMinor),
     acts(button("print", doorWords.printTickets), button("next", text.nextCustomer, { class: "main" })),
   ];

@@ -1,7 +1,8 @@
 // The counter of the box office: the steps of a sale, of complimentary tickets and of an exchange. `counter-view.ts` describes them.
 //
-//   choose ──► pay ──► done        choose ──► give ──► done        exchange ──► done
+//   choose ──► pay ──► done        choose ──► give ──► done        exchange ──► done        choose ──► reserve ──► reserved
 
+import type { LongHold } from "../../api/earlybird/v1/box_office_pb.js";
 import { SalesChannel, type Order } from "../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../api/earlybird/v1/seating_pb.js";
 import { createUuid, explain, send, type Failure } from "../element/api";
@@ -9,16 +10,22 @@ import { h, update } from "../element/dom";
 import type { Sale } from "../element/sale";
 import { isStanding } from "../hall/standing";
 import { SeatState } from "../seat-state";
+import { fromLocal, toLocal, toMs } from "../time";
 import type { ConsoleApi } from "./api";
-import { describeCounter, ORDER_SEATS_MAX, type CounterState, type Step } from "./counter-view";
+import { describeCounter, ORDER_SEATS_MAX, type CounterState, type Step, type TypedContact } from "./counter-view";
 import { counterWords as text, explainFailure, words } from "./format";
 import { SeatNames } from "./seat-names";
+import { CALL } from "./sender";
 import { printOrder } from "./ticket-sheet";
 import { Till, type TillRequest, type Wanted } from "./till";
 
 const HOLD_GONE = ["HOLD_EXPIRED", "HOLD_NOT_FOUND"];
 
-const createCustomerId = (): string => `counter-${createUuid().slice(0, 8)}`;
+const DAY_MS = 86_400_000;
+/** A reservation is suggested for a week, and to end half an hour before the start at the latest. */
+const RESERVATION_MS = { usual: 7 * DAY_MS, max: 14 * DAY_MS, beforeStart: 1_800_000 };
+
+const createCustomer = (): { buyerId: string; contact: TypedContact } => ({ buyerId: `counter-${createUuid().slice(0, 8)}`, contact: { name: "", phone: "", email: "" } });
 
 export class Counter {
   readonly element = h("form", { class: "counter", "data-key": "counter", tabindex: -1, novalidate: true }) as HTMLFormElement;
@@ -29,7 +36,7 @@ export class Counter {
 
   constructor(private readonly api: ConsoleApi, private readonly sale: Sale, private readonly on: { change(): void; order(): void }) {
     this.till = new Till(api, sale.performance.name);
-    this.state = { sale, till: this.till, names: new SeatNames(sale.hall), step: { is: "choose" }, chosen: new Set(), buyerId: createCustomerId(), allotment: "", where: "", count: "2", isBusy: false, message: "" };
+    this.state = { sale, till: this.till, names: new SeatNames(sale.hall), step: { is: "choose" }, chosen: new Set(), ...createCustomer(), allotment: "", where: "", count: "2", isBusy: false, message: "" };
     this.element.addEventListener("click", event => {
       const pressed = (event.target as Element).closest<HTMLElement>("[data-do]");
       // The second half of a double click may land on a button of the next step.
@@ -51,7 +58,7 @@ export class Counter {
   /** The seats to mark on the hall. */
   get seats(): Iterable<number> {
     const { step, chosen } = this.state;
-    return step.is === "pay" ? step.hold.seats : step.is === "done" ? step.order.seatsLeft : chosen;
+    return "hold" in step ? step.hold.seats : step.is === "done" ? step.order.seatsLeft : chosen;
   }
 
   private get isLocked(): boolean {
@@ -61,8 +68,8 @@ export class Counter {
   /** A seat or a standing area was pressed on the hall. */
   press(seat: number): void {
     const { state, sale } = this;
-    if (this.isLocked || state.step.is === "pay" || state.step.is === "give") return;
-    if (state.step.is === "done") this.startOver();
+    if (this.isLocked || state.step.is === "pay" || "wanted" in state.step) return;
+    if (state.step.is === "done" || state.step.is === "reserved") this.startOver();
     state.message = "";
     const block = sale.hall.block[seat];
     if (!isStanding(sale.hall, seat)) {
@@ -79,9 +86,25 @@ export class Counter {
   }
 
   beginExchange(order: Order): void {
+    this.begin(() => {
+      this.state.step = { is: "exchange", order, oldSeats: new Set(order.seatsLeft) };
+      this.state.contact.name = order.buyerName;
+    });
+  }
+
+  beginPayment({ hold, buyerName }: LongHold): void {
+    this.begin(() => {
+      this.till.takeReservation(hold as Hold);
+      this.state.contact.name = buyerName;
+      void this.showHold(hold as Hold);
+    });
+  }
+
+  /** Serves another customer, unless a sale is open. */
+  private begin(firstStep: () => unknown): void {
     if (!this.isLocked && this.state.step.is !== "pay") {
       this.startOver();
-      this.state.step = { is: "exchange", order, oldSeats: new Set(order.seatsLeft) };
+      firstStep();
     } else {
       this.state.message = text.finishFirst;
     }
@@ -109,6 +132,7 @@ export class Counter {
     const { state } = this;
     const { step } = state;
     if (name === "buyerId" || name === "where" || name === "count" || name === "allotment") state[name] = value;
+    if (dataset.contact) state.contact[dataset.contact as keyof TypedContact] = value;
     if (name === "allotment" && step.is === "choose") state.chosen.clear();
     if (name === "old" && step.is === "exchange") step.oldSeats[checked ? "add" : "delete"](Number(value));
     if (name === "type" && step.is === "pay") {
@@ -130,7 +154,11 @@ export class Counter {
       complimentary: () => {
         if (this.isValid()) state.step = { is: "give", wanted: this.findWanted() };
       },
-      give: () => step.is === "give" && this.submit({ does: "give", buyerId, wanted: step.wanted, note: this.field("note").value.trim() }),
+      give: () => step.is === "give" && this.submitWithContact({ does: "give", buyerId, wanted: step.wanted, note: this.field("note").value.trim() }),
+      "ask-reserve": () => {
+        if (this.isValid()) state.step = { is: "reserve", wanted: this.findWanted(), until: this.suggestDeadline() };
+      },
+      reserve: () => step.is === "reserve" && this.isValid() && this.reserve(buyerId, step.wanted),
       cash: () => this.sell(SalesChannel.BOX_OFFICE_CASH),
       card: () => this.sell(SalesChannel.BOX_OFFICE_CARD),
       quote: () => step.is === "pay" && this.quote(step),
@@ -175,7 +203,7 @@ export class Counter {
     const taken = failure.reason === "SEAT_TAKEN" ? (failure.metadata.seats ?? "").split(",").map(Number).filter(seat => state.chosen.delete(seat)) : [];
     if (!taken.length) return;
     state.message = text.notFree(taken.map(seat => state.names.name(seat)).join(", "));
-    if (state.step.is === "give") state.step = { is: "choose" };
+    if ("wanted" in state.step) state.step = { is: "choose" };
   }
 
   private async resume(): Promise<void> {
@@ -189,7 +217,7 @@ export class Counter {
 
   private startOver(): void {
     this.state.chosen.clear();
-    Object.assign(this.state, { step: { is: "choose" }, buyerId: createCustomerId(), allotment: "", message: "" });
+    Object.assign(this.state, { step: { is: "choose" }, ...createCustomer(), allotment: "", message: "" });
   }
 
   private isValid(): boolean {
@@ -208,7 +236,8 @@ export class Counter {
   private choose(seats: number[]): boolean {
     const { state, sale } = this;
     const all = new Set([...state.chosen, ...seats]);
-    const taken = seats.find(seat => sale.states[seat] !== SeatState.FREE);
+    const { step } = state;
+    const taken = seats.find(seat => sale.states[seat] !== SeatState.FREE && !(step.is === "exchange" && step.oldSeats.has(seat)));
     const sources = new Set([...all].map(seat => sale.allotmentOf(seat)?.id ?? ""));
     const isSale = state.step.is === "choose";
     if (!seats.length) state.message = text.areaFull;
@@ -230,11 +259,25 @@ export class Counter {
     return { seats: [], count: Number(count), category: read("category:"), zone: read("zone:"), allotment };
   }
 
+  private suggestDeadline(): string {
+    const { performance: { startTime }, venue } = this.sale;
+    const [now, beforeStart] = [Date.now(), toMs(startTime) - RESERVATION_MS.beforeStart];
+    const deadline = !startTime ? Infinity : beforeStart > now + 60_000 ? beforeStart : now + RESERVATION_MS.beforeStart;
+    return toLocal(Math.min(deadline, now + RESERVATION_MS.usual), venue.timeZone || undefined);
+  }
+
+  private reserve(buyerId: string, wanted: Wanted): Promise<void> | undefined {
+    const untilMs = fromLocal(this.field("until").value, this.sale.venue.timeZone || undefined) ?? 0;
+    if (untilMs > Date.now() && untilMs <= Date.now() + RESERVATION_MS.max) return this.submitWithContact({ does: "reserve", buyerId, wanted, untilMs });
+    this.state.message = text.noDeadline;
+    return undefined;
+  }
+
   private sell(channel: SalesChannel): Promise<void> | undefined {
     const { step } = this.state;
     if (step.is !== "pay" || !step.quote || step.isStale) return undefined;
     const { hold: { name: hold, buyerId }, quote } = step;
-    return this.submit({ does: "sell", buyerId, hold, amountMinor: String(quote.payableMinor), channel, tickets: listTickets(step), reference: this.field("reference").value.trim() });
+    return this.submitWithContact({ does: "sell", buyerId, hold, amountMinor: String(quote.payableMinor), channel, tickets: listTickets(step), reference: this.field("reference").value.trim() });
   }
 
   private exchange(): Promise<void> | undefined {
@@ -252,17 +295,26 @@ export class Counter {
     this.state.step = { is: "choose" };
   }
 
+  /** The contact is stored first, so a mistyped address can be corrected before the sale. An empty field keeps a known customer's value. */
+  private async submitWithContact(request: TillRequest): Promise<void> {
+    const typed = Object.entries(this.state.contact).filter(([, value]) => value.trim());
+    const change = { contact: { ...Object.fromEntries(typed), buyerId: request.buyerId }, updateMask: { paths: typed.map(([key]) => key) } };
+    if (typed.length) await send(() => this.api.contacts.updateContact(change, CALL));
+    return this.submit(request);
+  }
+
   private submit(request: TillRequest): Promise<void> {
     this.till.begin(request);
     return this.finish();
   }
 
   private async finish(): Promise<void> {
-    const isExchange = this.till.pending?.does === "exchange";
+    const does = this.till.pending?.does;
     const answer = await this.till.finish();
     this.state.chosen.clear();
-    if (answer.$typeName === "earlybird.v1.Hold") return this.showHold(answer);
-    this.state.step = { is: "done", order: answer, isExchange };
+    if (answer.$typeName !== "earlybird.v1.Hold") this.state.step = { is: "done", order: answer, isExchange: does === "exchange" };
+    else if (does === "reserve") this.state.step = { is: "reserved", hold: answer };
+    else return this.showHold(answer);
     this.on.order();
   }
 

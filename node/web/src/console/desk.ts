@@ -1,6 +1,6 @@
 // Finds seats, a buyer or an order, tells their history, and does what an operator may do about them. What cannot be undone is asked once more.
 
-import { MoneyOutcome, Order_State, SalesChannel, type Order } from "../../api/earlybird/v1/orders_pb.js";
+import { MoneyOutcome, Order_State, Refund_Reason, SalesChannel, type Order } from "../../api/earlybird/v1/orders_pb.js";
 import { Hold_State, type Hold } from "../../api/earlybird/v1/seating_pb.js";
 import { send, sleep } from "../element/api";
 import { h, update } from "../element/dom";
@@ -8,12 +8,15 @@ import type { Sale } from "../element/sale";
 import { isStanding } from "../hall/standing";
 import { SeatState } from "../seat-state";
 import type { ConsoleApi } from "./api";
+import { caller } from "./caller";
 import { button } from "./controls";
-import { clock, count, counterWords, doorWords, explainFailure, money, nameChannel, shorten, STATES, words } from "./format";
-import { findBuyer, findBuyers, findOrder, findOrderOfSeat, findSimilarBuyers, NOTHING, type Found } from "./found";
+import { ALLOTTED, clock, count, counterWords, doorWords, explainFailure, money, nameChannel, shorten, STATES, words } from "./format";
+import { findBuyer, findMatches, findOrder, findOrderOfSeat, isEmpty, MATCHES_MAX, NOTHING, type Found } from "./found";
 import { History, type Subject } from "./history";
+import { stateOf } from "./looks";
 import { findOwedRefund, nameOrderState, needsRefundAccount, OrderList } from "./order-list";
 import { SeatNames } from "./seat-names";
+import { PHONE_ENDING_DIGITS } from "./ticket-search";
 import { printOrder } from "./ticket-sheet";
 
 const REFRESH_MS = 2_000;
@@ -21,9 +24,9 @@ const REFUNDABLE = [Order_State.PAID, Order_State.PARTIALLY_REFUNDED];
 /** Orders in these states go on by themselves. */
 const PASSING = [Order_State.PAYING, Order_State.REFUNDING, Order_State.AWAITING_DEPOSIT];
 
-/** A refund, or the cancellation of an order that awaits a deposit, that waits for a second press. */
+/** A refund, the end of a listing, or the cancellation of an order that awaits a deposit, that waits for a second press. */
 interface Question {
-  does: "refund" | "cancel-deposit";
+  does: "refund" | "cancel-deposit" | "withdraw";
   order: string;
   seats: number[];
   yes: string;
@@ -82,6 +85,10 @@ export class Desk {
     void this.try(() => this.openSeats(isStanding(hall, seat) ? Array.from({ length: end - first }, (_, at) => first + at) : [seat]));
   }
 
+  showOrder(number: string): void {
+    void this.try(() => this.openOrder(number));
+  }
+
   /** Reads the open orders again, because the counter has changed one. */
   refresh() {
     const { read } = this;
@@ -100,17 +107,18 @@ export class Desk {
     const [, word, number] = /^(order[s ]*\/?|주문|#)? *(\d+)$/i.exec(text.normalize("NFKC")) ?? [];
     this.look([], word ? words.order(number) : text, word ? null : { parent, buyerId: text });
     const found = await this.show(async () => {
-      // A mere number may be that of an order, and the name of a buyer as well.
+      // A mere number may be that of an order, the id of a buyer, and the end of a phone number.
       const [named, ofBuyer] = await Promise.all([number ? findOrder(api, parent, number) : NOTHING, word ? NOTHING : findBuyer(api, parent, text)]);
-      return { ...ofBuyer, orders: [...named.orders, ...ofBuyer.orders.filter(order => order.name !== named.orders[0]?.name)] };
+      const isSettled = word || !isEmpty(ofBuyer) || (!isEmpty(named) && number.length < PHONE_ENDING_DIGITS);
+      const others = isSettled ? ofBuyer : await findMatches(api, parent, text);
+      return { ...others, orders: [...named.orders, ...others.orders.filter(order => order.name !== named.orders[0]?.name)] };
     });
-    if (!found || found.orders.length || found.holds.length || found.waits.length) return;
-    const { turn } = this;
-    const buyerIds = word ? [] : await findSimilarBuyers(api, parent, text);
-    if (turn !== this.turn) return;
-    if (!buyerIds.length) return void (this.message = `${words.notFound} ${words.seatExample(this.seatNames.name(0))}`);
-    Object.assign(this, { title: buyerIds.join(", "), subject: buyerIds.length === 1 ? { parent, buyerId: buyerIds[0] } : null });
-    await this.show(() => findBuyers(api, parent, buyerIds));
+    if (!found) return;
+    if (isEmpty(found)) return void (this.message = `${words.notFound} ${words.seatExample(this.seatNames.name(0))}`);
+    const buyerIds = [...new Set(found.orders.map(order => order.buyerId))];
+    if (word || number || !buyerIds.length || buyerIds.includes(text)) return;
+    Object.assign(this, buyerIds.length === 1 ? { title: found.orders[0].buyerName || buyerIds[0], subject: { parent, buyerId: buyerIds[0] } } : { subject: null });
+    if (found.orders.length >= MATCHES_MAX) this.message = words.moreMatches;
   }
 
   private openOrderList(): Promise<void> {
@@ -203,6 +211,8 @@ export class Desk {
       refund: () => this.refund(),
       "ask-deposit": async () => (this.asked = { does: "cancel-deposit", order, seats: [], yes: words.cancelDepositNow, needsAccount: false }),
       "cancel-deposit": () => this.changeOrder((name, requestId) => api.orders.cancelDeposit({ name, reason: "by the console", requestId })),
+      "ask-withdraw": async () => (this.asked = { does: "withdraw", order, seats: [], yes: words.withdrawNow, needsAccount: false }),
+      withdraw: () => this.changeOrder((name, requestId) => api.orders.withdrawFromResale({ name, requestId })),
       "handed-back": () => this.settleRefund(order, MoneyOutcome.MOVED),
       "not-handed-back": () => this.settleRefund(order, MoneyOutcome.REFUSED),
       exchange: async () => {
@@ -252,27 +262,28 @@ export class Desk {
     const done = await send(requestId => call(name, requestId));
     if (turn !== this.turn) return;
     this.turn++;
-    this.found = { ...this.found, orders: this.found.orders.map(each => (each.name === name ? done : each)) };
+    this.found = { ...this.found, orders: this.found.orders.map(each => (each.name === name ? { ...done, buyerName: each.buyerName } : each)) };
   }
 
   /** Shows what there is now. */
   render() {
-    const { sale: { hall, prices, states, performance }, seats, title, subject, message, found } = this;
+    const { sale: { hall, prices, performance }, seats, title, subject, message, found } = this;
     this.element.hidden = !title;
-    const inState = (state: number) => seats.filter(seat => states[seat] === state).length;
+    const inState = (state: number) => seats.filter(seat => stateOf(this.sale, seat) === state).length;
     const price = prices[hall.category[seats[0]]];
     const facts = seats.length === 1
-      ? `${price.category}, ${words.listPrice(money(this.sale.amountOf(seats[0]) - Number(performance.bookingFeeMinor), performance.currencyCode))}. ${STATES.find(({ state }) => inState(state))?.name}.`
+      ? `${price.category}, ${words.listPrice(money(this.sale.amountOf(seats[0]) - Number(performance.bookingFeeMinor), performance.currencyCode))}. ${(inState(ALLOTTED) && this.sale.allotmentOf(seats[0])?.displayName) || STATES.find(({ state }) => inState(state))?.name}.`
       : `${STATES.filter(({ state }) => inState(state)).map(({ state, name }) => words.inState(count(inState(state)), name)).join(", ")}.`;
-    const [free, blocked] = [inState(SeatState.FREE), inState(SeatState.BLOCKED)];
+    const [free, blocked] = [inState(SeatState.FREE) + inState(ALLOTTED), inState(SeatState.BLOCKED)];
     update(this.element, [
       h("header", { "data-key": "head" }, h("h2", {}, title), button("close", "×", { "aria-label": words.close, class: "close" })),
       h("p", { "data-key": "facts", hidden: !seats.length }, seats.length ? facts : ""),
-      h("div", { class: "acts", "data-key": "acts", hidden: !free && !blocked && !subject },
+      h("div", { class: "acts", "data-key": "acts", hidden: !caller.isAdmin || (!free && !blocked && !subject) },
         free > 0 && button("block", words.block(free, seats.length)), blocked > 0 && button("unblock", words.unblock(blocked, seats.length)),
         subject && button("history", seats.length ? words.historyOf.seat : words.historyOf.buyer)),
       ...found.holds.map(hold => this.describeHold(hold)),
-      ...found.waits.map(({ seat, position }) => h("div", { class: "order", "data-key": `wait-${seat}` }, h("p", {}, h("b", {}, words.waits), words.waitsFor(this.seatNames.name(seat), count(position))))),
+      ...found.waits.map(({ seat, position, category, count: size }) =>
+        h("div", { class: "order", "data-key": `wait-${seat}-${category}` }, h("p", {}, h("b", {}, words.waits), words.waitsFor(size ? `${size} × ${category}` : this.seatNames.name(seat), count(position))))),
       ...found.orders.map(order => this.describeOrder(order)),
       this.orderList.element,
       this.history.element,
@@ -287,28 +298,34 @@ export class Desk {
   }
 
   private describeOrder(order: Order) {
-    const { name, seats, state, buyerId, amountMinor, createTime, channel, seatsLeft, reference, note } = order;
+    const { name, seats, state, buyerId, buyerName, bookingReference, amountMinor, createTime, channel, seatsLeft, reference, note } = order;
     const owed = findOwedRefund(order);
     const handBack = channel === SalesChannel.BOX_OFFICE_CASH ? counterWords.handBackCash : counterWords.handBackCard;
     const asked = this.asked?.order === name ? this.asked : null;
     const needsAccount = needsRefundAccount(order);
+    const seatsOf = (isResold: boolean): number[] => order.resales.filter(line => line.resold === isResold).map(line => line.seat);
+    const nameSeats = (label: string, some: number[]): HTMLElement | false => some.length > 0 && h("span", {}, `${label}: ${some.map(seat => this.seatNames.name(seat)).join(", ")}`);
     const field = (key: string, text: string, length: number) => h("label", { "data-key": key }, text, h("input", { name: key, maxlength: length, required: true, autocomplete: "off" }));
     return h("div", { class: "order", "data-key": name },
-      h("p", {}, h("b", {}, words.order(shorten(name))), words.orderOf(buyerId, seats.length, money(amountMinor, this.sale.performance.currencyCode), nameOrderState(order)),
-        h("span", {}, [clock(createTime), nameChannel(channel), reference, note].filter(Boolean).join(" · ")),
-        h("span", {}, seatsLeft.map(seat => this.seatNames.name(seat)).join(", "))),
+      h("p", {}, h("b", {}, words.order(shorten(name))), words.orderOf(buyerName || buyerId, seats.length, money(amountMinor, this.sale.performance.currencyCode), nameOrderState(order)),
+        h("span", {}, [bookingReference, buyerName && buyerId, clock(createTime), nameChannel(channel), reference, note].filter(Boolean).join(" · ")),
+        h("span", {}, seatsLeft.map(seat => this.seatNames.name(seat)).join(", ")),
+        nameSeats(words.changes.TRANSFERRED, order.transferredSeats), nameSeats(words.changes.LISTED, seatsOf(false)), nameSeats(words.changes.RESOLD, seatsOf(true))),
       owed && h("div", { class: "asked", "data-key": "owed" },
-        h("p", {}, h("b", {}, handBack(money(owed.amountMinor, order.currencyCode))), ` ${counterWords.seatsStaySold}`),
-        h("div", { class: "acts" }, button("handed-back", counterWords.handedBack, { "data-order": name, class: "main" }), button("not-handed-back", counterWords.notHandedBack, { "data-order": name }))),
+        h("p", {}, h("b", {}, handBack(money(owed.amountMinor, order.currencyCode))), owed.reason !== Refund_Reason.RESALE && ` ${counterWords.seatsStaySold}`),
+        h("div", { class: "acts" }, button("handed-back", counterWords.handedBack, { "data-order": name, class: "main" }),
+          // The money of a cancelled performance stays owed.
+          !this.sale.performance.cancellation && button("not-handed-back", counterWords.notHandedBack, { "data-order": name }))),
       asked?.needsAccount && h("div", { class: "account", "data-key": "account" }, field("bank", words.bankCode, 20), field("number", words.accountNumber, 20), field("holder", words.accountHolder, 60)),
       asked
         ? h("div", { class: "acts", "data-key": "answers" }, button(asked.does, asked.yes, { class: "bad" }), button("keep", words.keep))
         : h("div", { class: "acts", "data-key": "acts" },
-          button("history", words.historyOf.order, { "data-order": name }),
-          state === Order_State.AWAITING_DEPOSIT && button("ask-deposit", words.cancelDeposit, { "data-order": name, class: "bad" }),
+          caller.isAdmin && button("history", words.historyOf.order, { "data-order": name }),
+          caller.isAdmin && state === Order_State.AWAITING_DEPOSIT && button("ask-deposit", words.cancelDeposit, { "data-order": name, class: "bad" }),
           this.onExchange && REFUNDABLE.includes(state) && button("print", doorWords.printTickets, { "data-order": name }),
           this.onExchange && REFUNDABLE.includes(state) && button("exchange", counterWords.exchange, { "data-order": name }),
-          needsAccount && button("account", words.nameAccount, { "data-order": name }),
-          !needsAccount && REFUNDABLE.includes(state) && button("ask", this.seats.length ? words.refundSeat : words.refundOrder, { "data-order": name, class: "bad" })));
+          caller.isAdmin && seatsOf(false).length > 0 && button("ask-withdraw", words.withdraw, { "data-order": name }),
+          caller.isAdmin && needsAccount && button("account", words.nameAccount, { "data-order": name }),
+          caller.isAdmin && !needsAccount && REFUNDABLE.includes(state) && button("ask", this.seats.length ? words.refundSeat : words.refundOrder, { "data-order": name, class: "bad" })));
   }
 }

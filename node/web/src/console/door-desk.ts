@@ -110,7 +110,7 @@ export class DoorDesk {
 
   private async showTicket(seat: number): Promise<void> {
     const parent = this.tickets.find(each => each.seat === seat)?.order;
-    const tickets = parent ? (await this.door.api.tickets.listTickets({ parent }, CALL)).tickets.filter(each => each.seat === seat) : [];
+    const tickets = parent ? (await this.door.api.tickets.listTickets({ parent, withNames: true }, CALL)).tickets.filter(each => each.seat === seat) : [];
     if (tickets.length) this.openSheet(tickets);
     else this.result = { seat, text: text.noTickets, isRefusal: true };
   }
@@ -150,7 +150,7 @@ export class DoorDesk {
     return result ? [h("p", { "data-key": "result", role: "alert", class: result.isRefusal ? "result danger" : "result" }, result.text)] : [];
   }
 
-  private describe({ seat, presence, buyerId, order, reference, ticketType }: IssuedTicket): HTMLElement {
+  private describe({ seat, presence, buyerId, buyerName, bookingReference, order, reference, ticketType }: IssuedTicket): HTMLElement {
     const name = this.door.names.name(seat);
     const isInside = presence === Presence.INSIDE;
     const act = (does: string, label: string, attributes: Record<string, string> = {}): HTMLElement =>
@@ -158,7 +158,7 @@ export class DoorDesk {
     return h("li", { "data-key": seat },
       h("p", {}, h("b", { class: "seat" }, name),
         h("span", { class: "plain dot", "--color": `var(--${PRESENCE_COLORS[presence]})` }, [text.presence[Presence[presence]], ticketType].filter(Boolean).join(" · ")),
-        h("span", {}, [buyerId, words.order(shorten(order)), reference].filter(Boolean).join(" · "))),
+        h("span", {}, [buyerName || buyerId, bookingReference, words.order(shorten(order)), reference].filter(Boolean).join(" · "))),
       // "Check out" stands elsewhere, so that a late second tap on "Check in" does not reverse it.
       !isInside && act("check-in", text.checkIn, { class: "main" }),
       seat === this.sent && this.sender.describe(),

@@ -11,9 +11,9 @@ const en = {
   people: (count: string) => `People in the venue: ${count}.`, peopleHint: "This includes refunded tickets and offline conflicts.",
   stale: (why: string) => `This page is not up to date, and keeps trying. ${why}`,
   download: "Door list (CSV)",
-  columns: ["Zone", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status"],
+  columns: ["Zone", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status", "Name", "Booking reference"],
 
-  byHand: "Check in by hand", find: "Buyer ID, order number, reference or seat",
+  byHand: "Check in by hand", find: "Name, booking reference, phone, e-mail, order or seat",
   notFound: "No valid ticket matches. Refunded and unpaid orders have none.", tooMany: "More tickets may match. Narrow the search to see them.",
   checkIn: "Check in", checkOut: "Check out", scansOfSeat: "Scans",
   reissue: "Reissue", reissueNow: "Void and reissue",
@@ -64,9 +64,9 @@ const ko: typeof en = {
   people: count => `장내 인원 ${count}명.`, peopleHint: "환불된 티켓과 오프라인 판정 불일치를 포함합니다.",
   stale: why => `최신 정보가 아닙니다. 계속 다시 시도합니다. ${why}`,
   download: "입장 명단(CSV)",
-  columns: ["구역", "열", "좌석", "입장 번호", "권종", "구매자", "주문 번호", "참조 번호", "상태"],
+  columns: ["구역", "열", "좌석", "입장 번호", "권종", "구매자", "주문 번호", "참조 번호", "상태", "예매자", "예매번호"],
 
-  byHand: "수동 입장 처리", find: "구매자 ID, 주문 번호, 참조 번호, 좌석",
+  byHand: "수동 입장 처리", find: "이름, 예매번호, 전화번호, 이메일, 주문 번호, 좌석",
   notFound: "일치하는 유효 티켓이 없습니다. 환불되었거나 결제 전인 주문에는 티켓이 없습니다.", tooMany: "일치하는 티켓이 더 있을 수 있습니다. 검색어를 더 자세히 입력하세요.",
   checkIn: "입장 처리", checkOut: "퇴장 처리", scansOfSeat: "검표 이력",
   reissue: "재발급", reissueNow: "무효화 후 재발급",

@@ -7,6 +7,7 @@ import { h, update } from "../element/dom";
 import { Sale } from "../element/sale";
 import { toMs } from "../time";
 import type { ConsoleApi } from "./api";
+import { caller } from "./caller";
 import { button, onPress } from "./controls";
 import type { DoorContext } from "./door-context";
 import { DoorDesk, PRESENCE_COLORS } from "./door-desk";
@@ -61,11 +62,11 @@ export async function openDoor(api: ConsoleApi, name: string, { head, main }: Pa
 
   const { displayName, startTime } = sale.performance;
   update(head, [brand(), h("h1", {}, `${text.title}: ${displayName}`, h("span", {}, day(startTime))),
-    h("div", { class: "links" }, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title), h("a", { class: "door", href: `#/${name}` }, counterWords.liveSale))]);
+    h("div", { class: "links" }, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title), caller.isAdmin && h("a", { class: "door", href: `#/${name}` }, counterWords.liveSale))]);
   update(main, [
     h("div", { "data-key": "left" }, stale, counts, desk.element, h("section", { class: "part", "data-key": "conflicts" }, conflictsTitle, conflicts.element)),
     h("div", { "data-key": "right" },
-      h("section", { class: "part", "data-key": "scanners" }, h("h2", {}, text.scanners), pairing.element, scanners.element),
+      h("section", { class: "part", "data-key": "scanners" }, h("h2", {}, text.scanners), caller.isAdmin && pairing.element, scanners.element),
       h("section", { class: "part", "data-key": "latest" }, h("h2", {}, text.latest), latest.element),
       createDownload(door)),
   ]);

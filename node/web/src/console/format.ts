@@ -2,14 +2,18 @@
 
 import type { Duration, Timestamp } from "@bufbuild/protobuf/wkt";
 import { SalesChannel } from "../../api/earlybird/v1/orders_pb.js";
+import { translateDayPeriod } from "../day-period";
 import { explain } from "../element/api";
 import type { Language } from "../element/words";
 import { formatMoney } from "../money.mjs";
 import { SeatState } from "../seat-state";
 import { toMs } from "../time";
+import { BALLOT_WORDS } from "./ballot-words";
 import { COUNTER_WORDS } from "./counter-words";
 import { DOOR_WORDS } from "./door-words";
+import { OFFICE_WORDS } from "./office-words";
 import { ROOM_WORDS } from "./room-words";
+import { SET_UP_WORDS } from "./set-up-words";
 import { WORDS } from "./words";
 
 /** As the address says, or else the browser. */
@@ -17,8 +21,15 @@ export const language: Language = (new URLSearchParams(location.search).get("lan
 export const words = WORDS[language];
 export const counterWords = COUNTER_WORDS[language];
 export const doorWords = DOOR_WORDS[language];
+export const ballotWords = BALLOT_WORDS[language];
 export const roomWords = ROOM_WORDS[language];
+export const officeWords = OFFICE_WORDS[language];
+export const setUpWords = SET_UP_WORDS[language];
+export const BROWSER_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 const locale = language === "en" ? "en-GB" : language;
+
+/** A state that only the console has: a free seat of an allotment. */
+export const ALLOTTED = 5;
 
 /** In the order in which a seat travels. */
 export const STATES = [
@@ -26,6 +37,7 @@ export const STATES = [
   { state: SeatState.PAYING, name: words.states.PAYING, color: "paying" },
   { state: SeatState.HELD, name: words.states.HELD, color: "held" },
   { state: SeatState.FREE, name: words.states.FREE, color: "free" },
+  { state: ALLOTTED, name: words.states.ALLOTTED, color: "good" },
   { state: SeatState.BLOCKED, name: words.states.BLOCKED, color: "taken" },
 ];
 
@@ -39,7 +51,7 @@ export function setTimeZone(timeZone: string) {
 }
 
 const formatTime = (options: Intl.DateTimeFormatOptions) => (time?: Timestamp, timeZone = pageZone): string =>
-  time ? new Date(toMs(time)).toLocaleString(locale, { ...options, timeZone: timeZone || undefined }) : "";
+  time ? translateDayPeriod(new Date(toMs(time)).toLocaleString(locale, { ...options, timeZone: timeZone || undefined })) : "";
 /** With its time zone. */
 export const day = formatTime({ weekday: "short", day: "numeric", month: "long", year: "numeric", hour: "2-digit", minute: "2-digit", timeZoneName: "short" });
 export const clock = formatTime({ day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", second: "2-digit" });

@@ -4,12 +4,14 @@ import type { Order } from "../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../api/earlybird/v1/seating_pb.js";
 import type { WaitlistEntry } from "../../api/earlybird/v1/waitlist_pb.js";
 import { explain, readPages } from "../element/api";
-import { toSearchKey } from "../names";
 import type { ConsoleApi } from "./api";
+import { caller } from "./caller";
 
 /** Orders are looked through for the one of a seat, newest first, in pages of the largest size. */
 const PAGES_MAX = 100;
 const PAGE = 1000;
+/** A search shows so many orders at most. */
+export const MATCHES_MAX = 20;
 
 export interface Found {
   orders: Order[];
@@ -19,33 +21,38 @@ export interface Found {
 
 export const NOTHING: Found = { orders: [], holds: [], waits: [] };
 
+export const isEmpty = ({ orders, holds, waits }: Found): boolean => !orders.length && !holds.length && !waits.length;
+
 /** All that a buyer has. `parent` is the name of the performance, here and below. */
 export async function findBuyer(api: ConsoleApi, parent: string, buyerId: string): Promise<Found> {
-  const [{ orders }, { holds }, { entries }] = await Promise.all([
-    api.orders.listOrders({ parent, buyerId, pageSize: PAGE }), api.seating.listHolds({ parent, buyerId }), api.waitlist.listWaitlistEntries({ parent, buyerId }),
+  const [{ orders }, { holds }, { entries, groupEntries }] = await Promise.all([
+    api.orders.listOrders({ parent, buyerId, pageSize: PAGE, withNames: true }), api.seating.listHolds({ parent, buyerId }),
+    caller.isAdmin ? api.waitlist.listWaitlistEntries({ parent, buyerId }) : { entries: [], groupEntries: [] },
   ]);
-  return { orders, holds, waits: entries };
+  return { orders, holds, waits: [...groupEntries, ...entries] };
 }
 
-/** The ids of buyers with orders that differ from `typed` only in case, accents, width or normal form. */
-export async function findSimilarBuyers(api: ConsoleApi, parent: string, typed: string): Promise<string[]> {
-  const key = toSearchKey(typed);
+/** The newest orders that the node finds by a part of a name, an address, a phone number, a buyer id or a reference. */
+async function searchOrders(api: ConsoleApi, parent: string, text: string): Promise<Order[]> {
   let pages = 0;
   const read = async (pageToken: string): Promise<{ orders: Order[]; nextPageToken: string }> =>
-    pages++ < PAGES_MAX ? api.orders.listOrders({ parent, text: typed, pageSize: PAGE, pageToken }) : { orders: [], nextPageToken: "" };
-  // The node also finds parts of ids, and payment keys.
-  return [...new Set(await readPages(read, page => page.orders.map(order => order.buyerId).filter(id => toSearchKey(id) === key), 1))];
+    pages++ < PAGES_MAX ? api.orders.listOrders({ parent, text, pageSize: MATCHES_MAX, pageToken, withNames: true }) : { orders: [], nextPageToken: "" };
+  return (await readPages(read, page => page.orders, MATCHES_MAX)).slice(0, MATCHES_MAX);
 }
 
-/** All that these buyers have. */
-export async function findBuyers(api: ConsoleApi, parent: string, buyerIds: string[]): Promise<Found> {
-  const all = await Promise.all(buyerIds.map(buyerId => findBuyer(api, parent, buyerId)));
-  return { orders: all.flatMap(({ orders }) => orders), holds: all.flatMap(({ holds }) => holds), waits: all.flatMap(({ waits }) => waits) };
+/** The orders that a text finds. If they are all of one buyer, also that buyer's holds and places in line. */
+export async function findMatches(api: ConsoleApi, parent: string, text: string): Promise<Found> {
+  const orders = await searchOrders(api, parent, text);
+  const [buyerId, ...others] = new Set(orders.map(order => order.buyerId));
+  return { ...(buyerId && !others.length ? await findBuyer(api, parent, buyerId) : NOTHING), orders };
 }
 
 export async function findOrder(api: ConsoleApi, parent: string, number: string): Promise<Found> {
   try {
-    return { ...NOTHING, orders: [await api.orders.getOrder({ name: `${parent}/orders/${number}` })] };
+    const order = await api.orders.getOrder({ name: `${parent}/orders/${number}` });
+    // Only lists have names.
+    const { orders: [listed] } = await api.orders.listOrders({ parent, text: order.bookingReference, pageSize: 1, withNames: true });
+    return { ...NOTHING, orders: [{ ...order, buyerName: listed?.name === order.name ? listed.buyerName : "" }] };
   } catch (error) {
     if (explain(error).reason === "ORDER_NOT_FOUND") return NOTHING;
     throw error;

@@ -7,6 +7,7 @@ import type { ConsoleApi } from "./api";
 import { button } from "./controls";
 import { count, duration, explainFailure, shorten, words } from "./format";
 import { describeMenu, type Page } from "./sales";
+import { describeTable } from "./table";
 
 const REFRESH_MS = 2_000;
 /** So many performances are shown, and so many more with each press. */
@@ -55,9 +56,9 @@ export async function openNodes(api: ConsoleApi, { head, main }: Page, signal: A
         question && h("div", { class: "acts", "data-key": "acts" }, button("yes", question.yes, { class: "main" }), button("no", words.keep)),
         told.map(({ text, done, total, isOver }) => h("div", {}, h("p", {}, text), !isOver && total > 0 && h("progress", { max: total, value: done, "aria-label": text })))),
       h("header", { "data-key": "head" }, h("h2", {}, words.countNodes(nodes.length)), active.length > 1 && button("balance", words.balance)),
-      table(words.nodes, [words.node, "", words.commands, words.inMemory, words.shareOfShows, words.leaseLeft, ""], nodes.map(node => describeNode(node, view!, active.length))),
+      describeTable(words.nodes, [words.node, "", words.commands, words.inMemory, words.shareOfShows, words.leaseLeft, ""], nodes.map(node => describeNode(node, view!, active.length))),
       h("h2", { "data-key": "owners" }, words.whoSellsWhat),
-      table(words.whoSellsWhat, [words.performance, words.node, words.commands, words.waiters, active.length > 1 ? words.moveIt : ""], placements.map(each => describePlacement(each, active))),
+      describeTable(words.whoSellsWhat, [words.performance, words.node, words.commands, words.waiters, active.length > 1 ? words.moveIt : ""], placements.map(each => describePlacement(each, active))),
       h("p", { "data-key": "more", hidden: placements.length < shown }, button("more", words.morePerformances)),
     ]);
   };
@@ -161,10 +162,6 @@ export async function openNodes(api: ConsoleApi, { head, main }: Page, signal: A
 }
 
 const describeMoves = (moved: string, failed: number, why: string) => words.moved(moved, failed ? count(failed) : "", why);
-
-const table = (name: string, heads: string[], rows: HTMLElement[]) =>
-  h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": name, "data-key": name },
-    h("table", {}, h("thead", {}, h("tr", {}, heads.map(text => h(text ? "th" : "td", {}, text)))), h("tbody", {}, rows)));
 
 function describeNode(node: ClusterNode, view: ClusterView, active: number) {
   const isGone = node.state === ClusterNode_State.DEAD;

@@ -5,6 +5,7 @@ import { h, update } from "../element/dom";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
 import { clock, count, counterWords, money, nameChannel, shorten, words } from "./format";
+import { describeTable } from "./table";
 
 const PAGE_SIZE = 20;
 const AT_COUNTER = [SalesChannel.BOX_OFFICE_CASH, SalesChannel.BOX_OFFICE_CARD];
@@ -44,7 +45,7 @@ export class OrderList {
   /** Appends the next page, which is the first page after `close`. */
   async readNextPage(): Promise<void> {
     const { orders, nextPageToken: pageToken } = this;
-    const page = await this.api.orders.listOrders({ parent: this.performance, pageSize: PAGE_SIZE, pageToken, ...this.wanted });
+    const page = await this.api.orders.listOrders({ parent: this.performance, pageSize: PAGE_SIZE, pageToken, withNames: true, ...this.wanted });
     // The list was closed meanwhile, or a second click has loaded the same page.
     if (orders !== this.orders) return;
     this.orders = [...orders, ...page.orders];
@@ -66,10 +67,10 @@ export class OrderList {
 
   private describeTable(): HTMLElement {
     const rows = this.orders.map(order => h("tr", { "data-key": order.name },
-      h("td", {}, button("open-order", words.order(shorten(order.name)), { "data-order": order.name })), h("td", {}, order.buyerId),
+      h("td", {}, button("open-order", words.order(shorten(order.name)), { "data-order": order.name }), h("span", {}, order.bookingReference)),
+      h("td", { dir: "auto" }, order.buyerName || order.buyerId),
       h("td", {}, clock(order.createTime), h("span", {}, nameChannel(order.channel))),
       h("td", {}, count(order.seats.length)), h("td", {}, money(order.amountMinor, this.currency)), h("td", {}, nameOrderState(order))));
-    return h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": words.orderList },
-      h("table", {}, h("thead", {}, h("tr", {}, Object.values(words.orderColumns).map(text => h("th", {}, text)))), h("tbody", {}, rows)));
+    return describeTable(words.orderList, Object.values(words.orderColumns), rows);
   }
 }

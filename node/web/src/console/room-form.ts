@@ -6,12 +6,11 @@ import type { WaitingRoom, WaitingRoomSchema } from "../../api/earlybird/v1/wait
 import { h, update } from "../element/dom";
 import { fromLocal, toLocal, toMs } from "../time";
 import { button, onPress } from "./controls";
-import { roomWords as text, words } from "./format";
+import { BROWSER_ZONE as TIME_ZONE, roomWords as text, words } from "./format";
 import { Sender } from "./sender";
 
 const MINUTE_MS = 60_000;
 const ADMISSION_MINUTES = { usual: 10, max: 1_440 };
-const TIME_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 export interface RoomInput {
   /** Empty for an existing room. */

@@ -1,23 +1,23 @@
-// All performances with how their sale stands, long work with its progress, and what people did by hand.
+// The first page: today's dates and takings, what needs attention, and all other performances with how their sale stands.
 
-import type { AdminCall } from "../../api/earlybird/v1/admin_pb.js";
 import type { Performance, Venue } from "../../api/earlybird/v1/catalog_pb.js";
-import { Job_State, type Job } from "../../api/earlybird/v1/jobs_pb.js";
 import type { SeatCounts } from "../../api/earlybird/v1/seating_pb.js";
 import { explain, readPages, sleep } from "../element/api";
 import { h, update } from "../element/dom";
 import { toSearchKey } from "../names";
-import { toMs } from "../time";
-import type { ConsoleApi } from "./api";
-import { clock, count, day, reason, shorten, STATES, words } from "./format";
-import { JobList } from "./jobs";
+import { toLocal, toMs } from "../time";
+import { type ConsoleApi, TOKEN_KEY } from "./api";
+import { caller } from "./caller";
+import { button } from "./controls";
+import { ballotWords, count, counterWords, day, doorWords, officeWords, setUpWords, shorten, STATES, words } from "./format";
+import { listVenues } from "./takings-of-days";
+import { Today } from "./today";
 
 const REFRESH_MS = 3_000;
 /** Counting the seats of a performance loads it, so only the next ones are counted. */
 const COUNTED_MAX = 50;
-/** How much is shown of what has been, and how much more with each press. */
-const FIRST = { over: 5, jobs: 5, calls: 20 };
-const MORE = 50;
+/** How many past performances are shown, and how many more with each press. */
+const OVER = { first: 5, more: 50 };
 /** The largest page of a list. */
 const PAGE = 1000;
 
@@ -28,62 +28,66 @@ export interface Page {
 
 export const brand = () => h("a", { class: "brand", href: "#/", "aria-label": words.allSales }, h("img", { src: "icon.svg", alt: "", width: 28, height: 28 }));
 
-const PAGES = { "": words.sales, waitingRooms: words.waitingRooms, nodes: words.nodes };
+const PAGES = {
+  "": [words.sales, "isCashier"], "cash-up": [officeWords.cashUp, "isCashier"], staff: [officeWords.staff, "isAdmin"], waitingRooms: [words.waitingRooms, "isAdmin"],
+  ballots: [ballotWords.ballots, "isAdmin"], activity: [officeWords.activity, "isOperator"], nodes: [words.nodes, "isOperator"],
+} as const;
 
 /** What stands over the pages that are not about one performance. */
 export const describeMenu = (page: keyof typeof PAGES, ...tools: HTMLElement[]) => [
-  brand(), h("h1", { class: "spoken" }, PAGES[page]),
-  h("nav", { "aria-label": words.pages }, Object.entries(PAGES).map(([name, text]) => h("a", { href: `#/${name}`, "aria-current": name === page && "page" }, text))),
+  brand(), h("h1", { class: "spoken" }, PAGES[page][0]),
+  h("nav", { "aria-label": words.pages }, Object.entries(PAGES).map(([name, [text, right]]) => caller[right] && h("a", { href: `#/${name}`, "aria-current": name === page && "page" }, text))),
   ...tools,
   h("a", { class: "language", href: `?language=${words.other}#/${page}`, lang: words.other }, words.otherName),
+  ...(caller.subject ? [createSignOut()] : []),
 ];
+
+function createSignOut(): HTMLElement {
+  const element = button("sign-out", officeWords.signOut, { title: caller.subject });
+  element.addEventListener("click", () => {
+    sessionStorage.removeItem(TOKEN_KEY);
+    location.reload();
+  });
+  return element;
+}
 
 export async function openSales(api: ConsoleApi, { head, main }: Page, signal: AbortSignal) {
   const input = h("input", { type: "search", "aria-label": words.searchPerformances, placeholder: words.searchPerformances, autocomplete: "off", spellcheck: "false" }) as HTMLInputElement;
   update(head, describeMenu("", h("div", { class: "find", role: "search" }, input)));
-  const work = new JobList(api);
-  const shown = { ...FIRST };
+  const today = new Today(api);
+  let shownOver = OVER.first;
   /** Draws the last loaded data, so typing in the search box sends no requests. */
   let render = (): void => {};
   input.addEventListener("input", () => render());
   main.addEventListener("click", event => {
-    const list = (event.target as HTMLElement).dataset.more as keyof typeof shown | undefined;
-    if (!list) return;
-    shown[list] += MORE;
-    void refresh();
+    if (!(event.target as HTMLElement).dataset.more) return;
+    shownOver += OVER.more;
+    render();
   }, { signal });
 
   async function refresh() {
     try {
-      const [performances, venues, jobs, { calls, nextPageToken }] = await Promise.all([
-        readPages(pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken }), page => page.performances),
-        readPages(pageToken => api.catalog.listVenues({ pageSize: PAGE, pageToken }), page => page.venues),
-        readPages(pageToken => api.jobs.listJobs({ pageSize: PAGE, pageToken }), page => page.jobs),
-        api.admin.listAdminCalls({ pageSize: Math.min(shown.calls, PAGE) }),
-      ]);
-      const findMatches = () => sortOut(searchPerformances(performances, venues, input.value));
+      const [performances, venues] = await Promise.all([readPages(pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken }), page => page.performances), listVenues(api)]);
+      void today.refresh(performances, venues);
       const timeZones = new Map(venues.map(({ name, timeZone }) => [name, timeZone]));
-      const next = findMatches().coming.slice(0, COUNTED_MAX);
+      const findMatches = () => sortOut(searchPerformances(performances, venues, input.value), timeZones);
+      const matches = findMatches();
+      const next = [...matches.ofToday, ...matches.coming].slice(0, COUNTED_MAX);
       // Who cannot be counted at the moment is listed all the same.
       const counted = await Promise.allSettled(next.map(each => api.seating.getSeatMap({ performance: each.name })));
       if (signal.aborted) return;
       const counts = new Map(counted.map((each, index) => [next[index].name, each.status === "fulfilled" ? each.value.counts : undefined]));
-      const ended = jobs.filter(hasEnded);
-      const hidden = new Set(ended.slice(shown.jobs));
-      work.show(jobs.filter(job => !hidden.has(job)));
+      const list = (key: string, listed: Performance[]): HTMLElement =>
+        h("ul", { class: "shows", "data-key": key, hidden: !listed.length }, listed.map(each => describe(each, timeZones, counts.get(each.name), key === "today")));
       render = () => {
-        const { coming, over } = findMatches();
+        const { ofToday, coming, over } = findMatches();
         const isSearching = input.value.trim() !== "";
-        const empty = h("p", { class: "empty", role: "status" }, isSearching && !over.length ? words.noMatches : words.nothingOnSale);
+        const empty = h("p", { class: "empty", role: "status" }, isSearching && !over.length && !ofToday.length ? words.noMatches : words.nothingOnSale);
+        const create = caller.isAdmin && h("a", { class: "door", href: "#/new-show" }, setUpWords.newShow);
         update(main, [
-          coming.length ? h("ul", { class: "shows", "data-key": "coming" }, coming.map(each => describe(each, timeZones, counts.get(each.name)))) : empty,
-          ...(jobs.length && !isSearching ? [heading(words.longWork), work.element, more("jobs", words.earlierWork, hidden.size > 0)] : []),
-          ...(over.length ? [heading(words.over), h("ul", { class: "shows", "data-key": "over" }, over.slice(0, shown.over).map(each => describe(each, timeZones))), more("over", words.earlierPerformances, over.length > shown.over)] : []),
-          ...(isSearching ? [] : [
-            heading(words.byHand),
-            calls.length ? describeCalls(calls) : h("p", { class: "empty", "data-key": "no-calls" }, words.nothingYet),
-            more("calls", words.earlierCalls, nextPageToken !== "" && shown.calls < PAGE),
-          ]),
+          ...(isSearching ? [] : [heading(officeWords.today), today.takings]), list("today", ofToday), ...(isSearching ? [] : [today.attention]),
+          h("div", { class: "heading", "data-key": "upcoming" }, h("h2", {}, officeWords.upcoming), create), coming.length ? list("coming", coming) : empty,
+          ...(over.length ? [heading(words.over), list("over", over.slice(0, shownOver)), describeMore("over", words.earlierPerformances, over.length > shownOver)] : []),
         ]);
       };
       render();
@@ -92,15 +96,15 @@ export async function openSales(api: ConsoleApi, { head, main }: Page, signal: A
       if (!signal.aborted) update(main, [h("p", { class: "empty", role: "alert" }, words.noAnswer(explain(error).message))]);
     }
   }
+
   while (!signal.aborted) {
     await refresh();
     await sleep(REFRESH_MS);
   }
 }
 
-const hasEnded = ({ state }: Job): boolean => state > Job_State.RUNNING;
-const heading = (text: string) => h("h2", { "data-key": text }, text);
-const more = (list: keyof typeof FIRST, text: string, isThere: boolean) =>
+export const heading = (text: string) => h("h2", { "data-key": text }, text);
+export const describeMore = (list: string, text: string, isThere: boolean) =>
   h("p", { "data-key": `more-${list}`, hidden: !isThere }, h("button", { type: "button", "data-more": list }, text));
 
 /** Keeps the performances whose name, id or venue contains every word of `text`. Ignores case and accents. */
@@ -113,31 +117,30 @@ function searchPerformances(performances: Performance[], venues: Venue[], text: 
   });
 }
 
-/** What is sold or still to take place, the next one first and those without a date last; and what is over, the latest first. */
-function sortOut(performances: Performance[]) {
+/** What starts today at its venue; what is sold or still to take place, the next one first and those without a date last; and what is over, the latest first. */
+function sortOut(all: Performance[], timeZones: Map<string, string>) {
   const startOf = ({ startTime }: Performance) => (startTime ? toMs(startTime) : Infinity);
   const endOf = ({ startTime, phases }: Performance) => Math.max(toMs(startTime), ...phases.map(phase => toMs(phase.closeTime)));
   const now = Date.now();
+  const isToday = ({ startTime, venue }: Performance): boolean =>
+    Math.abs(toMs(startTime) - now) < 2 * 86_400_000 && new Set([toMs(startTime), now].map(ms => toLocal(ms, timeZones.get(venue) || undefined).slice(0, 10))).size === 1;
+  const performances = all.filter(each => !isToday(each));
   return {
+    ofToday: all.filter(isToday).sort((a, b) => startOf(a) - startOf(b)),
     coming: performances.filter(each => endOf(each) > now).sort((a, b) => startOf(a) - startOf(b)),
     over: performances.filter(each => endOf(each) <= now).sort((a, b) => endOf(b) - endOf(a)),
   };
 }
 
-function describeCalls(calls: AdminCall[]) {
-  const rows = calls.map(call => h("tr", {}, h("td", {}, clock(call.callTime)), h("td", {}, call.caller || call.address), h("td", {}, h("b", {}, call.method.split("/").at(-1))),
-    h("td", { class: "request" }, call.request), h("td", {}, call.outcome === "OK" ? words.done : reason(call.outcome))));
-  return h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": words.byHand, "data-key": "calls" },
-    h("table", { class: "calls" }, h("thead", {}, h("tr", {}, [words.when, words.who, words.what, words.about, words.outcome].map(text => h("th", {}, text)))), h("tbody", {}, rows)));
-}
-
 /** `timeZones` are those of the venues, by name. */
-function describe(performance: Performance, timeZones: Map<string, string>, counts?: SeatCounts) {
+function describe(performance: Performance, timeZones: Map<string, string>, counts: SeatCounts | undefined, isToday: boolean) {
   const timeZone = timeZones.get(performance.venue);
   const numbers = counts && [counts.free, counts.held, counts.paying, counts.sold, counts.blocked];
   return h("li", { "data-key": performance.name }, h("a", { href: `#/${performance.name}` },
     h("b", {}, performance.displayName), h("span", {}, day(performance.startTime, timeZone)),
-    h("strong", {}, counts ? words.sold(count(counts.sold)) : ""), h("span", { class: "state" }, nameState(performance, timeZone, counts)), numbers && describeBar(numbers)));
+    h("strong", {}, counts ? words.sold(count(counts.sold)) : ""), h("span", { class: "state" }, nameState(performance, timeZone, counts)), numbers && describeBar(numbers)),
+    isToday && h("div", { class: "acts" },
+      h("a", { class: "door", href: `#/${performance.name}/box-office` }, counterWords.title), h("a", { class: "door", href: `#/${performance.name}/door` }, doorWords.title)));
 }
 
 function nameState({ cancellation, pause, phases }: Performance, timeZone?: string, counts?: SeatCounts): string {

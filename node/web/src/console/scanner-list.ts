@@ -3,6 +3,7 @@
 import type { Scanner } from "../../api/earlybird/v1/check_ins_pb.js";
 import { h, update } from "../element/dom";
 import { toMs } from "../time";
+import { caller } from "./caller";
 import { button, onPress } from "./controls";
 import { describeQuestion, type DoorContext } from "./door-context";
 import { clock, count, doorWords as text, language, words } from "./format";
@@ -68,7 +69,7 @@ export class ScannerList {
       h("p", {}, h("b", {}, displayName), h("span", { class: "plain dot", "--color": `var(--${color})` }, contact), h("span", {}, facts.filter(Boolean).join(" · "))),
       number === this.asked
         ? describeQuestion(text.askRevoke(displayName), text.revokeNow, button("everywhere", text.revokeEverywhere, { class: "bad" }))
-        : isActive && button("revoke", text.revoke, { "data-id": number, "aria-label": `${text.revoke}: ${displayName}`, disabled: this.sender.isLocked }));
+        : isActive && caller.isAdmin && button("revoke", text.revoke, { "data-id": number, "aria-label": `${text.revoke}: ${displayName}`, disabled: this.sender.isLocked }));
   }
 
   private nameContact(scanner: Scanner): [name: string, color: string] {

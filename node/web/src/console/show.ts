@@ -2,6 +2,7 @@
 
 import type { SalePhase } from "../../api/earlybird/v1/catalog_pb.js";
 import type { ClusterView } from "../../api/earlybird/v1/cluster_pb.js";
+import { Allotments } from "../element/allotments";
 import { explain, sleep } from "../element/api";
 import { h, update } from "../element/dom";
 import { Sale } from "../element/sale";
@@ -10,13 +11,17 @@ import { SeatState } from "../seat-state";
 import { toMs } from "../time";
 import { DEMAND } from "../tokens";
 import type { ConsoleApi } from "./api";
+import { caller } from "./caller";
 import { Cancellation } from "./cancellation";
+import { button, onPress } from "./controls";
+import { createDateCopy } from "./date-copy";
 import { Demand } from "./demand";
 import { Desk } from "./desk";
-import { count, counterWords, day, doorWords, duration, money, reason, roomWords, setTimeZone, shorten, STATES, words } from "./format";
-import { createSkin, lookOf, LOOKS, type Look } from "./looks";
+import { ALLOTTED, count, counterWords, day, doorWords, duration, money, officeWords, reason, roomWords, setTimeZone, shorten, STATES, words } from "./format";
+import { createSkin, lookOf, LOOKS, stateOf, type Look } from "./looks";
 import { followRates, type Rates } from "./meters";
 import { Pause } from "./pause";
+import { createPostponement } from "./postponement";
 import { brand, describeBar, type Page } from "./sales";
 import { Strips } from "./strips";
 import { Takings } from "./takings";
@@ -51,13 +56,25 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   side.prepend(cancellation.band, desk.element);
   const pause = new Pause(api, sale);
   const terms = new Terms(api, sale);
-  side.append(terms.element, cancellation.door);
+  const [postponement, copy] = [createPostponement(api, sale), createDateCopy(api, sale)];
+  const technical = h("div", { hidden: true });
+  const toggle = button("technical", officeWords.showTechnical, { "aria-expanded": "false", class: "plain-link" });
+  const togglePart = h("p", {}, toggle);
+  numbers.className = "brief";
+  onPress(togglePart, () => {
+    technical.hidden = numbers.classList.toggle("brief");
+    toggle.textContent = technical.hidden ? officeWords.showTechnical : officeWords.hideTechnical;
+    toggle.setAttribute("aria-expanded", String(!technical.hidden));
+  });
+  const settlement = h("a", { class: "door", href: `#/${name}/settlement` }, officeWords.settlement);
+  side.append(togglePart, technical, h("div", { class: "manage" }, settlement, terms.element, copy, postponement), cancellation.door);
   const strips = new Strips();
   /** Its name and times may change. */
   const showPerformance = () => {
     const { displayName, startTime, phases } = sale.performance;
     update(head, [brand(), h("h1", {}, displayName, h("span", {}, day(startTime))), desk.search, desk.ordersButton, h("a", { class: "door", href: `#/${name}/box-office` }, counterWords.title),
       h("a", { class: "door", href: `#/${name}/door` }, doorWords.title), describeRoomLink(phases), pause.door]);
+    copy.hidden = !startTime;
     strips.openings = phases.map(phase => ({ at: toMs(phase.openTime), name: phase.grades.length ? words.members : words.everyone }));
   };
   showPerformance();
@@ -121,7 +138,13 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
   });
 
   let cluster: { view: ClusterView; owner: string } | null = null;
-  void followCluster(api, name, signal, found => (cluster = found));
+  if (caller.isOperator) void followCluster(api, name, signal, found => (cluster = found));
+  // The stream shows the free seats of allotments as blocked.
+  const allotments = new Allotments(api.buyers, sale, { buyerId: "", accessCode: "", id: null }, {
+    seats: seats => repaint([...seats, ...sale.allotments.flatMap(each => each.freeSeats)]), fail: () => {},
+  });
+  await allotments.read();
+  if (signal.aborted) return;
   /** Negative while it is not known. */
   let soldBefore = -1;
   void followRates(readFigures, signal, rates => {
@@ -132,7 +155,9 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
     soldBefore = totals[SeatState.SOLD];
     desk.render();
     pause.render();
+    allotments.tick();
     terms.element.hidden = sale.isCancelled;
+    postponement.hidden = sale.isCancelled || !sale.performance.startTime;
     strips.add([
       { name: words.states.SOLD, values: [sold], text: count(sold), unit: words.aSecond, isFilled: true },
       { name: words.refused, values: [refused], text: count(refused), unit: words.aSecond, isFilled: true },
@@ -140,7 +165,8 @@ export async function openShow(api: ConsoleApi, name: string, { head, main }: Pa
       { name: words.answeredIn, values: [rates.medianMs, rates.p99Ms], text: rates.medianMs === null ? "–" : formatMs(rates.medianMs), unit: rates.p99Ms === null ? "" : words.slowest(formatMs(rates.p99Ms)), isRatio: true },
       { name: words.moneyKept, values: [takings.total === null ? null : Number(takings.total)], text: takings.total === null ? "–" : money(takings.total, performance.currencyCode), unit: "", isFilled: true },
     ]);
-    update(numbers, [describePlaces(totals), strips.element, h("div", { class: "tables" }, describePrices(sale, takings, byCategory), describeRefusals(rates)), ...(takings.isMixed ? takings.describe(sale) : []), describeNodes(cluster)]);
+    update(numbers, [describePlaces(totals), strips.element, describePrices(sale, takings, byCategory), ...(takings.isMixed ? takings.describe(sale) : [])]);
+    update(technical, [describeRefusals(rates), ...(cluster ? [describeNodes(cluster)] : [])]);
   });
   const failure = await sale.follow(signal, seats => {
     // New terms may come when another page is open.
@@ -173,9 +199,9 @@ function ring(context: CanvasRenderingContext2D, [x, y]: [number, number], radiu
 }
 
 /** For each category, how many of its seats are in each state. */
-function countStates({ hall, states, prices }: Sale): number[][] {
-  const counts = prices.map(() => [0, 0, 0, 0, 0]);
-  states.forEach((state, seat) => counts[hall.category[seat]][state]++);
+function countStates(sale: Sale): number[][] {
+  const counts = sale.prices.map(() => STATES.map(() => 0));
+  for (const [seat, category] of sale.hall.category.entries()) counts[category][stateOf(sale, seat)]++;
   return counts;
 }
 
@@ -189,7 +215,7 @@ async function followCluster(api: ConsoleApi, performance: string, signal: Abort
 
 const describePlaces = (totals: number[]) =>
   h("div", { class: "places", "data-key": "places" }, describeBar(totals),
-    h("dl", {}, STATES.map(({ state, name, color }) => h("div", {}, h("dt", { "--color": `var(--${color})` }, name), h("dd", {}, count(totals[state]))))));
+    h("dl", {}, STATES.filter(({ state }) => state !== ALLOTTED || totals[state] > 0).map(({ state, name, color }) => h("div", {}, h("dt", { "--color": `var(--${color})` }, name), h("dd", {}, count(totals[state]))))));
 
 const head = (...names: string[]) => h("thead", {}, h("tr", {}, names.map(name => h(name ? "th" : "td", {}, name))));
 

@@ -6,6 +6,7 @@ import { sleep } from "../element/api";
 import { h } from "../element/dom";
 import type { Sale } from "../element/sale";
 import type { ConsoleApi } from "./api";
+import { caller } from "./caller";
 import { count, counterWords as text, money, nameChannel, words } from "./format";
 
 /** Each look goes through all orders of the performance. */
@@ -27,6 +28,7 @@ export class Takings {
   }
 
   async read(): Promise<void> {
+    if (!caller.isAdmin) return;
     const report = await this.api.payments.getReport({ performance: this.performance }).catch(() => null);
     if (!report) return;
     this.lines = report.lines;

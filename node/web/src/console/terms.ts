@@ -9,7 +9,7 @@ import { decimalsOf, formatAmount, parseAmount } from "../money.mjs";
 import { fromLocal, toLocal, toMs } from "../time";
 import type { ConsoleApi } from "./api";
 import { button } from "./controls";
-import { explainFailure, roomWords, shorten, words } from "./format";
+import { BROWSER_ZONE, explainFailure, officeWords, roomWords, shorten, words } from "./format";
 import { listRooms } from "./room-list";
 
 /** What the form has. All else is changed by `earlybirdctl apply`. */
@@ -26,7 +26,7 @@ export class Terms {
   private readonly timeZone: string;
 
   constructor(private readonly api: ConsoleApi, sale: Sale) {
-    this.timeZone = sale.venue.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone;
+    this.timeZone = sale.venue.timeZone || BROWSER_ZONE;
     this.element.addEventListener("click", event => {
       const does = (event.target as HTMLElement).dataset.do;
       if (does === "open") void this.try(() => this.open(sale.performance.name));
@@ -105,7 +105,7 @@ export class Terms {
     const room = (name: string, text: string, value: string) => h("label", { "data-key": name, hidden: !this.rooms.length }, text,
       h("select", { name }, ["", ...this.rooms].map(each => h("option", { value: each, selected: each === value }, each ? shorten(each) : roomWords.none))));
     update(this.element, [
-      h("h2", {}, words.terms), h("p", {}, words.termsNote(this.timeZone, before.currencyCode)),
+      h("h2", {}, words.terms), h("p", {}, `${words.termsNote(this.timeZone, before.currencyCode)} ${officeWords.usePostpone}`),
       h("div", { class: "fields", "data-key": "fields" },
         field("name", words.displayName, before.displayName, { maxlength: 200 }),
         time("start", words.begins, before.startTime, { required: false }),

@@ -1,4 +1,4 @@
-// Finds valid tickets by seat, order number, buyer id or reference.
+// Finds valid tickets by seat or order number, or by the node's search for orders.
 
 import type { IssuedTicket } from "../../api/earlybird/v1/tickets_pb.js";
 import { explain } from "../element/api";
@@ -7,8 +7,10 @@ import { CALL } from "./sender";
 
 /** The largest page of `ListTickets`. */
 export const TICKETS_PAGE = 5_000;
+export const PHONE_ENDING_DIGITS = 4;
 const TICKETS_MAX = 100;
 const ORDERS_MAX = 20;
+const LISTED = { withoutCodes: true, withNames: true };
 
 export interface Matches {
   /** Without codes. */
@@ -16,7 +18,7 @@ export interface Matches {
   hasMore: boolean;
 }
 
-/** Prefers exact matches. Without one, the text may be a part of a buyer id or reference, in any case. */
+/** Prefers exact matches. Without one, the text may be a part of a name, an address, a phone number, a buyer id or a reference. */
 export async function findTickets(door: DoorContext, typed: string): Promise<Matches> {
   const parent = door.sale.performance.name;
   const [, word, number] = /^(order[s ]*\/?|주문|#)? *([1-9]\d{0,8})$/i.exec(typed.normalize("NFKC")) ?? [];
@@ -25,16 +27,18 @@ export async function findTickets(door: DoorContext, typed: string): Promise<Mat
   const exact = merge(await Promise.all([
     findOfSeats(door, door.names.find(typed)).then(all),
     number ? readOrder(door, `${parent}/orders/${number}`).then(all) : all([]),
-    door.api.tickets.listTickets({ parent, buyerId: typed, withoutCodes: true }, CALL).then(({ tickets }) => all(tickets)),
+    door.api.tickets.listTickets({ parent, buyerId: typed, ...LISTED }, CALL).then(({ tickets }) => all(tickets)),
     findOfOrders(door, { reference: typed }),
   ]));
-  return exact.tickets.length || word ? exact : merge([await findOfOrders(door, { text: typed })]);
+  // The last four digits of a phone number may also be the number of another buyer's order.
+  const isSettled = word || (exact.tickets.length > 0 && (number ?? "").length < PHONE_ENDING_DIGITS);
+  return isSettled ? exact : merge([exact, ...(await Promise.all([findOfOrders(door, { text: typed }), findOfRecipients(door, typed)]))]);
 }
 
 /** The valid tickets of an order, without codes. None if there is no such order. */
 export async function readOrder({ api }: DoorContext, order: string): Promise<IssuedTicket[]> {
   try {
-    return (await api.tickets.listTickets({ parent: order, withoutCodes: true }, CALL)).tickets;
+    return (await api.tickets.listTickets({ parent: order, ...LISTED }, CALL)).tickets;
   } catch (error) {
     if (explain(error).reason === "ORDER_NOT_FOUND") return [];
     throw error;
@@ -51,13 +55,21 @@ async function findOfOrders(door: DoorContext, filter: { reference: string } | {
   return { tickets: (await Promise.all(orders.map(({ name }) => readOrder(door, name)))).flat(), hasMore: nextPageToken !== "" };
 }
 
+/** The recipient of a transfer has a contact, but no order. */
+async function findOfRecipients({ api, sale: { performance } }: DoorContext, text: string): Promise<Matches> {
+  if (!performance.transferPolicy) return { tickets: [], hasMore: false };
+  const { contacts, nextPageToken } = await api.contacts.searchContacts({ text, pageSize: ORDERS_MAX }, CALL);
+  const pages = await Promise.all(contacts.map(({ buyerId }) => api.tickets.listTickets({ parent: performance.name, buyerId, ...LISTED }, CALL)));
+  return { tickets: pages.flatMap(page => page.tickets), hasMore: nextPageToken !== "" };
+}
+
 /** `ListTickets` is sorted by seat, so reading stops after the last wanted one. */
 async function findOfSeats({ api, sale }: DoorContext, seats: number[]): Promise<IssuedTicket[]> {
   const wanted = new Set(seats);
   const last = seats.reduce((a, b) => Math.max(a, b), -1);
   const found: IssuedTicket[] = [];
   for (let pageToken = "", isDone = !seats.length; !isDone; ) {
-    const { tickets, nextPageToken } = await api.tickets.listTickets({ parent: sale.performance.name, pageSize: TICKETS_PAGE, pageToken, withoutCodes: true }, CALL);
+    const { tickets, nextPageToken } = await api.tickets.listTickets({ parent: sale.performance.name, pageSize: TICKETS_PAGE, pageToken, ...LISTED }, CALL);
     found.push(...tickets.filter(({ seat }) => wanted.has(seat)));
     pageToken = nextPageToken;
     isDone = !pageToken || found.length > TICKETS_MAX || (tickets.at(-1)?.seat ?? -1) >= last;

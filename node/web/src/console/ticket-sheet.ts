@@ -14,7 +14,7 @@ import { CALL } from "./sender";
 export async function printOrder(api: ConsoleApi, sale: Sale, order: string): Promise<void> {
   const page = location.hash;
   // An order has at most 100 seats, so one page has them all.
-  const { tickets } = await api.tickets.listTickets({ parent: order }, CALL);
+  const { tickets } = await api.tickets.listTickets({ parent: order, withNames: true }, CALL);
   if (!tickets.length) throw new Error(text.noTickets);
   if (location.hash === page && openTicketSheet(sale, tickets)) print();
 }
@@ -46,7 +46,7 @@ export function openTicketSheet(sale: Sale, tickets: IssuedTicket[]): boolean {
   return true;
 }
 
-function describeTicket({ hall, performance, venue }: Sale, { seat, entryNumber, ticketType, order, code }: IssuedTicket): HTMLElement {
+function describeTicket({ hall, performance, venue }: Sale, { seat, entryNumber, ticketType, order, code, buyerName, bookingReference }: IssuedTicket): HTMLElement {
   const place = [
     [text.zone, hall.blocks[hall.block[seat]].name],
     ...(isStanding(hall, seat) ? [[text.entryNumber, String(entryNumber)]] : [[text.row, hall.row[seat]], [text.seat, hall.number[seat]]]),
@@ -55,6 +55,6 @@ function describeTicket({ hall, performance, venue }: Sale, { seat, entryNumber,
     h("div", {},
       h("h2", {}, performance.displayName), h("p", {}, day(performance.startTime)), h("p", {}, venue.displayName),
       h("dl", {}, place.map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", {}, value)))),
-      h("p", {}, [ticketType, words.order(shorten(order))].filter(Boolean).join(" · "))),
+      h("p", {}, [ticketType, buyerName, bookingReference, words.order(shorten(order))].filter(Boolean).join(" · "))),
     drawQrCode(code, text.codeOf(place.map(([, value]) => value).join(" "))));
 }

@@ -1,6 +1,7 @@
 // Sends the counter's requests, so that each takes effect once. A request stays in the tab's storage until it has a definite answer: after a
 // lost reply, a reload or a new sign-in, the only way on is to send the same request with the same id.
 
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Order, SalesChannel } from "../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../api/earlybird/v1/seating_pb.js";
 import { createUuid, explain, send } from "../element/api";
@@ -22,6 +23,7 @@ export interface Wanted {
 /** Only values that JSON can hold. */
 export type TillRequest = { buyerId: string } & (
   | { does: "hold"; wanted: Wanted }
+  | { does: "reserve"; wanted: Wanted; untilMs: number }
   | { does: "give"; wanted: Wanted; note: string }
   | { does: "sell"; hold: string; amountMinor: string; channel: SalesChannel; tickets: { seat: number; ticketType: string }[]; reference: string }
   | { does: "exchange"; order: string; oldSeats: number[]; newSeats: number[] }
@@ -30,7 +32,7 @@ export type TillRequest = { buyerId: string } & (
 interface Stored {
   pending?: { request: TillRequest; requestId: string; sentAt: number } | undefined;
   /** The hold that is on the counter. */
-  hold?: { name: string; buyerId: string } | undefined;
+  hold?: { name: string; buyerId: string; isReservation?: boolean } | undefined;
 }
 
 export class Till {
@@ -58,6 +60,11 @@ export class Till {
   /** Forgets the request and the hold. */
   clear(): void {
     this.store({});
+  }
+
+  /** Puts a telephone reservation on the counter. */
+  takeReservation({ name, buyerId }: Hold): void {
+    this.store({ hold: { name, buyerId, isReservation: true } });
   }
 
   /** Notes a request for `finish`. There must be no pending one. */
@@ -88,6 +95,8 @@ export class Till {
         const common = { performance, buyerId, allotment, boxOffice: true, requestId };
         return seats.length ? api.seating.holdSeats({ ...common, seats }, CALL) : api.seating.holdBestAvailable({ ...common, count, category, zone }, CALL);
       }
+      case "reserve":
+        return api.boxOffice.createLongHold({ ...request.wanted, performance, buyerId, expireTime: timestampFromMs(request.untilMs), requestId }, CALL);
       case "give":
         return api.boxOffice.issueComplimentary({ ...request.wanted, performance, buyerId, note: request.note, requestId }, CALL);
       case "sell": {

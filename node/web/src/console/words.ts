@@ -10,10 +10,10 @@ const nameSeats = (some: number, all: number): string => (all === 1 ? "seat" : s
 
 const en = {
   title: "earlybird console", other: "ko", otherName: "한국어",
-  whoAreYou: "Sign in", yourToken: "Access token with the admin role", openConsole: "Sign in",
+  whoAreYou: "Sign in", yourToken: "Access token or API key", openConsole: "Sign in",
   pages: "Pages", sales: "Performances", waitingRooms: "Waiting rooms", nodes: "Nodes", allSales: "All performances", noAnswer: (why: string) => `Could not load this page: ${why}`,
   seconds: (count: number) => `${count} s`, secondsAgo: (count: number) => `${count} s ago`, now: "now", aSecond: "per second", close: "Close", keep: "Go back",
-  states: { SOLD: "Sold", PAYING: "In payment", HELD: "Held", FREE: "Available", BLOCKED: "Blocked" } as Named,
+  states: { SOLD: "Sold", PAYING: "In payment", HELD: "Held", FREE: "Available", ALLOTTED: "In allotments", BLOCKED: "Blocked" } as Named,
   inState: (count: string, state: string) => `${count} ${state.toLowerCase()}`,
 
   // All sales.
@@ -32,7 +32,7 @@ const en = {
   node: "Node", commands: "Commands/s", inMemory: "Loaded performances", leaseLeft: "Lease remaining", silent: "Not responding",
 
   // What is found.
-  find: "Search by seat, buyer ID or order number", notFound: "No matching seat, order or buyer.",
+  find: "Search by name, reference, seat or order", moreMatches: "More orders may match. Narrow the search to see them.", notFound: "No matching seat, order or buyer.",
   seatExample: (name: string) => `To find a seat, enter its block, row and number, such as “${name}”. Omit the number to select the whole row.`, listPrice: (sum: string) => `list price ${sum}`,
   seat: (number: string) => `seat ${number}`, seatsFrom: (count: string, from: string, to: string) => `${count} seats from ${from} to ${to}`,
   place: (block: string, row: string, seats: string) => `${block}, row ${row}, ${seats}`,
@@ -48,18 +48,21 @@ const en = {
   orderList: "Orders", noOrders: "No orders yet.", olderOrders: "Show older orders",
   orderColumns: { order: "Order", buyer: "Buyer", time: "Time and channel", seats: "Seats", amount: "Amount", state: "Status" },
   needsAccount: "refund account required", bankCode: "Bank code", accountNumber: "Account number", accountHolder: "Account holder",
+  withdraw: "Withdraw from resale", withdrawNow: "Return the seats to the seller",
   cancelDeposit: "Cancel order", cancelDepositNow: "Cancel order and release seats",
   nameAccount: "Enter refund account", sendThere: "Refund to this account", refundSeat: "Refund seat", refundOrder: "Refund order", giveBack: (sum: string) => `Refund ${sum}`,
 
   // What has happened.
   historyOf: { seat: "Seat history", buyer: "Buyer history", order: "Order history" }, laterChanges: "Show newer entries",
-  countSeats: (count: string) => `${count} seats`, by: (name: string) => `by ${name}`,
+  countSeats: (count: string) => (count === "1" ? "1 seat" : `${count} seats`), by: (name: string) => `by ${name}`,
   changes: {
     HELD: "Held", OFFERED: "Waitlist offer made", EXTENDED: "Hold extended", RELEASED: "Released", LAPSED: "Expired", PAYING: "Payment started", AWAITING_DEPOSIT: "Awaiting bank transfer",
     PAID: "Paid", DECLINED: "Payment declined", REFUNDING: "Refund started", REFUND_ACCOUNT_GIVEN: "Refund account entered", REFUNDED: "Refunded", REFUND_FAILED: "Refund failed",
     WAITING: "Joined the waitlist", LEFT: "Left the waitlist", BLOCKED: "Blocked", UNBLOCKED: "Unblocked", CANCELLED: "Performance cancelled",
     CANCELLING_DEPOSIT: "Order cancellation started", RESTING: "Resale delay started", FREED: "Available again", EXCHANGED: "Seats exchanged", ALLOTMENT_RELEASED: "Allotment released",
     TICKET_REISSUED: "Ticket reissued", CHECKED_IN: "Checked in", CHECKED_OUT: "Checked out", SCAN_REFUSED: "Scan refused", CHECK_IN_UNDONE: "Scan undone", SCAN_CONFLICT: "Scan conflict",
+    TRANSFER_OFFERED: "Transfer link created", TRANSFER_CANCELLED: "Transfer cancelled", TRANSFERRED: "Transferred", TRANSFER_RETURNED: "Transfer ended",
+    LISTED: "Listed for resale", LISTING_ENDED: "Returned to the seller", RESOLD: "Resold",
   } as Named,
 
   // How a sale is changed.
@@ -115,6 +118,7 @@ const en = {
     LAST_NODE: "Last active node", REBALANCE_IN_PROGRESS: "Rebalance already running", COORDINATOR_CHANGED: "Coordinator changed, try again", SALE_NOT_PAUSED: "Sales not paused",
     ETAG_MISMATCH: "Changed by another user, reload and try again", OLDER_NODES: "Some nodes run an older release",
     ALLOTMENT_NOT_FOUND: "Allotment not found", ALLOTMENT_CLOSED: "Allotment closed", ACCESS_CODE_INVALID: "Invalid access code", ACCESS_CODE_USED: "Access code already used",
+    TICKET_TRANSFERRED: "Ticket transferred", SEAT_LISTED: "Seat listed for resale", RESALE_NOT_ALLOWED: "Resale not allowed", TRANSFER_NOT_ALLOWED: "Transfer not allowed",
     EXCHANGE_NOT_ALLOWED: "Exchange not allowed", TICKET_TYPE_RESTRICTED: "Ticket type restricted", HOLD_EXPIRED: "Hold expired", HOLD_NOT_FOUND: "Hold not found",
     PAYMENT_IN_PROGRESS: "Payment in progress", AMOUNT_MISMATCH: "Price has changed",
     TICKET_NOT_FOUND: "No valid ticket for this seat", TICKET_USED: "Ticket already used", SCAN_NOT_FOUND: "Scan not found", SCAN_NOT_UNDOABLE: "Only the last entry or exit of a ticket can be undone",
@@ -124,6 +128,10 @@ const en = {
     CAMPAIGN_NOT_FOUND: "Campaign not found", COUPON_NOT_FOUND: "Coupon not found", COUPON_NOT_OWNER: "Coupon of another buyer", COUPON_USED: "Coupon already used", COUPON_RESERVED: "Coupon in another payment",
     COUPON_EXPIRED: "Coupon expired", COUPON_NOT_YET_VALID: "Coupon not yet valid", COUPON_NOT_APPLICABLE: "Coupon not applicable", MINIMUM_SPEND: "Minimum spend not reached",
     CAMPAIGN_OUT_OF_STOCK: "Campaign used up",
+    BALLOT_NOT_FOUND: "Ballot not found", BALLOT_EXISTS: "A ballot has this id already", BALLOT_CLOSED: "The ballot is not open", APPLICATION_NOT_FOUND: "Application not found",
+    STAFF_EXISTS: "This address has another account", STAFF_NOT_FOUND: "Account not found", SIGN_IN_CODE_INVALID: "Wrong or expired code", MAIL_OFF: "Mail is not set up",
+    API_KEY_EXISTS: "A key of this name exists", API_KEY_NOT_FOUND: "Key not found", CODE_EXISTS: "This code is in use", CAMPAIGN_EXISTS: "A campaign with this ID exists",
+    VENUE_EXISTS: "A hall with this ID exists", VENUE_NOT_FOUND: "Hall not found", PERFORMANCE_EXISTS: "This date exists", SHOW_EXISTS: "A show with this ID exists",
   } as Named,
 };
 
@@ -131,10 +139,10 @@ export type Words = typeof en;
 
 const ko: Words = {
   title: "earlybird 관리 콘솔", other: "en", otherName: "English",
-  whoAreYou: "로그인", yourToken: "admin 역할의 액세스 토큰", openConsole: "로그인",
+  whoAreYou: "로그인", yourToken: "액세스 토큰 또는 API 키", openConsole: "로그인",
   pages: "페이지", sales: "공연", waitingRooms: "대기실 목록", nodes: "노드", allSales: "전체 공연", noAnswer: why => `페이지를 불러오지 못했습니다: ${why}`,
   seconds: count => `${count}초`, secondsAgo: count => `${count}초 전`, now: "현재", aSecond: "/초", close: "닫기", keep: "돌아가기",
-  states: { SOLD: "판매 완료", PAYING: "결제 중", HELD: "선점", FREE: "잔여", BLOCKED: "판매 보류" },
+  states: { SOLD: "판매 완료", PAYING: "결제 중", HELD: "선점", FREE: "잔여", ALLOTTED: "할당 좌석", BLOCKED: "판매 보류" },
   inState: (count, state) => `${state} ${count}석`,
 
   searchPerformances: "공연명, 공연 ID, 공연장 검색", noMatches: "검색 결과가 없습니다.",
@@ -150,7 +158,7 @@ const ko: Words = {
   price: "좌석 등급", seatsLeft: "잔여", money: "순매출", refusedBecause: "거절 사유", nobodyRefused: "거절 없음", sellsThis: " (담당 노드)",
   node: "노드", commands: "초당 명령 수", inMemory: "로드된 공연", leaseLeft: "리스 잔여 시간", silent: "응답 없음",
 
-  find: "좌석, 구매자 ID, 주문 번호 검색", notFound: "일치하는 좌석, 주문, 구매자가 없습니다.",
+  find: "이름, 예매번호, 좌석, 주문 번호 검색", moreMatches: "일치하는 주문이 더 있을 수 있습니다. 검색어를 더 자세히 입력하세요.", notFound: "일치하는 좌석, 주문, 구매자가 없습니다.",
   seatExample: name => `좌석은 ‘${name}’처럼 구역, 열, 번호를 입력하세요. 번호를 생략하면 열 전체가 선택됩니다.`, listPrice: sum => `정가 ${sum}`,
   seat: number => `${number}번`, seatsFrom: (count, from, to) => `${from}~${to}번 ${count}석`,
   place: (block, row, seats) => `${block} ${row}열 ${seats}`,
@@ -164,6 +172,7 @@ const ko: Words = {
   orderList: "주문 내역", noOrders: "주문 내역이 없습니다.", olderOrders: "이전 주문 더 보기",
   orderColumns: { order: "주문 번호", buyer: "구매자", time: "주문 일시·판매 경로", seats: "매수", amount: "금액", state: "상태" },
   needsAccount: "환불 계좌 입력 필요", bankCode: "은행 코드", accountNumber: "계좌번호", accountHolder: "예금주",
+  withdraw: "재판매 취소", withdrawNow: "판매자에게 좌석 반환",
   cancelDeposit: "주문 취소", cancelDepositNow: "주문 취소 및 좌석 해제",
   nameAccount: "환불 계좌 입력", sendThere: "이 계좌로 환불", refundSeat: "좌석 환불", refundOrder: "주문 환불", giveBack: sum => `${sum} 환불`,
 
@@ -175,6 +184,8 @@ const ko: Words = {
     WAITING: "예매 대기 신청", LEFT: "예매 대기 종료", BLOCKED: "판매 보류", UNBLOCKED: "보류 해제", CANCELLED: "공연 취소",
     CANCELLING_DEPOSIT: "주문 취소 접수", RESTING: "재판매 대기", FREED: "재판매 시작", EXCHANGED: "좌석 변경", ALLOTMENT_RELEASED: "할당 좌석 일반 전환",
     TICKET_REISSUED: "티켓 재발급", CHECKED_IN: "입장", CHECKED_OUT: "퇴장", SCAN_REFUSED: "검표 거부", CHECK_IN_UNDONE: "검표 취소", SCAN_CONFLICT: "판정 불일치",
+    TRANSFER_OFFERED: "선물 링크 생성", TRANSFER_CANCELLED: "선물 취소", TRANSFERRED: "선물 완료", TRANSFER_RETURNED: "선물 종료",
+    LISTED: "재판매 등록", LISTING_ENDED: "판매자에게 반환", RESOLD: "재판매 완료",
   },
 
   pause: "판매 일시 중지", resume: "판매 재개", pauseNow: "지금 중지", holdsWait: "판매 재개까지 선점 시간 정지", pausedFor: time => `${time}째 일시 중지 중`,
@@ -222,6 +233,7 @@ const ko: Words = {
     LAST_NODE: "마지막 활성 노드", REBALANCE_IN_PROGRESS: "이미 리밸런싱 진행 중", COORDINATOR_CHANGED: "코디네이터 변경됨, 재시도 필요", SALE_NOT_PAUSED: "일시 중지 상태 아님",
     ETAG_MISMATCH: "다른 사용자가 수정함, 새로고침 필요", OLDER_NODES: "이전 버전의 노드가 있음",
     ALLOTMENT_NOT_FOUND: "할당분을 찾을 수 없음", ALLOTMENT_CLOSED: "이용할 수 없는 할당분", ACCESS_CODE_INVALID: "잘못된 인증 코드", ACCESS_CODE_USED: "이미 사용된 인증 코드",
+    TICKET_TRANSFERRED: "선물한 티켓", SEAT_LISTED: "재판매 중인 좌석", RESALE_NOT_ALLOWED: "재판매 불가", TRANSFER_NOT_ALLOWED: "선물 불가",
     EXCHANGE_NOT_ALLOWED: "좌석 변경 불가", TICKET_TYPE_RESTRICTED: "판매가 제한된 권종", HOLD_EXPIRED: "선점 시간 만료", HOLD_NOT_FOUND: "선점 내역을 찾을 수 없음",
     PAYMENT_IN_PROGRESS: "결제 진행 중", AMOUNT_MISMATCH: "금액이 변경됨",
     TICKET_NOT_FOUND: "유효한 티켓이 없는 좌석", TICKET_USED: "이미 사용된 티켓", SCAN_NOT_FOUND: "검표 내역을 찾을 수 없음", SCAN_NOT_UNDOABLE: "티켓의 마지막 입장 또는 퇴장만 취소 가능",
@@ -231,6 +243,10 @@ const ko: Words = {
     CAMPAIGN_NOT_FOUND: "캠페인을 찾을 수 없음", COUPON_NOT_FOUND: "쿠폰을 찾을 수 없음", COUPON_NOT_OWNER: "다른 구매자의 쿠폰", COUPON_USED: "이미 사용된 쿠폰", COUPON_RESERVED: "다른 결제에 사용 중인 쿠폰",
     COUPON_EXPIRED: "만료된 쿠폰", COUPON_NOT_YET_VALID: "사용 기간 전인 쿠폰", COUPON_NOT_APPLICABLE: "적용할 수 없는 쿠폰", MINIMUM_SPEND: "최소 결제 금액 미달",
     CAMPAIGN_OUT_OF_STOCK: "캠페인 소진",
+    BALLOT_NOT_FOUND: "추첨을 찾을 수 없음", BALLOT_EXISTS: "이미 있는 추첨 ID", BALLOT_CLOSED: "응모 기간이 아님", APPLICATION_NOT_FOUND: "응모 내역을 찾을 수 없음",
+    STAFF_EXISTS: "이미 다른 계정이 있는 주소", STAFF_NOT_FOUND: "계정을 찾을 수 없음", SIGN_IN_CODE_INVALID: "잘못되었거나 만료된 코드", MAIL_OFF: "메일이 설정되지 않음",
+    API_KEY_EXISTS: "같은 이름의 키가 이미 있음", API_KEY_NOT_FOUND: "키를 찾을 수 없음", CODE_EXISTS: "이미 사용 중인 코드", CAMPAIGN_EXISTS: "같은 ID의 캠페인이 이미 있음",
+    VENUE_EXISTS: "같은 ID의 공연장이 이미 있음", VENUE_NOT_FOUND: "공연장을 찾을 수 없음", PERFORMANCE_EXISTS: "이미 등록된 회차", SHOW_EXISTS: "같은 ID의 작품이 이미 있음",
   },
 };
 

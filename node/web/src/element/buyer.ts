@@ -67,6 +67,8 @@ export class Buyer {
   readonly bought = new Set<number>();
   /** The place in line by seat; 1 is the first. */
   readonly waiting = new Map<number, number>();
+  /** The places in line as a group, by category. */
+  readonly groups = new Map<string, { count: number; position: number }>();
   readonly claims = new Map<string, Claim>();
   notice: Notice | null = null;
   /** Whether an answer is awaited. */
@@ -134,7 +136,7 @@ export class Buyer {
   private async read() {
     if (this.isPicking) return;
     const parent = this.performance;
-    const [{ holds }, { entries }] = await Promise.all([
+    const [{ holds }, { entries, groupEntries }] = await Promise.all([
       send(() => this.api.seating.listHolds({ parent, buyerId: this.id })),
       send(() => this.api.waitlist.listWaitlistEntries({ parent, buyerId: this.id })),
     ]);
@@ -150,6 +152,8 @@ export class Buyer {
     for (const hold of holds) this.keep(hold);
     this.waiting.clear();
     for (const entry of entries) this.waiting.set(entry.seat, entry.position);
+    this.groups.clear();
+    for (const entry of groupEntries) this.groups.set(entry.category, entry);
     this.onChange();
   }
 
@@ -298,6 +302,19 @@ export class Buyer {
       const request = { performance: this.performance, buyerId: this.id, seat };
       await send(requestId => this.api.waitlist.leaveWaitlist({ ...request, requestId }));
       this.waiting.delete(seat);
+    });
+  }
+
+  waitAsGroup(category: string, count: number): Promise<void> {
+    return this.act(async () => {
+      this.groups.set(category, await send(requestId => this.api.waitlist.joinWaitlist({ ...this.request, category, count, requestId })));
+    });
+  }
+
+  leaveGroup(category: string): Promise<void> {
+    return this.act(async () => {
+      await send(requestId => this.api.waitlist.leaveWaitlist({ performance: this.performance, buyerId: this.id, category, requestId }));
+      this.groups.delete(category);
     });
   }
 

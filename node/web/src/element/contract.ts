@@ -27,6 +27,8 @@ export interface SeatMapAttributes {
   mode?: "pick" | undefined;
   /** The most seats that can be chosen with `mode="pick"`. Default: the performance's limit for one hold. */
   "pick-max"?: number | string | undefined;
+  /** Prices with the booking fee, in minor units and separated by spaces. Only seats of these prices are shown as free. Default: all prices. */
+  "pick-prices"?: string | undefined;
 }
 
 /** The selection of a seat map with `mode="pick"`. */

@@ -1,5 +1,6 @@
 // What all parts of the element say in the same way: seats, sums, times. And their buttons, which say by `data-do` what they do.
 
+import { translateDayPeriod } from "../day-period";
 import { isStanding } from "../hall/standing";
 import type { Hall } from "../hall/types";
 import { formatMoney } from "../money.mjs";
@@ -42,7 +43,7 @@ export const money = ({ sale, language }: PanelState, amount: number): string =>
 export const formatTime = ({ language, timeZone, sale: { venue } }: PanelState, time: number | string): string => {
   const zone = venue.timeZone || timeZone || undefined;
   const make = () => new Intl.DateTimeFormat(language === "en" ? "en-GB" : language, { dateStyle: "full", timeStyle: "short", timeZone: zone });
-  return cacheFormat(`${language} time ${zone}`, make).format(new Date(time));
+  return translateDayPeriod(cacheFormat(`${language} time ${zone}`, make).format(new Date(time)));
 };
 
 export function nameSeat(hall: Hall, words: Words, seat: number): string {
@@ -79,7 +80,7 @@ export const seatsMaxOf = ({ performance: { limits } }: Sale): number => Math.mi
 
 /** How many seats "the best" are, and `more`: as many as one may hold, and as the open standing area has. */
 export function partyOf({ party, sale, buyer, area }: PanelState, more = 0): number {
-  const max = Math.min(buyer?.isPicking ? buyer.options.pickMax - buyer.chosen.size : seatsMaxOf(sale), sale.freeOfBlock[area] ?? Infinity);
+  const max = Math.min(buyer?.isPicking ? buyer.options.pickMax - buyer.chosen.size : seatsMaxOf(sale), sale.freeOfBlock[area] || Infinity);
   return Math.max(1, Math.min(Math.min(party, max) + more, max));
 }
 

@@ -52,7 +52,7 @@ const NOWHERE: Spot = { seat: -1, block: -1 };
 /** An object, so that the compiler reports a missing attribute. `token-lasts` is read each time it is needed. */
 const OBSERVED: Record<Exclude<keyof SeatMapAttributes, "token-lasts">, true> = {
   server: true, performance: true, buyer: true, lang: true, theme: true, "time-zone": true, token: true,
-  "access-code": true, allotment: true, mode: true, "pick-max": true,
+  "access-code": true, allotment: true, mode: true, "pick-max": true, "pick-prices": true,
 };
 
 /** Server-side rendering has no `HTMLElement`. There the class is declared, but never used. */
@@ -206,6 +206,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       const id = this.getAttribute("buyer");
       const accessCode = this.getAttribute("access-code") ?? "";
       const pickMax = this.getAttribute("mode") === "pick" ? Math.max(0, Math.floor(Number(this.getAttribute("pick-max")))) || seatsMaxOf(sale) : 0;
+      sale.deriveStates(this.getAttribute("pick-prices")?.split(" ").map(Number));
       const buyer = id ? new Buyer(api, sale, id, () => this.changed(), { accessCode, pickMax }) : null;
       const area = sale.hall.seated ? -1 : Math.max(0, sale.freeOfBlock.findIndex(free => free > 0));
       this.state = { sale, buyer, words, language: this.language, timeZone: this.getAttribute("time-zone") ?? "", colors: [], party: 2, category: -1, area, asked: -1, openRow: -1, isOffline: false, hasPicture: false };
@@ -304,7 +305,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       const { first } = sale.hall.blocks[block];
       const [free, category] = [sale.freeOfBlock[block], sale.hall.category[first]];
       const isLit = free > 0 && (state.category < 0 || state.category === category);
-      return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, [words.placesLeft(free), money(state, sale.amountOf(first))]);
+      return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, [free || !state.buyer?.isPicking ? words.placesLeft(free) : "", money(state, sale.amountOf(first))]);
     };
     return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: words.left, styleStanding: styleArea };
   }
@@ -498,6 +499,8 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
         void buyer?.wait(seats);
       },
       leave: () => buyer?.stopWaiting(seats[0]),
+      group: () => buyer?.waitAsGroup(target.dataset.name!, partyOf(state)),
+      ungroup: () => buyer?.leaveGroup(target.dataset.name!),
       extend: () => claim && buyer?.extend(claim),
       release: () => claim && buyer?.release(claim),
       pay: () => claim && this.tell("earlybird-pay", { hold: claim.name, seats: claim.seats, amountMinor: claim.amount, currency: state.sale.performance.currencyCode }),

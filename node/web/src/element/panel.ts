@@ -8,6 +8,7 @@ import type { Buyer, Claim } from "./buyer";
 import { describeCompanions } from "./companions";
 import { button, colorOf, describeParty, describeSum, formatTime, mainButton, money, nameAllLeft, nameSeat, partyOf, type PanelState } from "./describe";
 import { h } from "./dom";
+import { offerGroup } from "./groups";
 import { describeAsked, describeNotice, describeSale, isClosed } from "./notices";
 import { describeStanding } from "./standing";
 import { describeTickets } from "./tickets";
@@ -49,7 +50,7 @@ function describeFoot(state: PanelState) {
 
 function describePrices(state: PanelState) {
   const { sale, words, category } = state;
-  const rows = sale.prices.map((price, index) => price.total > 0 &&
+  const rows = [...sale.prices.entries()].sort(([, a], [, b]) => b.amount - a.amount).map(([index, price]) => price.total > 0 &&
     h("button", { type: "button", class: "price", "data-do": "price", "data-category": index, "aria-pressed": String(index === category), "--color": colorOf(state, index), "--part": `${(100 * price.free) / Math.max(1, price.total)}%` },
       h("i", { class: "chip" }), h("b", {}, price.category), h("span", {}, words.left(price.free)), h("strong", {}, money(state, price.amount)), h("i", { class: "gauge" })));
   return h("section", { class: "prices", "data-key": "prices" }, rows);
@@ -62,8 +63,10 @@ function describeFee(state: PanelState) {
 }
 
 function describeBest(state: PanelState) {
+  const wanted = state.sale.prices.filter((price, index) => price.total > 0 && (state.category < 0 || state.category === index));
+  const group = wanted.every(price => price.free < partyOf(state)) && offerGroup(state, wanted.sort((a, b) => b.amount - a.amount).map(price => price.category));
   return h("section", { class: "best", "data-key": "best" },
-    describeParty(state), button("best", state.words.findBest(partyOf(state)), { disabled: state.buyer?.isBusy || isClosed(state.sale) }));
+    describeParty(state), group || button("best", state.words.findBest(partyOf(state)), { disabled: state.buyer?.isBusy || isClosed(state.sale) }));
 }
 
 /** Tells the buyer that the free seats include an allotment's. */
@@ -129,12 +132,14 @@ function describeOffer(state: PanelState, offer: Claim) {
 }
 
 function describeWaiting({ buyer, sale, words }: PanelState) {
-  if (!buyer?.waiting.size) return null;
+  if (!buyer || !(buyer.waiting.size + buyer.groups.size)) return null;
   // In a draw, nobody is ahead of anybody.
   const place = (position: number) => !sale.performance.returnPolicy?.draw && h("small", {}, words.ahead(position));
   const rows = [...buyer.waiting].map(([seat, position]) =>
     h("li", { "data-key": `wait-${seat}` }, h("span", {}, isStanding(sale.hall, seat) ? sale.hall.blocks[sale.hall.block[seat]].name : nameSeat(sale.hall, words, seat), place(position)), button("leave", words.stopWaiting, { class: "link", "data-seat": seat })));
-  return h("section", { class: "waiting", "data-key": "waiting" }, h("h3", {}, words.youWait), h("ul", {}, rows));
+  const groups = [...buyer.groups].map(([category, { count, position }]) =>
+    h("li", { "data-key": `group-${category}` }, h("span", {}, words.groupOf(count, category), place(position)), button("ungroup", words.stopWaiting, { class: "link", "data-name": category })));
+  return h("section", { class: "waiting", "data-key": "waiting" }, h("h3", {}, words.youWait), h("ul", {}, groups, rows));
 }
 
 function describeBought(state: PanelState) {

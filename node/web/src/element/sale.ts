@@ -44,6 +44,8 @@ export class Sale {
   readonly prices: Price[];
   /** What single seats cost that have a price of their own. */
   private ownAmounts = new Map<number, number>();
+  /** The prices that can be chosen; none for all. */
+  private amounts: number[] | undefined;
   /** How many colours they have. */
   colors = 0;
   /** As it was last read: an administrator may change what is sold, and how. */
@@ -60,7 +62,8 @@ export class Sale {
   private etag: string;
 
   private constructor(private readonly api: Api, performance: Performance, seats: SeatMapMessage, readonly venue: Venue, readonly hall: Hall) {
-    this.states = new Uint8Array(hall.count);
+    // No seat is counted as free yet.
+    this.states = new Uint8Array(hall.count).fill(SeatState.BLOCKED);
     this.publicStates = new Uint8Array(hall.count);
     this.freeOfBlock = new Uint32Array(hall.blocks.length);
     this.prices = hall.categories.map(category => ({ category, amount: 0, color: 0, free: 0, total: 0 }));
@@ -92,6 +95,12 @@ export class Sale {
   /** What a seat costs as an ordinary ticket. */
   amountOf(seat: number): number {
     return this.ownAmounts.get(seat) ?? this.prices[this.hall.category[seat]].amount;
+  }
+
+  /** Derives all `states` anew. With `amounts`, a free seat of another price is shown as blocked. */
+  deriveStates(amounts: number[] | undefined = this.amounts): void {
+    this.amounts = amounts;
+    this.publicStates.forEach((state, seat) => this.set(seat, state));
   }
 
   /** The allotment from which a free seat would be held; none for a public seat. */
@@ -207,11 +216,9 @@ export class Sale {
 
   private startOver({ states, version, generation }: SeatMapMessage): null {
     this.publicStates.set(states.subarray(0, this.states.length));
-    this.states.set(this.publicStates);
-    for (const seat of this.allotted.keys()) if (this.allotmentOf(seat)) this.states[seat] = SeatState.FREE;
+    this.deriveStates();
     this.areAllotmentsStale ||= this.allotments.length > 0;
     [this.version, this.generation] = [version, generation];
-    this.count();
     return null;
   }
 
@@ -238,21 +245,11 @@ export class Sale {
 
   private set(seat: number, publicState: number) {
     this.publicStates[seat] = publicState;
-    const state = this.allotmentOf(seat) ? SeatState.FREE : publicState;
+    let state = this.allotmentOf(seat) ? SeatState.FREE : publicState;
+    if (state === SeatState.FREE && this.amounts?.includes(this.amountOf(seat)) === false) state = SeatState.BLOCKED;
     const freed = Number(state === SeatState.FREE) - Number(this.states[seat] === SeatState.FREE);
     this.states[seat] = state;
     this.freeOfBlock[this.hall.block[seat]] += freed;
     this.prices[this.hall.category[seat]].free += freed;
-  }
-
-  private count() {
-    this.freeOfBlock.fill(0);
-    for (const price of this.prices) price.free = 0;
-    const { states, freeOfBlock, prices, hall: { block, category } } = this;
-    for (let seat = 0; seat < states.length; seat++) {
-      if (states[seat] !== SeatState.FREE) continue;
-      freeOfBlock[block[seat]]++;
-      prices[category[seat]].free++;
-    }
   }
 }

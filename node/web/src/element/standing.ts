@@ -3,6 +3,7 @@
 import type { Hall } from "../hall/types";
 import { button, colorOf, describeParty, describeSum, mainButton, money, partyOf, type PanelState } from "./describe";
 import { h } from "./dom";
+import { offerGroup } from "./groups";
 import { isClosed } from "./notices";
 
 /** The area that a price stands for: the first one of a category without seats. -1 if the category has seats. */
@@ -31,7 +32,9 @@ function describeChoice(state: PanelState): (HTMLElement | false)[] {
   const { first } = sale.hall.blocks[area];
   if (!sale.freeOfBlock[area]) {
     const canWait = !buyer.isPicking && !buyer.waiting.has(first);
-    return [h("p", { "data-key": "full" }, words.areaFull, canWait && ` ${words.areaWaitNote}`), canWait && mainButton(state, "wait", words.wait(1), { "data-seat": first })];
+    const group = offerGroup(state, [sale.prices[sale.hall.category[first]].category]);
+    const single = canWait && button("wait", words.wait(1), { "data-seat": first, disabled: buyer.isBusy });
+    return [h("p", { "data-key": "full" }, words.areaFull, canWait && ` ${words.areaWaitNote}`), group && h("div", { class: "best", "data-key": "group" }, describeParty(state), group), single];
   }
   const party = partyOf(state);
   return [

@@ -75,6 +75,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .price .gauge, .clock .gauge { display: block; height: 4px; border-radius: 2px; background: linear-gradient(var(--color), var(--color)) no-repeat 0 / var(--part) 100% var(--line); }
 .fee { margin-top: -12px; color: var(--ink2); font-size: 13px; line-height: 20px; }
 .best { display: flex; gap: 8px; }
+.best > button.main { position: static; height: 44px; font-size: inherit; }
 .best > button { flex: 1; min-width: 0; padding: 0 8px; }
 .party { display: flex; align-items: center; border: 1px solid var(--edge); border-radius: 10px; }
 .party button { border: 0; height: 38px; width: 34px; padding: 0; color: var(--ink2); }

@@ -1,6 +1,6 @@
 // Downloads the seats of a venue, and builds its hall. Standing places come from `Venue.standing_areas`, not from a list.
 
-import type { Venue, VenueArea } from "../api/earlybird/v1/catalog_pb";
+import type { Seat, Venue, VenueArea } from "../api/earlybird/v1/catalog_pb";
 import { buildArea } from "../hall/area";
 import { buildHall } from "../hall/hall";
 import { unpackPlaces } from "../hall/places";
@@ -24,11 +24,15 @@ export async function loadVenue(api: Api, name: string, server: string | null): 
   const seated = venue.standingAreas[0]?.firstSeat ?? venue.capacity;
   if (venue.capacity > seated * PLACES_PER_LISTED_SEAT) download.abort();
   const rows = (!download.signal.aborted && (await coming)) || (await listRows(api, venue, seated));
+  return { venue, hall: assembleHall(venue, rows) };
+}
+
+export function assembleHall(venue: Venue, rows: RowPlaces[]): Hall {
   const standing = venue.standingAreas.map(({ zone, category, capacity, corners }) => ({ zone, capacity, category: venue.categories.indexOf(category), corners: toPoints(corners) }));
   // A plan's standing area is also one of its areas, which would draw its shape and name twice.
   const areas = venue.areas.filter(area => !venue.standingAreas.some(({ corners }) => corners.join() === area.corners.join()));
   const seatRows = rows.filter(row => !standing.some(({ zone }) => zone === row.zone));
-  return { venue, hall: buildHall(seatRows, venue.categories, areas.flatMap(readArea), standing) };
+  return buildHall(seatRows, venue.categories, areas.flatMap(readArea), standing);
 }
 
 /** Reads the rows of a venue as the plain resource that caches keep; null if it cannot be read. */
@@ -44,11 +48,16 @@ async function fetchRows(server: string, venue: string, download: AbortControlle
   }
 }
 
-/** The same from the list of the first `count` seats, each as a row of its own. */
+/** The same from the list of the first `count` seats. */
 async function listRows(api: Api, { name: parent, categories }: Venue, count: number): Promise<RowPlaces[]> {
   if (!count) return [];
   const pageSize = Math.ceil(count / Math.ceil(count / PAGE));
   const seats = await readPages(pageToken => api.catalog.listSeats({ parent, pageSize, pageToken }, { timeoutMs: PAGE_MS_MAX }), page => page.seats, count);
+  return toRows(seats, categories);
+}
+
+/** Each seat as a row of its own. */
+export function toRows(seats: Seat[], categories: string[]): RowPlaces[] {
   return seats.map(({ zone, row, number, category, x, y, wheelchair, companionOf = -1 }) =>
     ({ zone, row, seats: [number], categories: [categories.indexOf(category)], x: [x], y: [y], wheelchair: [Number(wheelchair)], companionOf: [companionOf] }));
 }

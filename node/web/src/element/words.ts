@@ -83,6 +83,8 @@ export interface Words {
   takenNote: string;
   /** The same where the performance draws. */
   drawnNote: string;
+  waitAsGroup(count: number, category: string): string;
+  groupOf(count: number, category: string): string;
   youWait: string;
   ahead(position: number): string;
   stopWaiting: string;
@@ -182,11 +184,13 @@ const en: Words = {
   wait: () => "Join the waitlist",
   takenNote: "If this seat becomes available, it is offered to the first customer on the waitlist.",
   drawnNote: "If a seat in this price category becomes available, it is offered to a waitlisted customer chosen at random.",
+  waitAsGroup: (count, category) => `Wait for ${count} in ${category}${count > 1 ? ", together" : ""}`,
+  groupOf: (count, category) => `${count} in ${category}`,
   youWait: "Your waitlist",
   ahead: position => `Waitlist position #${position}`,
   stopWaiting: "Leave the waitlist",
-  offer: "A waitlist seat is available",
-  offerNote: "The seat is reserved for you until the timer runs out.",
+  offer: "An offer from the waitlist",
+  offerNote: "This offer is reserved for you until the timer runs out.",
   take: sum => `Buy for ${sum}`,
   letGo: "Decline offer",
   bought: "Your tickets",
@@ -207,6 +211,7 @@ const en: Words = {
     ALREADY_HOLDER: "You already have this seat.",
     ALREADY_WAITING: "You are already on the waitlist for this seat.",
     NOT_WAITING: "You are no longer on the waitlist for this seat.",
+    OLDER_NODES: "This is not possible yet. Please try again later.",
     WAITLIST_NOT_OPEN: "The waitlist is closed.",
     HOLD_EXPIRED: "Your reservation has expired and the seats were released.",
     HOLD_NOT_FOUND: "Your reservation has expired and the seats were released.",
@@ -308,6 +313,8 @@ const ko: Words = {
   wait: () => "예매 대기 신청",
   takenNote: "취소표가 나오면 대기 순번대로 예매 기회를 드립니다.",
   drawnNote: "같은 등급의 취소표가 나오면 대기자 중 추첨으로 예매 기회를 드립니다.",
+  waitAsGroup: (count, category) => `${category} ${count}매 ${count > 1 ? "연석 " : ""}대기 신청`,
+  groupOf: (count, category) => `${category} ${count}매`,
   youWait: "예매 대기 내역",
   ahead: position => `대기 순번 #${position}`,
   stopWaiting: "대기 취소",
@@ -333,6 +340,7 @@ const ko: Words = {
     ALREADY_HOLDER: "이미 선점했거나 예매한 좌석입니다.",
     ALREADY_WAITING: "이미 예매 대기를 신청한 좌석입니다.",
     NOT_WAITING: "이 좌석의 예매 대기 내역이 없습니다.",
+    OLDER_NODES: "아직 이용할 수 없습니다. 잠시 후 다시 시도해 주세요.",
     WAITLIST_NOT_OPEN: "예매 대기 신청 기간이 아닙니다.",
     HOLD_EXPIRED: "결제 가능 시간이 지나 좌석 선점이 해제되었습니다.",
     HOLD_NOT_FOUND: "결제 가능 시간이 지나 좌석 선점이 해제되었습니다.",

@@ -1,5 +1,6 @@
 // Describes the waiting room's page. `dom.ts` applies the differences.
 
+import { translateDayPeriod } from "../day-period";
 import type { Failure } from "../element/api";
 import { h } from "../element/dom";
 import { formatMoney, groupDigits } from "../money.mjs";
@@ -98,7 +99,7 @@ function formatTime({ language, timeZone }: View, date: RoomDate | undefined, ti
   const key = `${language} ${zone}`;
   const format = formats.get(key) ?? new Intl.DateTimeFormat(language === "en" ? "en-GB" : language, { dateStyle: "full", timeStyle: "short", timeZone: zone });
   formats.set(key, format);
-  return format.format(new Date(time));
+  return translateDayPeriod(format.format(new Date(time)));
 }
 
 function describeTitle(view: View): HTMLElement {

@@ -20,6 +20,16 @@ pub mod catalog_server {
             &self,
             request: tonic::Request<crate::v1::ImportVenueRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>> + Send;
+        /// Reads a file as `ImportVenue` does, and stores nothing. It needs the role `admin`, and ignores `venue_id` and `request_id`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn preview_venue(
+            &self,
+            request: tonic::Request<crate::v1::ImportVenueRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::PreviewVenueResponse>,
+            tonic::Status,
+        >> + Send;
         /// Returns a venue without its seats. `NOT_FOUND` (`VENUE_NOT_FOUND`).
         fn get_venue(
             &self,
@@ -187,6 +197,12 @@ pub mod catalog_server {
                     let inner = Arc::clone(&self.inner);
                     crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
                         <T as Catalog>::import_venue(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Catalog/PreviewVenue" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Catalog>::preview_venue(&inner, request).await
                     })
                 }
                 "/earlybird.v1.Catalog/GetVenue" => {
@@ -517,7 +533,8 @@ pub mod waitlist_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with WaitlistServer.
     pub trait Waitlist: std::marker::Send + std::marker::Sync + 'static {
-        /// Queues for a seat that is taken.
+        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such seats together, and with
+        /// `OLDER_NODES` before format version 10.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
         /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
@@ -529,7 +546,7 @@ pub mod waitlist_server {
             tonic::Response<crate::v1::WaitlistEntry>,
             tonic::Status,
         >> + Send;
-        /// Stops queueing for a seat. `NOT_FOUND` (`NOT_WAITING`).
+        /// Stops queueing for a seat, or as a group. `NOT_FOUND` (`NOT_WAITING`).
         fn leave_waitlist(
             &self,
             request: tonic::Request<crate::v1::LeaveWaitlistRequest>,
@@ -575,6 +592,9 @@ pub mod waitlist_server {
     /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
     /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
     /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
+    ///
+    /// A group queues for a `count` of seats together in a `category`, and is offered them as one hold. All waiters share one order: the earliest
+    /// whose wish the seats satisfy gets them.
     ///
     /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
     /// `UpdatePerformance` reopens the sale.
@@ -914,6 +934,31 @@ pub mod orders_server {
             &self,
             request: tonic::Request<crate::v1::ExchangeSeatsRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+        /// Puts seats of a paid order on sale again, under the performance's `resale_policy`. Their codes are void at once. When the next buyer has
+        /// paid, the order gets a refund with the reason `RESALE`.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`RESALE_NOT_ALLOWED`, `SEAT_LISTED`, `TICKET_TRANSFERRED`, `TICKET_USED`, `REFUND_NOT_ALLOWED`,
+        /// `REFUND_ACCOUNT_REQUIRED`, `ORDER_STATE`); `UNAVAILABLE` (`PROVIDER_UNAVAILABLE`).
+        fn list_for_resale(
+            &self,
+            request: tonic::Request<crate::v1::ListForResaleRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+        /// Tells the payout of a listing, or why there would be none. It does not ask the payment provider, as `ListForResale` does.
+        fn quote_resale(
+            &self,
+            request: tonic::Request<crate::v1::QuoteResaleRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::QuoteResaleResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Takes listed seats back, with new codes. A seller cannot withdraw a seat that another buyer holds. For an administrator, such a seat
+        /// returns if its hold ends unpaid.
+        ///
+        /// Errors: `ABORTED` (`SEAT_TAKEN`); `FAILED_PRECONDITION` (`RESALE_NOT_ALLOWED`).
+        fn withdraw_from_resale(
+            &self,
+            request: tonic::Request<crate::v1::WithdrawFromResaleRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
     }
     /// Orders: a hold being paid, paid, or refunded.
     #[derive(Debug)]
@@ -1056,6 +1101,24 @@ pub mod orders_server {
                     let inner = Arc::clone(&self.inner);
                     crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
                         <T as Orders>::exchange_seats(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Orders/ListForResale" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::list_for_resale(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Orders/QuoteResale" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::quote_resale(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Orders/WithdrawFromResale" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Orders>::withdraw_from_resale(&inner, request).await
                     })
                 }
                 _ => {
@@ -1480,6 +1543,19 @@ pub mod admin_server {
             &self,
             request: tonic::Request<crate::v1::UpdatePerformanceRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>> + Send;
+        /// Moves a performance to another date. Tickets stay valid, their holders get a mail, and orders from before the call are refunded in full
+        /// until `full_refund_close_time`. These times move by the same span as the start:
+        ///
+        /// - the close of the last sale phase, and changes between general phases from one day before the former start on;
+        /// - the release of each allotment that is still to come, and `companion_release_time`;
+        /// - the close of refunds.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
+        /// (`PERFORMANCE_CANCELLED`, `OLDER_NODES`).
+        fn postpone_performance(
+            &self,
+            request: tonic::Request<crate::v1::PostponePerformanceRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>> + Send;
         /// Ends the sale of a performance that will not take place, for good: holds are released, waitlists are emptied, and
         /// whoever wants seats is told `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`). A job then refunds every order in full, at a
         /// bounded rate; orders that are being paid are settled first. To cancel what is cancelled changes nothing and returns the
@@ -1632,6 +1708,12 @@ pub mod admin_server {
                     let inner = Arc::clone(&self.inner);
                     crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
                         <T as Admin>::update_performance(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Admin/PostponePerformance" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Admin>::postpone_performance(&inner, request).await
                     })
                 }
                 "/earlybird.v1.Admin/CancelPerformance" => {
@@ -2455,6 +2537,12 @@ pub mod payments_server {
             &self,
             request: tonic::Request<crate::v1::GetReportRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Report>, tonic::Status>> + Send;
+        /// Returns the figures with which a performance is settled: its tickets by type and price, tax, and attendance. The sums are those of
+        /// `GetReport`.
+        fn get_settlement(
+            &self,
+            request: tonic::Request<crate::v1::GetSettlementRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Settlement>, tonic::Status>> + Send;
         /// Lists the differences with the provider's books that are for people, oldest first. They were found by the comparisons that
         /// nodes make by themselves, or by `Reconcile` with `repair`. One is gone once both sides agree, which the next comparison sees.
         ///
@@ -2606,6 +2694,12 @@ pub mod payments_server {
                     let inner = Arc::clone(&self.inner);
                     crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
                         <T as Payments>::get_report(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Payments/GetSettlement" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Payments>::get_settlement(&inner, request).await
                     })
                 }
                 "/earlybird.v1.Payments/ListDifferences" => {
@@ -3199,6 +3293,14 @@ pub mod tickets_server {
             tonic::Response<crate::v1::ListTicketsResponse>,
             tonic::Status,
         >> + Send;
+        /// Returns the valid tickets of an order as a PDF file with one page for each, as the confirmation mail has it. The permissions are those
+        /// of `ListTickets`.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`, `TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`TICKETS_NOT_REVEALED`).
+        fn get_tickets_pdf(
+            &self,
+            request: tonic::Request<crate::v1::GetTicketsPdfRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::TicketsPdf>, tonic::Status>> + Send;
         /// Voids the code of a ticket, such as a lost or leaked one, and issues a new one. The new ticket is outside, even if the old code has
         /// entered, but its buyer can then still not refund or exchange it. A retry gets the first answer, or `TICKET_NOT_FOUND` if that ticket
         /// has become void.
@@ -3209,6 +3311,62 @@ pub mod tickets_server {
             request: tonic::Request<crate::v1::ReissueTicketRequest>,
         ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::IssuedTicket>,
+            tonic::Status,
+        >> + Send;
+        /// Offers tickets to another buyer, under the performance's `transfer_policy`. They stay valid until a buyer accepts with the `token`.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`TRANSFER_NOT_ALLOWED`, `TICKET_TRANSFERRED`, `TICKET_USED`, `SEAT_LISTED`, `SEAT_BLOCKED`, `ORDER_STATE`,
+        /// `MAIL_OFF`).
+        fn transfer_ticket(
+            &self,
+            request: tonic::Request<crate::v1::TransferTicketRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::TicketTransfer>,
+            tonic::Status,
+        >> + Send;
+        /// Returns a transfer that can be accepted now. The errors are those of `AcceptTransfer`.
+        fn get_transfer(
+            &self,
+            request: tonic::Request<crate::v1::GetTransferRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::TicketTransfer>,
+            tonic::Status,
+        >> + Send;
+        /// Lists the open transfers of an order for its payer.
+        fn list_transfers(
+            &self,
+            request: tonic::Request<crate::v1::ListTransfersRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListTransfersResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Makes the buyer the holder of a transfer's tickets, which get new codes. They count against `seats_per_buyer_max` of both buyers.
+        ///
+        /// Errors: `NOT_FOUND` (`TRANSFER_NOT_FOUND`); `FAILED_PRECONDITION` (`TRANSFER_NOT_ALLOWED`, `TICKET_USED`); `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`).
+        fn accept_transfer(
+            &self,
+            request: tonic::Request<crate::v1::AcceptTransferRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::TicketTransfer>,
+            tonic::Status,
+        >> + Send;
+        /// Withdraws a transfer that is not accepted yet. `NOT_FOUND` (`TRANSFER_NOT_FOUND`).
+        fn cancel_transfer(
+            &self,
+            request: tonic::Request<crate::v1::CancelTransferRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::TicketTransfer>,
+            tonic::Status,
+        >> + Send;
+        /// Gives received tickets back to the payer of their order, with new codes.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`TRANSFER_NOT_ALLOWED`, `TICKET_USED`).
+        fn return_ticket(
+            &self,
+            request: tonic::Request<crate::v1::ReturnTicketRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::TicketTransfer>,
             tonic::Status,
         >> + Send;
         /// Lists the public keys that verify codes.
@@ -3319,10 +3477,52 @@ pub mod tickets_server {
                         <T as Tickets>::list_tickets(&inner, request).await
                     })
                 }
+                "/earlybird.v1.Tickets/GetTicketsPdf" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::get_tickets_pdf(&inner, request).await
+                    })
+                }
                 "/earlybird.v1.Tickets/ReissueTicket" => {
                     let inner = Arc::clone(&self.inner);
                     crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
                         <T as Tickets>::reissue_ticket(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Tickets/TransferTicket" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::transfer_ticket(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Tickets/GetTransfer" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::get_transfer(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Tickets/ListTransfers" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::list_transfers(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Tickets/AcceptTransfer" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::accept_transfer(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Tickets/CancelTransfer" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::cancel_transfer(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Tickets/ReturnTicket" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Tickets>::return_ticket(&inner, request).await
                     })
                 }
                 "/earlybird.v1.Tickets/ListTicketKeys" => {
@@ -4463,6 +4663,29 @@ pub mod box_office_server {
             &self,
             request: tonic::Request<crate::v1::IssueComplimentaryRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+        /// Keeps free seats for a customer who pays later, such as one on the telephone. It is a hold with `box_office` that lasts up to 14 days,
+        /// is always durable, and cannot be extended. `SellHold` sells it, and `Seating.ReleaseHold` ends it.
+        ///
+        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`; `FAILED_PRECONDITION` (`HOLD_EXPIRED`:
+        /// `expire_time` has passed; `OLDER_NODES`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `hold_total_max`).
+        fn create_long_hold(
+            &self,
+            request: tonic::Request<crate::v1::CreateLongHoldRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Hold>, tonic::Status>> + Send;
+        /// Lists the live long holds of a performance, the next to lapse first.
+        fn list_long_holds(
+            &self,
+            request: tonic::Request<crate::v1::ListLongHoldsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListLongHoldsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Adds up the takings of a period by day, cashier and channel, over all performances that the caller may see. The sums are those of
+        /// `Payments.GetReport`. A caller without the role `admin` gets only the lines of cash and card terminals.
+        fn get_cash_up(
+            &self,
+            request: tonic::Request<crate::v1::GetCashUpRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::CashUp>, tonic::Status>> + Send;
     }
     /// Sales at the counter. Hold seats with `box_office`, take the money, and call `SellHold`. `Orders.ExchangeSeats` exchanges seats. A refund
     /// of a sale at the counter ends with `Orders.SettleRefund`, once the money is handed back.
@@ -4552,6 +4775,24 @@ pub mod box_office_server {
                     let inner = Arc::clone(&self.inner);
                     crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
                         <T as BoxOffice>::issue_complimentary(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.BoxOffice/CreateLongHold" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as BoxOffice>::create_long_hold(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.BoxOffice/ListLongHolds" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as BoxOffice>::list_long_holds(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.BoxOffice/GetCashUp" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as BoxOffice>::get_cash_up(&inner, request).await
                     })
                 }
                 _ => {
@@ -4886,6 +5127,1291 @@ pub mod waiting_rooms_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "earlybird.v1.WaitingRooms";
     impl<T> tonic::server::NamedService for WaitingRoomsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod ballots_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with BallotsServer.
+    pub trait Ballots: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates a ballot. A repetition with the same settings returns it.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn create_ballot(
+            &self,
+            request: tonic::Request<crate::v1::CreateBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Changes settings until the close. `performances` and `allotment` never change. `open_time`, `grades`, `seats_max` and `choices_max`
+        /// change only until the ballot opens.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        fn update_ballot(
+            &self,
+            request: tonic::Request<crate::v1::UpdateBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Calls a ballot off before its close, and mails its applicants. The allotment stays as it is. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        fn cancel_ballot(
+            &self,
+            request: tonic::Request<crate::v1::CancelBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Returns a ballot with the figures of its options.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        fn get_ballot(
+            &self,
+            request: tonic::Request<crate::v1::GetBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Lists ballots by name, without `status.options` and, before the close, without `status.applications`.
+        fn list_ballots(
+            &self,
+            request: tonic::Request<crate::v1::ListBallotsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListBallotsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Creates or replaces the buyer's one application. Its receipt stays the same. An application that succeeds takes part in the draw. A
+        /// repetition of the stored application also succeeds after the close.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`, `PRESALE_ONLY`); `RESOURCE_EXHAUSTED` (`OVERLOADED`).
+        fn apply(
+            &self,
+            request: tonic::Request<crate::v1::ApplyRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
+        /// Withdraws an application until the close. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        fn withdraw_application(
+            &self,
+            request: tonic::Request<crate::v1::WithdrawApplicationRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
+        /// Returns a buyer's application with its result.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`).
+        fn get_application(
+            &self,
+            request: tonic::Request<crate::v1::GetApplicationRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
+        /// Lists the applications of a buyer by ballot, or for an administrator those of a ballot by receipt.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        fn list_applications(
+            &self,
+            request: tonic::Request<crate::v1::ListApplicationsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListApplicationsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns a page of the published record. All pages together are the file that `earlybirdctl verify-ballot` checks. It names no buyer.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`DRAW_NOT_DUE`).
+        fn get_ballot_record(
+            &self,
+            request: tonic::Request<crate::v1::GetBallotRecordRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::GetBallotRecordResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// Sales by a draw. Buyers apply until a close, and winners get holds, which they pay as usual. `docs/api/ballots.md` is the guide.
+    #[derive(Debug)]
+    pub struct BallotsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> BallotsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for BallotsServer<T>
+    where
+        T: Ballots,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Ballots/CreateBallot" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::create_ballot(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/UpdateBallot" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::update_ballot(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/CancelBallot" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::cancel_ballot(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/GetBallot" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::get_ballot(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/ListBallots" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::list_ballots(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/Apply" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::apply(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/WithdrawApplication" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::withdraw_application(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/GetApplication" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::get_application(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/ListApplications" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::list_applications(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Ballots/GetBallotRecord" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Ballots>::get_ballot_record(&inner, request).await
+                    })
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for BallotsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Ballots";
+    impl<T> tonic::server::NamedService for BallotsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod api_keys_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ApiKeysServer.
+    pub trait ApiKeys: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates a key. Only this response has its `secret`. If the response is lost, revoke the key and create one with another id.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`API_KEY_EXISTS`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `api_keys`).
+        fn create_api_key(
+            &self,
+            request: tonic::Request<crate::v1::CreateApiKeyRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::ApiKey>, tonic::Status>> + Send;
+        /// Lists the keys by name, also expired and revoked ones.
+        fn list_api_keys(
+            &self,
+            request: tonic::Request<crate::v1::ListApiKeysRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListApiKeysResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Revokes a key for good. Within five seconds all nodes refuse it and end its streams. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`API_KEY_NOT_FOUND`).
+        fn revoke_api_key(
+            &self,
+            request: tonic::Request<crate::v1::RevokeApiKeyRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::ApiKey>, tonic::Status>> + Send;
+    }
+    /// API keys: bearer tokens that the nodes issue themselves, for backends and staff. An organiser's administrator manages only the keys of
+    /// that organiser.
+    #[derive(Debug)]
+    pub struct ApiKeysServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ApiKeysServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ApiKeysServer<T>
+    where
+        T: ApiKeys,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.ApiKeys/CreateApiKey" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as ApiKeys>::create_api_key(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.ApiKeys/ListApiKeys" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as ApiKeys>::list_api_keys(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.ApiKeys/RevokeApiKey" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as ApiKeys>::revoke_api_key(&inner, request).await
+                    })
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ApiKeysServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.ApiKeys";
+    impl<T> tonic::server::NamedService for ApiKeysServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod sign_in_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with SignInServer.
+    pub trait SignIn: std::marker::Send + std::marker::Sync + 'static {
+        /// Mails a new code, which replaces the one before. The response is the same whether the address is known or not.
+        ///
+        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `sign_ins_per_minute_max`);
+        /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
+        fn begin_sign_in(
+            &self,
+            request: tonic::Request<crate::v1::BeginSignInRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::BeginSignInResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Checks a code. A buyer's address that is new gets a random buyer id, and a contact. If the response is lost, begin again.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SIGN_IN_CODE_INVALID`).
+        fn complete_sign_in(
+            &self,
+            request: tonic::Request<crate::v1::CompleteSignInRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CompleteSignInResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
+        /// the buyer of its `verified_email`, or a new one. It keeps that buyer. The call needs no mail server.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn sign_in_with_identity(
+            &self,
+            request: tonic::Request<crate::v1::SignInWithIdentityRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CompleteSignInResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// Sign-in without a password: the node mails a code of six digits. A code lasts ten minutes, allows five attempts and works once. It is bound
+    /// to its purpose and to the organiser of the caller's token.
+    #[derive(Debug)]
+    pub struct SignInServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> SignInServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for SignInServer<T>
+    where
+        T: SignIn,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.SignIn/BeginSignIn" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as SignIn>::begin_sign_in(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.SignIn/CompleteSignIn" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as SignIn>::complete_sign_in(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.SignIn/SignInWithIdentity" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as SignIn>::sign_in_with_identity(&inner, request).await
+                    })
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for SignInServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.SignIn";
+    impl<T> tonic::server::NamedService for SignInServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod staff_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with StaffServer.
+    pub trait Staff: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates an account, and mails an invitation. An address has one account. A repetition returns it, and mails nothing.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`); `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`: `staff`).
+        fn invite_staff(
+            &self,
+            request: tonic::Request<crate::v1::InviteStaffRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::StaffAccount>,
+            tonic::Status,
+        >> + Send;
+        /// Lists the accounts by name, also removed ones.
+        fn list_staff(
+            &self,
+            request: tonic::Request<crate::v1::ListStaffRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListStaffResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Removes an account, forgets its address, and revokes its `api_keys`. Within five seconds all nodes refuse its tokens and end their
+        /// streams. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`STAFF_NOT_FOUND`).
+        fn remove_staff(
+            &self,
+            request: tonic::Request<crate::v1::RemoveStaffRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::StaffAccount>,
+            tonic::Status,
+        >> + Send;
+        /// Mails a code as `SignIn.BeginSignIn` does, if the address has an account. The response is the same if it has none.
+        ///
+        /// Errors: those of `BeginSignIn`.
+        fn begin_staff_sign_in(
+            &self,
+            request: tonic::Request<crate::v1::BeginStaffSignInRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::BeginSignInResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Checks a code, and returns a token for twelve hours. If the response is lost, begin again.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SIGN_IN_CODE_INVALID`).
+        fn complete_staff_sign_in(
+            &self,
+            request: tonic::Request<crate::v1::CompleteStaffSignInRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::StaffSession>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the subject, the roles and the organiser of the caller's token.
+        fn get_caller(
+            &self,
+            request: tonic::Request<crate::v1::GetCallerRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::GetCallerResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// Accounts of the people who use the console. They sign in with a mailed code. An organiser's administrator manages only the accounts of
+    /// that organiser.
+    #[derive(Debug)]
+    pub struct StaffServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> StaffServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for StaffServer<T>
+    where
+        T: Staff,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Staff/InviteStaff" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Staff>::invite_staff(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Staff/ListStaff" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Staff>::list_staff(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Staff/RemoveStaff" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Staff>::remove_staff(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Staff/BeginStaffSignIn" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Staff>::begin_staff_sign_in(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Staff/CompleteStaffSignIn" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Staff>::complete_staff_sign_in(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Staff/GetCaller" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Staff>::get_caller(&inner, request).await
+                    })
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for StaffServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Staff";
+    impl<T> tonic::server::NamedService for StaffServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod mail_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with MailServer.
+    pub trait Mail: std::marker::Send + std::marker::Sync + 'static {
+        /// Lists the messages that wait, and those of the last 30 days, the newest first.
+        fn list_mail(
+            &self,
+            request: tonic::Request<crate::v1::ListMailRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListMailResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns a message as it would be sent now. A sign-in code is masked.
+        ///
+        /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it is no longer true, or has no address).
+        fn preview_mail(
+            &self,
+            request: tonic::Request<crate::v1::PreviewMailRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::MailPreview>, tonic::Status>> + Send;
+        /// Queues a copy of a message with a `Message-ID` of its own, for the buyer's present address. Returns the copy.
+        ///
+        /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it has a sign-in code).
+        fn resend_mail(
+            &self,
+            request: tonic::Request<crate::v1::ResendMailRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::MailMessage>, tonic::Status>> + Send;
+        /// Queues a text for all ticket holders of a performance.
+        ///
+        /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
+        fn send_announcement(
+            &self,
+            request: tonic::Request<crate::v1::SendAnnouncementRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::MailMessage>, tonic::Status>> + Send;
+        /// Sends a message with a sample ticket at once, and returns the answer of the mail server.
+        fn send_test_mail(
+            &self,
+            request: tonic::Request<crate::v1::SendTestMailRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::SendTestMailResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// Mail to buyers. A node with `mail.smtp_url` queues it from the change feed, and writes each message when it sends it. Every method but
+    /// `ListMail` fails with `FAILED_PRECONDITION` (`MAIL_OFF`) on a node without that setting.
+    #[derive(Debug)]
+    pub struct MailServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> MailServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for MailServer<T>
+    where
+        T: Mail,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Mail/ListMail" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Mail>::list_mail(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Mail/PreviewMail" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Mail>::preview_mail(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Mail/ResendMail" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Mail>::resend_mail(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Mail/SendAnnouncement" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Mail>::send_announcement(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Mail/SendTestMail" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Mail>::send_test_mail(&inner, request).await
+                    })
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for MailServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Mail";
+    impl<T> tonic::server::NamedService for MailServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod contacts_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ContactsServer.
+    pub trait Contacts: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
+        /// permissions are those of `Orders.ListOrders` for this buyer.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn update_contact(
+            &self,
+            request: tonic::Request<crate::v1::UpdateContactRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Contact>, tonic::Status>> + Send;
+        /// Returns a contact, with the permissions of `UpdateContact`. `NOT_FOUND` (`CONTACT_NOT_FOUND`).
+        fn get_contact(
+            &self,
+            request: tonic::Request<crate::v1::GetContactRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Contact>, tonic::Status>> + Send;
+        /// Finds contacts, ordered by buyer id. A page looks at 50,000 contacts at most, so it may be empty and still have a `next_page_token`.
+        /// Needs the role `bff`, `cashier` or `admin`.
+        fn search_contacts(
+            &self,
+            request: tonic::Request<crate::v1::SearchContactsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::SearchContactsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Lists a buyer's holds, offers and waitlist entries in all performances. Waitlist entries of a performance that is not in memory are
+        /// found only if they were made while mail was on.
+        fn list_buyer_claims(
+            &self,
+            request: tonic::Request<crate::v1::ListBuyerClaimsRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::BuyerClaims>, tonic::Status>> + Send;
+        /// Returns the data that is stored about a buyer. A token that names an organiser gets only that organiser's part.
+        fn export_buyer(
+            &self,
+            request: tonic::Request<crate::v1::ExportBuyerRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::BuyerExport>, tonic::Status>> + Send;
+        /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
+        /// first request.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn request_erasure(
+            &self,
+            request: tonic::Request<crate::v1::RequestErasureRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ErasureRequest>,
+            tonic::Status,
+        >> + Send;
+        /// Lists the open requests for erasure by buyer id.
+        fn list_erasure_requests(
+            &self,
+            request: tonic::Request<crate::v1::ListErasureRequestsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListErasureRequestsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Closes a request for erasure without erasing the buyer. It succeeds also if there is none.
+        fn dismiss_erasure_request(
+            &self,
+            request: tonic::Request<crate::v1::DismissErasureRequestRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::DismissErasureRequestResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// Names and addresses of buyers, and the data of an account page.
+    ///
+    /// A buyer has one contact for each organiser, and one for the house. A token that names an organiser reaches only that organiser's contacts.
+    /// Mail, tickets and orders of a performance use the contact of its organiser, or else that of the house.
+    #[derive(Debug)]
+    pub struct ContactsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ContactsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ContactsServer<T>
+    where
+        T: Contacts,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Contacts/UpdateContact" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::update_contact(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Contacts/GetContact" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::get_contact(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Contacts/SearchContacts" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::search_contacts(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Contacts/ListBuyerClaims" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::list_buyer_claims(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Contacts/ExportBuyer" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::export_buyer(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Contacts/RequestErasure" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::request_erasure(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Contacts/ListErasureRequests" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::list_erasure_requests(&inner, request).await
+                    })
+                }
+                "/earlybird.v1.Contacts/DismissErasureRequest" => {
+                    let inner = Arc::clone(&self.inner);
+                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
+                        <T as Contacts>::dismiss_erasure_request(&inner, request).await
+                    })
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ContactsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Contacts";
+    impl<T> tonic::server::NamedService for ContactsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -157,6 +157,14 @@ pub(super) async fn compare_performance<'f>(
         };
         review.take_verdict(section, on.catalog().validate_performance(on.quick(request)).await.map(drop))?;
     }
+    let is_by_chance = wanted
+        .return_policy
+        .is_some_and(|policy| policy.draw && policy.rest_max.unwrap_or_default() != Default::default());
+    if wanted.resale_policy.is_some() && !is_by_chance {
+        review.notes.push(format!(
+            "warning: {name} has a resale_policy without return_policy.rest_max and return_policy.draw, so a seller can pass a seat to a partner"
+        ));
+    }
     if exists && wanted.start_time != before.start_time {
         warn_of_moved_orders(on, &name, review).await?;
         if section.has_field("phases")

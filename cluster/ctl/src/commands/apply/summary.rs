@@ -1,13 +1,14 @@
 //! The last line of `apply`: how many resources it creates, updates and leaves alone.
 
 /// The collections of the API, in the order in which they are changed, each with the noun for one resource.
-const COLLECTIONS: [(&str, &str); 6] = [
+const COLLECTIONS: [(&str, &str); 7] = [
     ("venues", "venue"),
     ("waitingRooms", "waiting room"),
     ("performances", "performance"),
     ("shows", "show"),
     ("accessCodeSets", "code set"),
     ("campaigns", "campaign"),
+    ("ballots", "ballot"),
 ];
 
 /// Counts by the index in [`COLLECTIONS`].

@@ -101,6 +101,13 @@ pub(super) fn to_stored_form(wanted: &Performance, before: &Performance) -> Perf
     if before.return_policy.is_none() && stored.return_policy.is_some_and(has_no_effect) {
         stored.return_policy = None;
     }
+    let transfers = stored.transfer_policy.as_mut().map(|policy| &mut policy.close_before_start);
+    for span in transfers
+        .into_iter()
+        .chain(stored.resale_policy.as_mut().map(|policy| &mut policy.close_before_start))
+    {
+        span.take_if(|span| *span == Duration::default());
+    }
     spell_tax_rates(&mut stored);
     stored
 }

@@ -39,7 +39,11 @@ impl AllotmentBook {
 impl Ledger {
     /// The id of the seat's unreleased allotment; empty for a public seat.
     pub(in crate::audit) fn allotment_of(&self, seat: SeatIndex) -> &str {
-        self.allotments.positions.get(&seat).map_or("", |&position| &self.settings.allotments()[position].id)
+        self.allotments
+            .positions
+            .get(&seat)
+            .filter(|_| !self.resales.is_listed(seat))
+            .map_or("", |&position| &self.settings.allotments()[position].id)
     }
 
     /// Whether a waiter may be offered the seat at the time of the current entry.

@@ -59,6 +59,7 @@ impl Ledger {
             Event::PaymentConfirmed { order, .. } | Event::LateSold { order, .. } => {
                 let seats = self.order(*order).map(|order| order.seats_left.clone()).unwrap_or_default();
                 self.issue_tickets(*order, &seats, findings);
+                self.resales.review_seats(&seats);
             }
             Event::SeatsExchanged { order, old_seats, new_seats, is_box_office } => {
                 if !is_box_office {
@@ -80,7 +81,7 @@ impl Ledger {
             }
             Event::RefundFailed { refund, .. } => self.mark_refund(*refund, false),
             Event::Refunded { refund, .. } => {
-                let seats = self.refund_mut(*refund).map(|refund| refund.seats.clone()).unwrap_or_default();
+                let seats = self.find_seats_with_tickets(*refund);
                 self.end_tickets(&seats);
             }
             _ => {}
@@ -133,12 +134,38 @@ impl Ledger {
     }
 
     fn mark_refund(&mut self, refund: RefundId, is_refunding: bool) {
-        for seat in self.refund_mut(refund).map(|refund| refund.seats.clone()).unwrap_or_default() {
+        for seat in self.find_seats_with_tickets(refund) {
             self.door.tickets.entry(seat).and_modify(|ticket| ticket.is_refunding = is_refunding);
         }
     }
 
-    fn require_unused(&self, seats: &[SeatIndex], findings: &mut Findings) {
+    /// The seats of a refund without the resold ones, whose tickets belong to other orders.
+    fn find_seats_with_tickets(&mut self, refund: RefundId) -> Vec<SeatIndex> {
+        let Some((order, seats)) = self.refund_mut(refund).map(|refund| (refund.order, refund.seats.clone()))
+        else {
+            return Vec::new();
+        };
+        seats
+            .into_iter()
+            .filter(|seat| self.door.tickets.get(seat).is_some_and(|ticket| ticket.order == order))
+            .collect()
+    }
+
+    /// Ends the tickets of listed seats, and returns their issue times.
+    pub(super) fn void_codes(&mut self, seats: &[SeatIndex]) -> Vec<Timestamp> {
+        self.end_tickets(seats)
+            .into_iter()
+            .map(|ticket| ticket.map_or(self.at, |ticket| ticket.issued_at))
+            .collect()
+    }
+
+    /// Gives a seat that returns to its seller a new ticket in the line of the `old` code.
+    pub(super) fn renew_code(&mut self, order: OrderId, old: ScannedCode, findings: &mut Findings) {
+        self.issue_tickets(order, &[old.0], findings);
+        self.continue_line(old, old.0, Vec::new());
+    }
+
+    pub(super) fn require_unused(&self, seats: &[SeatIndex], findings: &mut Findings) {
         let is_unused = |seat: &SeatIndex| {
             self.door.tickets.get(seat).is_none_or(|ticket| ticket.passages.is_empty())
                 && (self.form < Form::V10 || !self.has_entered(*seat))
@@ -154,6 +181,7 @@ impl Ledger {
         issued_at: Timestamp,
         findings: &mut Findings,
     ) {
+        self.transfers.without_new_code.retain(|other| *other != seat);
         let is_later =
             |old: &SoldTicket| old.order == order && issued_at > old.issued_at && issued_at >= self.at;
         if findings.require(Rule::Tickets, self.valid_ticket(seat).is_some_and(is_later), || {

@@ -18,12 +18,15 @@ impl Ledger {
         self.require_open(findings);
         if let Some(order) = self.order(id).filter(|_| !is_box_office) {
             self.require_no_pause(findings);
+            self.require_untransferred(id, old_seats, findings);
             self.require_no_lone_companion(id, old_seats, findings);
             self.require_bought_places(order.buyer, new_seats, findings);
             findings.require(Rule::Exchanges, self.may_buyer_exchange(order, old_seats, new_seats), || {
                 format!("the buyer of order {id} may not exchange {old_seats:?} for {new_seats:?}")
             });
         }
+        self.require_unlisted(new_seats, findings);
+        self.move_holders(id, old_seats, new_seats);
         let paid = OrderStateName::Paid;
         let Some(order) = self.change_order(id, paid, paid, Rule::Exchanges, findings) else { return };
         let is_one_for_one = old_seats.len() == new_seats.len()

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use earlybird_engine::{
-    BOX_OFFICE_SEATS_MAX, BuyerId, Form, HoldId, Millis, OrderId, SeatIndex, Seats, Settings, Timestamp,
+    BOX_OFFICE_SEATS_MAX, BuyerId, Form, HoldId, LONG_HOLD_MAX, Millis, OrderId, SeatIndex, Seats, Settings,
+    Timestamp,
 };
 
 use super::buyers::BuyerNumber;
@@ -22,6 +23,7 @@ pub(super) struct Hold {
     /// The order whose payment is in progress.
     pub(super) order: Option<OrderId>,
     pub(super) is_box_office: bool,
+    pub(super) is_long: bool,
     /// The number of payments that were begun.
     pub(super) payments: u32,
     /// Those that it was made under: it keeps its price.
@@ -57,7 +59,14 @@ impl Ledger {
         };
         let in_limits = record.claims <= buyer_max
             && seats.len() <= hold_max as usize
-            && deadline <= self.at.plus(limits.hold_total_ms_max);
+            && match self.allotments.origin.long_until_ms {
+                Some(until_ms) => {
+                    self.allotments.origin.is_box_office
+                        && deadline.0 <= until_ms
+                        && until_ms <= self.at.plus(LONG_HOLD_MAX).0
+                }
+                None => deadline <= self.at.plus(limits.hold_total_ms_max),
+            };
         findings.require(Rule::Limits, in_limits, || {
             let name = &record.name.0;
             format!(
@@ -88,8 +97,19 @@ impl Ledger {
         let (seats, created_at) = (Seats::from_slice(seats), self.at);
         let (extensions, order, payments, settings) = (0, None, 0, Arc::clone(&self.settings));
         let is_box_office = self.allotments.origin.is_box_office;
-        let hold =
-            Hold { buyer, seats, deadline, created_at, extensions, order, is_box_office, payments, settings };
+        let is_long = self.allotments.origin.long_until_ms.is_some();
+        let hold = Hold {
+            buyer,
+            seats,
+            deadline,
+            created_at,
+            extensions,
+            order,
+            is_box_office,
+            is_long,
+            payments,
+            settings,
+        };
         self.holds.insert(id, hold);
     }
 
@@ -114,6 +134,7 @@ impl Ledger {
         let Some(hold) = self.require_usable_hold(id, Rule::HoldInTime, findings) else { return };
         let limits = &self.settings.limits;
         let in_limits = deadline > hold.deadline
+            && !hold.is_long
             && hold.extensions < limits.hold_extensions_max
             && deadline <= hold.created_at.plus(limits.hold_total_ms_max);
         findings.require(Rule::Limits, in_limits, || {

@@ -4,12 +4,16 @@
 //! ```text
 //!  Entry ──► holds      claims on seats, deadlines      I1 I5 I10 I13
 //!       ├──► allotments who may hold which seat         I15
+//!       ├──► ballots    locks, turns of winners         I25
 //!       ├──► admissions who may hold seats at all       I20
 //!       ├──► orders     payments and refunds            I2 I3 I4
 //!       ├──► coupons    which order uses which          I14
 //!       ├──► exchanges  seats that replace others       I2 I17
 //!       ├──► door       tickets, scans, scanners        I18 I19
 //!       ├──► waitlists  joins, offers, who is eligible  I6 I7
+//!       ├──► groups     the same for seats together     I6 I7
+//!       ├──► resale     listed seats, payouts           I23
+//!       ├──► transfers  holders of tickets              I24
 //!       ├──► returns    rests and draws of freed seats  I5 I6 I7
 //!       ├──► requests   what had its effect             I8
 //!       └──► timing     epochs, lateness                I5 I9
@@ -20,10 +24,12 @@
 
 mod admissions;
 mod allotments;
+mod ballots;
 mod buyers;
 mod coupons;
 mod door;
 mod exchanges;
+mod groups;
 mod holds;
 mod money;
 mod orders;
@@ -31,10 +37,12 @@ mod payments;
 mod refunds;
 mod remaining_seats;
 mod requests;
+mod resale;
 mod returns;
 mod seats;
 mod taxes;
 mod timing;
+mod transfers;
 mod waitlists;
 
 use std::collections::BTreeMap;
@@ -42,7 +50,7 @@ use std::sync::Arc;
 
 use earlybird_engine::{
     Counts, CouponMinimum, Entry, Event, Form, HoldId, Layout, Millis, OrderId, OrderOrigin, SalePause,
-    SeatIndex, Settings, Timestamp,
+    SeatIndex, Seats, Settings, Timestamp,
 };
 
 use super::findings::Findings;
@@ -50,16 +58,20 @@ use super::report::Lateness;
 use super::rule::Rule;
 use admissions::AdmissionBook;
 use allotments::AllotmentBook;
+use ballots::BallotBook;
 use buyers::{BuyerBook, BuyerNumber};
 use coupons::CouponBook;
 use door::DoorBook;
+use groups::GroupBook;
 use holds::Hold;
 use orders::{Order, Refund};
 use payments::BegunPayment;
 use requests::RequestBook;
+use resale::ResaleBook;
 use returns::ReturnBook;
 use seats::SeatBook;
 use timing::Timing;
+use transfers::TransferBook;
 use waitlists::QueueBook;
 
 pub(super) use holds::HoldRecord;
@@ -74,6 +86,7 @@ pub(super) struct Ledger {
     seats: SeatBook,
     allotments: AllotmentBook,
     admissions: AdmissionBook,
+    ballots: BallotBook,
     holds: BTreeMap<HoldId, Hold>,
     holds_accepted: u64,
     /// By number.
@@ -89,6 +102,9 @@ pub(super) struct Ledger {
     begins_at: Option<Timestamp>,
     buyers: BuyerBook,
     queues: QueueBook,
+    groups: GroupBook,
+    resales: ResaleBook,
+    transfers: TransferBook,
     returns: ReturnBook,
     requests: RequestBook,
     timing: Timing,
@@ -119,6 +135,7 @@ impl Ledger {
             seats: SeatBook::new(&layout),
             allotments: AllotmentBook::new(&settings),
             admissions: AdmissionBook::default(),
+            ballots: BallotBook::default(),
             layout,
             settings,
             holds: BTreeMap::new(),
@@ -133,6 +150,9 @@ impl Ledger {
             begins_at: None,
             buyers: BuyerBook::default(),
             queues: QueueBook::default(),
+            groups: GroupBook::default(),
+            resales: ResaleBook::default(),
+            transfers: TransferBook::default(),
             returns: ReturnBook::default(),
             requests: RequestBook::default(),
             timing: Timing::new(expiry_bound),
@@ -168,6 +188,7 @@ impl Ledger {
             self.requests.remember_request(id, entry.at, sender, &self.settings.limits, findings);
         }
         for event in &entry.events {
+            self.follow_ballots(event, findings);
             self.apply_event(event, findings);
         }
         if let Some(reference) = extension.reference {
@@ -183,6 +204,9 @@ impl Ledger {
         }
         self.has_withheld_offers |= extension.withholds_offers && self.is_sale_over();
         self.require_rest(findings);
+        self.require_new_codes(findings);
+        self.require_sellers_served(findings);
+        self.require_no_group_fits(findings);
         self.require_nobody_eligible_waits(findings);
         self.require_sums(findings);
     }
@@ -204,6 +228,8 @@ impl Ledger {
         match event {
             Event::Held { buyer, .. }
             | Event::WaitlistJoined { buyer, .. }
+            | Event::GroupJoined { buyer, .. }
+            | Event::GroupLeft { buyer, .. }
             | Event::WaitlistLeft { buyer, .. } => Some(self.buyers.number_of(buyer)),
             Event::Extended { hold, .. } | Event::Released { hold } => {
                 self.holds.get(hold).map(|hold| hold.buyer)
@@ -254,7 +280,23 @@ impl Ledger {
                 self.join_waitlist(*seat, buyer, findings);
             }
             Event::WaitlistLeft { seat, buyer } => self.leave_waitlist(*seat, buyer, findings),
+            Event::GroupJoined { buyer, wish } => {
+                self.require_no_pause(findings);
+                self.require_admission(buyer, findings);
+                self.join_group(buyer, wish, findings);
+            }
+            Event::GroupLeft { buyer, wish } => self.leave_group(buyer, wish, findings),
+            Event::GroupOffered { buyer, offer } => self.offer_to_group(buyer, offer, findings),
+            Event::TransferOffered(_)
+            | Event::TransferCancelled(_)
+            | Event::TransferAccepted { .. }
+            | Event::TransferReturned { .. } => self.apply_transfer_event(event, findings),
+            Event::Listed(listing)
+            | Event::ListingEnded(listing)
+            | Event::ListingRecalled(listing)
+            | Event::Resold(listing) => self.apply_resale_event(event, listing, findings),
             Event::Blocked { seats } => {
+                self.require_unlisted(seats, findings);
                 self.seats.transfer_all(seats, SeatOwner::Nobody, SeatOwner::Administrator, findings);
             }
             Event::Unblocked { seats } => {
@@ -265,6 +307,8 @@ impl Ledger {
             Event::PerformanceCancelled => self.cancel_performance(findings),
             // The book of requests goes by their times.
             Event::RequestsForgotten | Event::RequestRecorded => {}
+            Event::BallotLocked(_) | Event::BallotEnded(_) => {}
+            Event::Postponed(former) => self.require_postponement(former, findings),
             Event::OrdersForgotten { orders } => self.forget_orders(orders, findings),
             Event::SalePaused { reason, holds_wait } => {
                 self.require_open(findings);
@@ -286,6 +330,7 @@ impl Ledger {
                 self.begins_at = terms.start_time;
                 self.has_withheld_offers = false;
                 self.reconsider_waiters();
+                self.groups.review_all();
             }
             Event::AllotmentReleased { id } => self.release_allotment(id, findings),
             Event::TicketReissued { order, seat, issued_at } => {
@@ -355,6 +400,7 @@ impl Ledger {
         self.require_open(findings);
         self.cancelled = true;
         self.empty_waitlists();
+        self.groups = GroupBook::default();
         let ended = self.holds.iter().filter(|(_, hold)| hold.order.is_none());
         let ended: Vec<_> = ended.map(|(id, hold)| (*id, hold.clone())).collect();
         for (id, hold) in ended {
@@ -411,16 +457,22 @@ impl Ledger {
     fn count_returned_seats(&mut self, buyer: BuyerNumber, seats: &[SeatIndex]) {
         // Saturating, since a journal with contradictions may give back the same seat twice.
         self.claims = self.claims.saturating_sub(seats.len() as u64);
+        self.lower_claims(buyer, seats.len());
+        self.resales.review_seats(seats);
+        let passed_on: Seats = seats.iter().copied().filter(|&seat| !self.is_due_back(seat)).collect();
+        self.seats_to_offer.extend_from_slice(&passed_on);
+        self.record_freed_seats(&passed_on, !self.buyers.get(buyer).name.is_nobody());
+    }
+
+    fn lower_claims(&mut self, buyer: BuyerNumber, count: usize) {
         let record = self.buyers.get_mut(buyer);
-        record.claims = record.claims.saturating_sub(seats.len() as u32);
-        let by_buyer = !record.name.is_nobody();
-        self.seats_to_offer.extend_from_slice(seats);
+        record.claims = record.claims.saturating_sub(count as u32);
         self.places_to_offer.extend(record.waits.iter().map(|wait| (wait.0, buyer)));
-        self.record_freed_seats(seats, by_buyer);
+        self.groups.review_buyer(buyer);
     }
 
     pub(super) fn counts(&self) -> Counts {
-        Counts { waiters: self.queues.waiters(), ..self.seats.counts() }
+        Counts { waiters: self.queues.waiters() + self.groups.waiters(), ..self.seats.counts() }
     }
 
     pub(super) fn owners(&self) -> impl Iterator<Item = (SeatIndex, SeatOwner)> {

@@ -140,6 +140,12 @@ impl Ledger {
         Some(order)
     }
 
+    /// Marks an order as changed by the current entry, whatever its state.
+    pub(super) fn touch_order(&mut self, id: OrderId, findings: &mut Findings) {
+        let state = self.order(id).map_or(OrderStateName::Paid, |order| order.state);
+        self.change_order(id, state, state, Rule::Journal, findings);
+    }
+
     pub(super) fn order_mut(&mut self, id: OrderId) -> Option<&mut Order> {
         let place = self.orders.binary_search_by_key(&id, |order| order.id).ok()?;
         self.orders.get_mut(place).filter(|order| !order.is_forgotten)

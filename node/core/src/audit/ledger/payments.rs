@@ -100,6 +100,7 @@ impl Ledger {
     /// Checks that the amount is the price of the tickets with their booking fees, less the discount, which is at most the price.
     fn require_charge(&self, hold: &Hold, payment: &BegunPayment<'_>, findings: &mut Findings) {
         if self.origin.as_ref().is_some_and(|origin| origin.channel() == SalesChannel::Complimentary) {
+            self.require_unlisted(&hold.seats, findings);
             let is_free = payment.amount_minor == 0
                 && payment.coupon.is_none()
                 && payment.charges == vec![SeatCharge::default(); hold.seats.len()];

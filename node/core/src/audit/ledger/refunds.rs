@@ -1,7 +1,7 @@
 //! Refunds, from their beginning until the provider has paid or refused them.
 
-use earlybird_engine::{Form, OrderId, OrderStateName, RefundFee, RefundId, RefundPolicy, RefundReason};
-use earlybird_engine::{RefundSchedule, SeatCharge, SeatIndex, Seats, Timestamp};
+use earlybird_engine::{Form, FormerStart, OrderId, OrderStateName, RefundFee, RefundId, RefundReason};
+use earlybird_engine::{SeatCharge, SeatIndex, Seats, Settings, Timestamp};
 
 use super::orders::{Order, Refund, RefundProgress};
 use super::{Ledger, SeatOwner};
@@ -30,12 +30,21 @@ impl Ledger {
             return;
         };
         order.captured_late |= late;
-        let has = refund.seats.iter().all(|seat| order.seats_left.contains(seat));
+        let (seats_left, is_gone) =
+            (order.seats_left.clone(), self.cancelled || refund.reason == RefundReason::DepositReverted);
+        // A seat that is still on sale is refunded only with its whole sale or its whole deposit.
+        let is_parted = |&seat: &SeatIndex| {
+            self.resales_of(refund.order)
+                .iter()
+                .any(|&(other, _, is_resold)| other == seat.0 && (is_resold || is_gone))
+        };
+        let has = refund.seats.iter().all(|seat| seats_left.contains(seat) || is_parted(seat));
         findings.require(Rule::Money, has && late == refund.seats.is_empty(), || {
             format!("refund {id} is of seats that order {} has not", refund.order)
         });
         self.require_terms(&refund, findings);
         if refund.reason == RefundReason::Buyer {
+            self.require_untransferred(refund.order, &refund.seats, findings);
             self.require_no_lone_companion(refund.order, &refund.seats, findings);
             self.require_minimum_spend(refund.order, &refund.seats, findings);
         }
@@ -57,12 +66,14 @@ impl Ledger {
         let share_minor = (self.form <= Form::V3).then(|| self.share_of_payment(record, seats)).flatten();
         let given_minor = amount_minor.checked_add(*fee_minor);
         let paid_minor = share_minor.filter(|_| share_minor == given_minor).or(paid_minor);
+        let (resale_fees_minor, resold) = self.sum_resale_fees(record, seats);
         let fee = match reason {
+            RefundReason::Resale => (resold == seats.len()).then_some(resale_fees_minor),
             RefundReason::Buyer => {
                 // What was promised is open to the buyer as well, until the performance begins.
                 let has_begun = self.begins_at.is_some_and(|begins_at| begins_at <= self.at);
-                let promised = (!has_begun).then_some(&record.promised.refunds);
-                let policies = promised.into_iter().chain([&self.settings.refunds]);
+                let promised = (!has_begun).then_some(&*record.promised);
+                let policies = promised.into_iter().chain([&*self.settings]);
                 let lowest = |fee_cap| {
                     let fee_by =
                         |policy| self.policy_fee(policy, record, seats, (paid_minor.unwrap_or(0), fee_cap));
@@ -70,12 +81,13 @@ impl Ledger {
                 };
                 // Releases of form 4 kept the fee of a seat that had cost less from what was paid for the others.
                 let of_old = (self.form <= Form::V4).then(|| lowest(FeeCap::AllSeats)).flatten();
-                of_old.filter(|fee| fee == fee_minor).or_else(|| lowest(FeeCap::EachSeat))
+                let by_policy = of_old.filter(|fee| fee == fee_minor).or_else(|| lowest(FeeCap::EachSeat));
+                if !has_begun && self.has_full_refund(record) { Some(0) } else { by_policy }
             }
             RefundReason::Admin | RefundReason::PaidOutside | RefundReason::PaidByProvider => {
                 Some(*fee_minor)
             }
-            RefundReason::PerformanceCancelled => self.cancelled.then_some(0),
+            RefundReason::PerformanceCancelled => self.cancelled.then_some(resale_fees_minor),
             RefundReason::LateCapture | RefundReason::DepositReverted => Some(0),
         };
         let right =
@@ -88,22 +100,37 @@ impl Ledger {
         });
     }
 
+    /// Whether the period of full refunds is open that a postponement has given an order.
+    fn has_full_refund(&self, order: &Order) -> bool {
+        let later =
+            self.settings.former_starts().iter().filter(|former| former.changed_at_ms >= order.began_at.0);
+        later.filter_map(|former| former.postponement.as_ref()).any(|it| it.full_refunds_until_ms > self.at.0)
+    }
+
+    /// Checks that the terms of this entry have the postponement, with the entry's time and the new start.
+    pub(super) fn require_postponement(&self, former: &FormerStart, findings: &mut Findings) {
+        let new_start = former.postponement.as_ref().map(|postponement| Timestamp(postponement.new_start_ms));
+        let is_in_terms = self.settings.former_starts().last() == Some(former) && self.begins_at == new_start;
+        findings.require(Rule::Journal, is_in_terms && former.changed_at_ms == self.at.0, || {
+            format!("the terms do not have the postponement {former:?}")
+        });
+    }
+
     /// The fee for a refund that a buyer asks for now; none if the policy does not let them.
     fn policy_fee(
         &self,
-        policy: &RefundPolicy,
+        settings: &Settings,
         order: &Order,
         seats: &[SeatIndex],
         (paid_minor, fee_cap): (i64, FeeCap),
     ) -> Option<i64> {
+        let policy = &settings.refunds;
         // Releases of form 3 let buyers refund after the start where nothing else was said.
         let is_over = self.form > Form::V3 && policy.closes_at.is_some_and(|closes_at| self.at >= closes_at);
         if is_over || !policy.buyers_may_refund {
             return None;
         }
-        let scheduled =
-            policy.schedule.as_ref().and_then(|schedule| self.scheduled_fee(schedule, order, seats));
-        let fee = match (scheduled, policy.fee) {
+        let fee = match (self.scheduled_fee(settings, order, seats), policy.fee) {
             (Some(fee), _) => fee,
             (None, RefundFee::BasisPoints(points)) => i128::from(paid_minor) * i128::from(points) / 10_000,
             (None, RefundFee::PerSeatMinor(fee)) if fee_cap == FeeCap::AllSeats => {
@@ -119,18 +146,23 @@ impl Ledger {
     }
 
     /// The fee of the first step that fits the day; none if there is no such step.
-    fn scheduled_fee(&self, schedule: &RefundSchedule, order: &Order, seats: &[SeatIndex]) -> Option<i128> {
+    fn scheduled_fee(&self, settings: &Settings, order: &Order, seats: &[SeatIndex]) -> Option<i128> {
+        let (schedule, paid_at) =
+            (settings.refunds.schedule.as_ref()?, order.paid_at.unwrap_or(order.began_at));
         let offsets = &schedule.clock.offsets;
         let day = |at: Timestamp| {
             let offset = offsets.iter().rev().find(|offset| offset.since <= at).or(offsets.first());
             let ahead_ms = 1_000 * i128::from(offset.map_or(0, |offset| offset.seconds));
             (i128::from(at.0) + ahead_ms).div_euclid(24 * 3_600_000)
         };
-        let since_payment = day(self.at) - day(order.paid_at.unwrap_or(order.began_at));
+        let since_payment = day(self.at) - day(paid_at);
         let until_start = (day(schedule.starts_at) - day(self.at)).max(0);
-        let step = schedule.steps.iter().find(|step| {
+        let hours_begun = self.at.since(paid_at).0.div_ceil(3_600_000);
+        let (_, step) = (0..).zip(&schedule.steps).find(|(position, step)| {
+            let is_late =
+                settings.refund_step_hours().get(position).is_some_and(|max| hours_begun > u64::from(*max));
             let latest = step.days_after_payment_max.map_or(i128::MAX, i128::from);
-            since_payment <= latest && until_start >= i128::from(step.days_before_start_min)
+            !is_late && since_payment <= latest && until_start >= i128::from(step.days_before_start_min)
         })?;
         let fee = |charge: SeatCharge| {
             let price = i128::from(charge.price_minor) - i128::from(charge.discount_minor);
@@ -171,7 +203,7 @@ impl Ledger {
         }
         let settled = [order.refunded_minor, order.fees_minor, order.reverted_minor];
         let left_minor = settled.iter().try_fold(order.amount_minor, |left, part| left.checked_sub(*part))?;
-        if going.len() == order.seats_left.len() {
+        if going.len() == order.seats_left.len() + self.resales_of(order.id).len() {
             return Some(left_minor);
         }
         let charges = order.seats.iter().zip(&order.charges).filter(|(seat, _)| going.contains(seat));
@@ -199,6 +231,10 @@ impl Ledger {
         let record = self.order(order_id);
         let is_reverted = refund.reason == RefundReason::DepositReverted;
         let lost = record.filter(|_| is_reverted).and_then(|record| self.paid_for(record, &refund.seats));
+        let freed: Seats =
+            refund.seats.iter().copied().filter(|&seat| !self.resales.has_line(order_id, seat)).collect();
+        let parted = self.resales.refund_lines(order_id, &refund.seats);
+        let has_parted = !self.resales_of(order_id).is_empty();
         let from = if was_refused { state_after_refusal(&refund) } else { OrderStateName::Refunding };
         let Some(order) = self.change_order(order_id, from, OrderStateName::Paid, Rule::Money, findings)
         else {
@@ -209,7 +245,7 @@ impl Ledger {
         order.refunded_minor = order.refunded_minor.saturating_add(refund.amount_minor);
         order.fees_minor = order.fees_minor.saturating_add(refund.fee_minor);
         order.reverted_minor = order.reverted_minor.saturating_add(lost.unwrap_or(0));
-        let is_all = order.seats_left.is_empty();
+        let is_all = order.seats_left.is_empty() && !has_parted;
         if is_all {
             order.state = OrderStateName::Refunded;
         }
@@ -223,10 +259,11 @@ impl Ledger {
             self.return_coupon(order_id, coupon.as_ref());
         }
         // An order whose payment was captured too late has no seats.
-        if !refund.seats.is_empty() {
-            self.seats.transfer_all(&refund.seats, SeatOwner::Order(order_id), SeatOwner::Nobody, findings);
+        if !freed.is_empty() {
+            self.seats.transfer_all(&freed, SeatOwner::Order(order_id), SeatOwner::Nobody, findings);
         }
         let returned: Seats = before.into_iter().filter(|seat| refund.seats.contains(seat)).collect();
+        self.lower_claims(buyer, parted);
         self.count_returned_seats(buyer, &returned);
         if refund.reason == RefundReason::Buyer {
             self.record_places_given_back(buyer, &returned);

@@ -11,7 +11,7 @@ use crate::audit::rule::Rule;
 #[derive(Debug, Default)]
 pub(super) struct ReturnBook {
     /// Seats that the current entry has freed, without those that rest.
-    freed: Vec<SeatIndex>,
+    pub(super) freed: Vec<SeatIndex>,
     /// Whether they have to rest, since a buyer gave them back.
     must_rest: bool,
     /// Whether the current entry sells seats to money that came late, which may end their rest before its time.
@@ -26,7 +26,7 @@ pub(super) struct ReturnBook {
 
 impl ReturnBook {
     pub(super) fn begin_entry(&mut self, events: &[Event]) {
-        self.sells_late = matches!(events.last(), Some(Event::LateSold { .. }));
+        self.sells_late = events.iter().any(|event| matches!(event, Event::LateSold { .. }));
         self.freed.clear();
         self.waiters.clear();
         self.must_rest = false;
@@ -90,6 +90,21 @@ impl Ledger {
         });
         let nobody = self.buyers.number_of(&BuyerId::nobody());
         self.insert_hold(id, nobody, seats, deadline, findings);
+    }
+
+    /// Takes a seat out of a hold of nobody. Returns false if the hold is a buyer's.
+    pub(super) fn shorten_rest(&mut self, id: HoldId, seat: SeatIndex) -> bool {
+        let Some(rest) = self.holds.get_mut(&id).filter(|hold| self.buyers.get(hold.buyer).name.is_nobody())
+        else {
+            return false;
+        };
+        rest.seats.retain(|other| *other != seat);
+        let nobody = rest.buyer;
+        if rest.seats.is_empty() {
+            self.holds.remove(&id);
+        }
+        self.lower_claims(nobody, 1);
+        true
     }
 
     /// Checks that the end of a hold is told as the end of a rest if nobody had the hold, and in no other case.
@@ -159,7 +174,7 @@ impl Ledger {
         }
     }
 
-    fn category_index_of(&self, seat: SeatIndex) -> Option<CategoryIndex> {
+    pub(super) fn category_index_of(&self, seat: SeatIndex) -> Option<CategoryIndex> {
         self.layout.seats.get(seat.as_usize()).map(|place| place.category)
     }
 }

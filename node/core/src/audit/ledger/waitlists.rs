@@ -24,8 +24,13 @@ impl QueueBook {
         self.waiters
     }
 
-    fn push(&mut self, seat: SeatIndex, buyer: BuyerNumber) -> u64 {
+    pub(super) fn next_joining(&mut self) -> u64 {
         self.joinings += 1;
+        self.joinings
+    }
+
+    fn push(&mut self, seat: SeatIndex, buyer: BuyerNumber) -> u64 {
+        self.next_joining();
         self.waiters += 1;
         self.queues.entry(seat).or_default().insert(self.joinings, buyer);
         self.joinings
@@ -42,7 +47,7 @@ impl QueueBook {
     }
 
     /// The waiters of a seat who joined before this joining, in order.
-    fn waiters_before(&self, seat: SeatIndex, joining: u64) -> impl Iterator<Item = BuyerNumber> {
+    pub(super) fn waiters_before(&self, seat: SeatIndex, joining: u64) -> impl Iterator<Item = BuyerNumber> {
         self.queues
             .get(&seat)
             .into_iter()
@@ -76,7 +81,11 @@ impl Ledger {
         self.add_place(seat, buyer);
         let record = self.buyers.get_mut(buyer);
         record.waits.push((seat, joining));
-        let (waits, waiters, limits) = (record.waits.len(), self.queues.len(seat), &self.settings.limits);
+        let (waits, waiters, limits) = (
+            record.waits.len() + self.groups.count_wishes(buyer),
+            self.queues.len(seat),
+            &self.settings.limits,
+        );
         let in_limits = waits <= limits.waitlist_entries_per_buyer_max as usize
             && waiters <= limits.waiters_per_seat_max as usize;
         findings.require(Rule::Limits, in_limits, || {
@@ -117,6 +126,7 @@ impl Ledger {
             format!("seat {seat} is offered to {name}, who does not wait for it")
         });
         self.require_eligible(seat, buyer, findings);
+        self.require_no_group_for(seat, joining.unwrap_or(u64::MAX), findings);
         let before = self.queues.waiters_before(waitlist, joining.unwrap_or(u64::MAX));
         let mut overtaken = 0;
         for waiter in before.filter(|&waiter| self.is_eligible(waiter) && !self.is_barred(waiter, seat)) {
@@ -212,7 +222,7 @@ impl Ledger {
             .map(|(seat, queue)| (*seat, queue.values().map(|buyer| &self.buyers.get(*buyer).name).collect()))
     }
 
-    fn is_eligible(&self, buyer: BuyerNumber) -> bool {
+    pub(super) fn is_eligible(&self, buyer: BuyerNumber) -> bool {
         self.buyers.get(buyer).claims < self.settings.limits.seats_per_buyer_max
     }
 

@@ -97,8 +97,18 @@ pub struct PaymentRecord {
     /// Refunds, oldest first.
     pub cancels: Vec<CancelRecord>,
     pub bank_refund: BankRefund,
+    pub refund_window: RefundWindow,
     /// None if there is none, or the seller has won it.
     pub dispute: Option<Dispute>,
+}
+
+/// For how long after a payment the provider refunds it. It depends on the payment method.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RefundWindow {
+    #[default]
+    Unlimited,
+    Days(u64),
+    SameKoreanMonth,
 }
 
 /// The buyer has asked the card's issuer for the money back.

@@ -6,6 +6,7 @@ pub(super) mod health;
 pub(super) mod http;
 pub(super) mod intents;
 pub(super) mod open;
+pub(super) mod probe;
 mod rate_queue;
 pub(super) mod stripe;
 pub(super) mod toss;

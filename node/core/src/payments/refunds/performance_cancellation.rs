@@ -189,9 +189,9 @@ impl JobKind for PerformanceCancellationJob {
         let (paying, pending, waiting, awaited) = shard.read_state(|state| {
             let (waiting, pending): (Vec<_>, Vec<_>) = state.pending_refunds().partition(|refund| {
                 self.payments.awaits_account(&shard.performance().id, refund.order)
-                    && state
-                        .order(refund.order)
-                        .is_some_and(|order| order.lines.sold_seats().len() == refund.seats.len())
+                    && state.order(refund.order).is_some_and(|order| {
+                        order.lines.sold_seats().len() + order.resales.len() == refund.seats.len()
+                    })
             });
             (state.paying_orders().count(), pending.len(), waiting.len(), describe_awaited_refunds(state))
         });

@@ -451,6 +451,7 @@ mod tests {
             cancels: cancels.iter().map(cancel).collect(),
             tax_free_minor: 0,
             bank_refund: crate::payments::BankRefund::NoResult,
+            refund_window: Default::default(),
         }
     }
 

@@ -10,12 +10,12 @@ use earlybird_persistence as store;
 use earlybird_persistence::{HoldToken, RefundAccount, StoreError};
 use tokio::time::Instant;
 
-use crate::payments::Payments;
+use crate::payments::{Payments, resale};
 use crate::sale::reply::{Failure, Reply, Unavailable};
 use crate::sale::shard::Shard;
 
 impl Payments {
-    /// Begins a refund to an account, or gives one an account that it waits for.
+    /// Begins a refund to an account, or gives one an account that it waits for, or lists seats with the account for their payout.
     ///
     /// # Errors
     /// The account cannot be stored. The shard's own errors are in the reply.
@@ -27,7 +27,8 @@ impl Payments {
         expires_at: Instant,
     ) -> Result<Reply, StoreError> {
         let now = shard.now();
-        let Action::BeginRefund { order, .. } = &command.action else {
+        let (Action::BeginRefund { order, .. } | Action::ListForResale { order, .. }) = &command.action
+        else {
             // Other actions refund nothing, so the account is ignored.
             return Ok(shard.submit_and_wait(command, Some(expires_at)).await);
         };
@@ -71,7 +72,7 @@ impl Payments {
         // 4. Have the shard decide the refund.
         let reply = shard.submit_and_wait(command, Some(expires_at)).await;
         // 5. Delete the account if it is certain that no refund needs it.
-        let is_under_way = |state: &State| state.pending_refund_of(order).is_some();
+        let is_under_way = |state: &State| resale::needs_account(state, order);
         let is_definite = reply.as_ref().err().is_none_or(Failure::has_changed_nothing);
         if is_kept && is_definite && !shard.read_state(is_under_way) {
             // If this fails, the account of the order's next refund overwrites it.
@@ -84,6 +85,10 @@ impl Payments {
 /// Whether the engine would accept the refund now, or has one pending that may wait for an account. What the provider does not pay back
 /// needs none here, and nobody would delete it.
 fn needs_account(state: &State, now: Timestamp, action: &Action) -> bool {
+    if let Action::ListForResale { buyer, order, seats, .. } = action {
+        return state.order(*order).is_some_and(|view| view.deposit_deadline.is_some())
+            && state.quote_resale(now, buyer, *order, seats).is_ok();
+    }
     let Action::BeginRefund { by, order, seats, .. } = action else { return false };
     state.order(*order).is_some_and(|view| view.route.provider().is_some())
         && (is_for_pending_refund(state, action) || state.quote_refund(now, by, *order, seats).is_ok())

@@ -58,6 +58,7 @@ impl ActorState {
             Action::ReleaseHold { hold, .. } => {
                 seats.extend(state.hold(*hold).iter().flat_map(|hold| hold.seats))
             }
+            Action::ListForResale { seats: listed, .. } => seats.extend(listed.iter().copied()),
             Action::BeginRefund { order, .. } => {
                 if let Some(order) = state.order(*order) {
                     seats.extend(order.lines.seats());
@@ -72,7 +73,10 @@ impl ActorState {
 /// Whether a command is a buyer's new demand for seats, as opposed to a step of a sale that has begun.
 fn is_shed_first(action: &Action) -> bool {
     match action {
-        Action::Hold { .. } | Action::HoldBestAvailable { .. } | Action::JoinWaitlist { .. } => true,
+        Action::Hold { .. }
+        | Action::HoldBestAvailable { .. }
+        | Action::JoinWaitlist { .. }
+        | Action::JoinGroup { .. } => true,
         Action::HoldWithAccess { request, .. } => !request.origin.is_box_office,
         _ => false,
     }

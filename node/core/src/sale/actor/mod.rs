@@ -3,6 +3,7 @@
 
 mod backpressure;
 mod expiry;
+mod follow_ups;
 mod long_commands;
 mod offers;
 mod releases;
@@ -99,6 +100,8 @@ pub(crate) struct ActorState {
     store_away_since: Option<Timestamp>,
     /// When the next allotment is to be released.
     release_at: Option<Timestamp>,
+    /// When the next step of transfer or resale is due.
+    follow_up_at: Option<Timestamp>,
     /// Seats that changed since the seat map was last published.
     changed: Vec<SeatIndex>,
     /// Whether the sale was paused, resumed or cancelled, or its terms were changed, since then.
@@ -132,12 +135,14 @@ impl Actor for ShardActor {
         match message {
             ShardMessage::Wake => {
                 state.release_due_allotments();
+                state.run_due_follow_ups();
                 if state.decide_waiting_commands(0) {
                     myself.send_message(ShardMessage::Wake)?;
                 }
             }
             ShardMessage::Tick => {
                 state.release_due_allotments();
+                state.run_due_follow_ups();
                 if state.expire_due_holds() {
                     myself.send_message(ShardMessage::Tick)?;
                 } else if state.is_delaying && state.decide_waiting_commands(COMMANDS_PER_TICK) {
@@ -162,6 +167,7 @@ impl ActorState {
             asked_store_at: None,
             store_away_since: None,
             release_at: shard.read_state(|state| Some(state.next_release()?.0)),
+            follow_up_at: shard.read_state(|state| state.next_follow_up(now)),
             changed: Vec::new(),
             is_sale_news: false,
             is_delaying: false,
@@ -315,6 +321,7 @@ impl ActorState {
                 if self.hold_ack_memory
                     && self.shard.has_valid_lease()
                     && matches!(answer, Answer::Held { .. })
+                    && !entry.is_long_hold()
                 {
                     outcome.replies.push((reply, Ok(answer)));
                 } else {
@@ -347,13 +354,17 @@ impl ActorState {
         self.shard.set_last_entry_time(entry.at);
         let is_news = |event: &Event| {
             changes_sale(event)
-                || matches!(event, Event::PerformanceCancelled | Event::AllotmentReleased { .. })
+                || matches!(
+                    event,
+                    Event::PerformanceCancelled | Event::AllotmentReleased { .. } | Event::BallotLocked(_)
+                )
         };
         if entry.events.iter().any(is_news) {
             self.shard.record_sale_change(state);
             self.is_sale_news = true;
             self.release_at = state.next_release().map(|(release_at, _)| release_at);
         }
+        self.follow_up_at = state.next_follow_up(entry.at);
         self.timers.arm_for_entry(state, entry);
         if let Some(Event::Scanned { .. } | Event::ScanAmended { .. }) = entry.events.first() {
             scan_metrics::count_scans(&entry.events);
@@ -407,8 +418,14 @@ impl ActorState {
 
     /// Sets the time at which the ticker sends the next `Tick`: the next deadline, or the next publication of the seat map.
     fn schedule_next_tick(&self) {
-        let expiry =
-            self.timers.next_due().into_iter().chain(self.release_at).min().map_or(NEVER_MS, |due| due.0);
+        let expiry = self
+            .timers
+            .next_due()
+            .into_iter()
+            .chain(self.release_at)
+            .chain(self.follow_up_at)
+            .min()
+            .map_or(NEVER_MS, |due| due.0);
         let overdue = if self.due_holds.is_empty() && !self.is_delaying { NEVER_MS } else { 0 };
         let publication = match self.has_news() {
             true => self.shard.seat_map.next_publication(self.published_at).0,

@@ -80,6 +80,14 @@ impl ActorState {
                     let (hold, seat, deadline) = (*hold, *seat, state.lapses_at(entry.at, *deadline));
                     news.push((buyer.clone(), OfferNews::Offered { hold, seat, deadline }));
                 }
+                Event::GroupOffered { buyer, offer } => {
+                    let (hold, seat, deadline) = (
+                        offer.hold_id(),
+                        offer.seat_indexes()[0],
+                        state.lapses_at(entry.at, offer.deadline()),
+                    );
+                    news.push((buyer.clone(), OfferNews::Offered { hold, seat, deadline }));
+                }
                 // Offers that have waited have another deadline from here on.
                 Event::SaleResumed if state.hold_time(entry.at) < entry.at => {
                     news.extend(open_offers(state, entry.at, state.holds()));
@@ -102,7 +110,7 @@ impl ActorState {
 }
 
 pub(super) fn makes_offer(entry: &Entry) -> bool {
-    entry.events.iter().any(|event| matches!(event, Event::Offered { .. }))
+    entry.events.iter().any(Event::is_offer)
 }
 
 /// The news for the buyer of a hold that ends without being paid for; none unless the hold was an offer.

@@ -75,6 +75,9 @@ impl Timers {
                 | Event::Extended { hold, deadline } => {
                     self.arm_timer(HoldDeadline { hold: *hold, deadline: *deadline });
                 }
+                Event::GroupOffered { offer, .. } => {
+                    self.arm_timer(HoldDeadline { hold: offer.hold_id(), deadline: offer.deadline() });
+                }
                 Event::PaymentDeclined { order, freed: false, .. } => {
                     if let Some(hold) = state.order(*order).and_then(|order| state.hold(order.hold)) {
                         self.arm_timer(hold.into());

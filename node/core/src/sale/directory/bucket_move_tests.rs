@@ -10,7 +10,8 @@ use earlybird_proto::cluster::peer_server::{Peer, PeerServer};
 use earlybird_proto::cluster::{
     AdmissionsResponse, AdmitRequest, ForgetEntrantRequest, ForgetEntrantResponse, HandOverRequest,
     HandOverResponse, LoadsRequest, LoadsResponse, PrepareRequest, PrepareResponse, ReadAdmissionRequest,
-    ReadDateRequest, ReadDateResponse, ReceiveRequest, ReceiveResponse,
+    ReadClaimsRequest, ReadClaimsResponse, ReadDateRequest, ReadDateResponse, ReceiveRequest,
+    ReceiveResponse,
 };
 use parking_lot::Mutex;
 use tokio::net::TcpListener;
@@ -93,6 +94,13 @@ impl Troubled {
 impl Peer for Troubled {
     async fn hand_over(&self, _: Request<HandOverRequest>) -> Result<Response<HandOverResponse>, Status> {
         Err(Status::unimplemented("it owns nothing"))
+    }
+
+    async fn read_claims(
+        &self,
+        request: Request<ReadClaimsRequest>,
+    ) -> Result<Response<ReadClaimsResponse>, Status> {
+        self.service.read_claims(request).await
     }
 
     async fn prepare(&self, request: Request<PrepareRequest>) -> Result<Response<PrepareResponse>, Status> {

@@ -11,6 +11,7 @@
 mod activation;
 mod bucket_move;
 mod buckets;
+mod claims;
 mod crashed_leases;
 mod numbers;
 mod read_ahead;
@@ -20,6 +21,8 @@ pub mod snapshots;
 mod supervisor;
 mod suspension;
 mod unreadable;
+
+pub use self::claims::list_waitlist_entries;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

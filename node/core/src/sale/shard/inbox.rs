@@ -42,6 +42,7 @@ impl QueuedCommand {
             | Action::ResumeSale
             | Action::ChangeTerms { .. }
             | Action::ReleaseAllotment { .. } => true,
+            Action::Ballot(request) => request.step == earlybird_engine::BallotStep::End,
             Action::Unblock { seats } => seats.len() > FEW_SEATS_MAX,
             _ => false,
         }

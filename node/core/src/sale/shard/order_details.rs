@@ -4,10 +4,11 @@ use std::borrow::Cow;
 
 use earlybird_engine::{Exchange, OrderOrigin, SalesChannel, last_exchange_time, seats_before_exchanges};
 use earlybird_engine::{
-    LineTax, OrderLine, OrderView, RefundReason, RefundState, RefundView, SeatIndex, State,
+    LineTax, OrderLine, OrderView, RefundReason, RefundState, RefundView, ResaleLine, ResaleStage, SeatIndex,
+    State,
 };
 use earlybird_persistence::{
-    ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, TaxDetails,
+    ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, ResaleDetails, TaxDetails,
 };
 
 /// The details of an order that have no column of their own.
@@ -31,6 +32,8 @@ pub fn order_details(state: &State, order: &OrderView<'_>) -> OrderDetails {
         note: order.origin.map(|origin| storable_text(&origin.note)).unwrap_or_default(),
         exchanges: order.exchanges.iter().map(exchange_details).collect(),
         taxes: tax_details(order.taxes),
+        transferred_seats: state.recipients_of(order.order).map(|(seat, _)| seat.0).collect(),
+        resales: order.resales.iter().map(resale_details).collect(),
         provider: route.map(|route| route.provider.as_str().into()).unwrap_or_default(),
         provider_account: route.map(|route| route.account.as_str().into()).unwrap_or_default(),
         payment_intent: route
@@ -60,6 +63,14 @@ pub fn stored_channel(channel: SalesChannel) -> Option<&'static str> {
         SalesChannel::BoxOfficeCash => Some("BOX_OFFICE_CASH"),
         SalesChannel::BoxOfficeCard => Some("BOX_OFFICE_CARD"),
         SalesChannel::Complimentary => Some("COMPLIMENTARY"),
+    }
+}
+
+fn resale_details(line: &ResaleLine) -> ResaleDetails {
+    ResaleDetails {
+        seat: line.seat,
+        payout_minor: line.payout_minor,
+        resold: line.stage() != ResaleStage::Listed,
     }
 }
 
@@ -123,6 +134,7 @@ pub fn refund_reason_name(reason: RefundReason) -> &'static str {
         RefundReason::DepositReverted => "DEPOSIT_REVERTED",
         RefundReason::PaidOutside => "PAID_OUTSIDE",
         RefundReason::PaidByProvider => "PAID_BY_PROVIDER",
+        RefundReason::Resale => "RESALE",
     }
 }
 

@@ -74,6 +74,16 @@ pub(crate) fn project_entry(
             Event::SeatsExchanged { order, old_seats, new_seats, .. } => {
                 (*order, ChangedSeats::Exchange { old_seats, new_seats })
             }
+            Event::TransferAccepted { transfer, .. } | Event::TransferReturned { transfer, .. } => {
+                (transfer.order_id(), ChangedSeats::None)
+            }
+            Event::Listed(listing) => (listing.order_id(), ChangedSeats::Listing(SeatGuard::Free, listing)),
+            Event::ListingEnded(listing) => {
+                (listing.order_id(), ChangedSeats::Listing(SeatGuard::Take, listing))
+            }
+            Event::ListingRecalled(listing) | Event::Resold(listing) => {
+                (listing.order_id(), ChangedSeats::None)
+            }
             event if changes_sale(event) => {
                 let projection = projection.get_or_insert_default();
                 projection.performance_changes = performance_changes(performance, state);
@@ -92,6 +102,11 @@ pub(crate) fn project_entry(
             ChangedSeats::Order(guard) => (guard, view.lines.seats()),
             ChangedSeats::Refund(refund) => {
                 (SeatGuard::Free, state.refund(refund).map_or(&[][..], |refund| refund.seats))
+            }
+            ChangedSeats::Listing(guard, listing) => {
+                let change = |seat| guard_change(performance, order, seat, guard);
+                projection.seat_changes.extend(listing.seat_indexes().into_iter().map(change));
+                continue;
             }
             ChangedSeats::Exchange { old_seats, new_seats } => {
                 let free = |seat: &SeatIndex| guard_change(performance, order, *seat, SeatGuard::Free);
@@ -124,6 +139,10 @@ fn due_settlement(state: &State, event: &Event) -> Option<DueSettlement> {
             state.order(*order).filter(is_open).map(|_| DueSettlement::Payment(*order))
         }
         Event::DepositCancelled { order, .. } => Some(DueSettlement::CancelledDeposit(*order)),
+        Event::ListingEnded(listing) => {
+            let order = state.order(listing.order_id()).filter(|order| order.deposit_deadline.is_some());
+            order.map(|order| DueSettlement::EndedListing(order.order))
+        }
         Event::RefundBegun { refund, .. } | Event::RefundAccountGiven { refund, .. } => {
             let is_open = |view: &RefundView<'_>| *view.state == RefundState::Pending;
             state.refund(*refund).filter(is_open).map(|_| DueSettlement::Refund(*refund))
@@ -136,6 +155,7 @@ enum ChangedSeats<'e> {
     None,
     Order(SeatGuard),
     Refund(earlybird_engine::RefundId),
+    Listing(SeatGuard, &'e earlybird_engine::Listing),
     Exchange { old_seats: &'e [SeatIndex], new_seats: &'e [SeatIndex] },
 }
 
@@ -187,7 +207,9 @@ pub fn order_state_name(order: &OrderView<'_>) -> &'static str {
     match order.state {
         OrderStateName::Paying if order.deposit_deadline.is_some() => "AWAITING_DEPOSIT",
         OrderStateName::Paying => "PAYING",
-        OrderStateName::Paid if order.lines.sold_seats().len() < order.lines.seats().len() => {
+        OrderStateName::Paid
+            if order.lines.sold_seats().len() + order.resales.len() < order.lines.seats().len() =>
+        {
             "PARTIALLY_REFUNDED"
         }
         OrderStateName::Paid => "PAID",

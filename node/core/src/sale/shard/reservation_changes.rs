@@ -42,7 +42,7 @@ pub(super) fn order_reservation_changes(
         }
         // The refund of a late capture has no seats, and another order of the hold may have the reservation.
         Event::Refunded { refund, .. } if !state.refund(*refund)?.seats.is_empty() => {
-            Some(order.lines.sold_seats().len())
+            Some(order.lines.sold_seats().len() + order.resales.len())
         }
         _ => None,
     };

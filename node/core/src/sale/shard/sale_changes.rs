@@ -63,6 +63,13 @@ impl Shard {
         })
     }
 
+    /// The time from which buyers get the codes of their tickets, unless it has passed.
+    #[must_use]
+    pub fn future_reveal_time(&self) -> Option<Timestamp> {
+        let before_start = self.read_state(|state| state.settings().reveal_before_start())?;
+        Some(Timestamp(self.start_time()?.0.saturating_sub(before_start.0))).filter(|at| self.now() < *at)
+    }
+
     /// Whether the performance is to be shown to nobody.
     #[must_use]
     pub fn is_deleted(&self) -> bool {

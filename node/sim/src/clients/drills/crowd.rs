@@ -76,6 +76,7 @@ impl Client {
             performance: target(),
             seat: 0,
             buyer_id: buyer.clone(),
+            ..Default::default()
         };
         let positions: Vec<u32> = self
             .demand_each(stayed.iter().map(look).collect())

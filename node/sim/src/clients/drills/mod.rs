@@ -82,13 +82,13 @@ impl Client {
     }
 
     /// All messages of a stream.
-    async fn demand_all<R: Rpc>(&self, node: Option<usize>, request: R) -> Result<Vec<R::Reply>> {
+    pub(crate) async fn demand_all<R: Rpc>(&self, node: Option<usize>, request: R) -> Result<Vec<R::Reply>> {
         let (attempt, describe) = self.await_answer(node, request).await;
         ensure!(attempt.is_replied(), "{}", describe());
         Ok(attempt.replies())
     }
 
-    async fn demand<R: Rpc>(&self, request: R) -> Result<R::Reply> {
+    pub(super) async fn demand<R: Rpc>(&self, request: R) -> Result<R::Reply> {
         self.demand_such(request, |_| true).await
     }
 
@@ -123,7 +123,7 @@ impl Client {
     }
 
     /// Imports one row of seats, and returns terms for it that are on sale from `opens_at` on.
-    async fn draft_spare_terms(&self, seats: u32, opens_at: u64) -> Result<v1::Performance> {
+    pub(super) async fn draft_spare_terms(&self, seats: u32, opens_at: u64) -> Result<v1::Performance> {
         let rows = (1..=seats).map(|seat| format!("A,1,{seat},Only\n"));
         let (venue_id, seating_plan) =
             (self.draw_spare_id(), format!("zone,row,seat,category\n{}", rows.collect::<String>()).into());
@@ -150,7 +150,7 @@ impl Client {
         }))
     }
 
-    async fn create_spare(&self, terms: v1::Performance) -> Result<v1::Performance> {
+    pub(super) async fn create_spare(&self, terms: v1::Performance) -> Result<v1::Performance> {
         let (performance_id, request_id) = (self.draw_spare_id(), self.dice.uuid());
         self.demand(v1::CreatePerformanceRequest { performance_id, performance: Some(terms), request_id })
             .await
@@ -163,7 +163,7 @@ impl Client {
     }
 
     /// `card` is the start of the payment key, which tells the provider how to behave.
-    fn draft_payment(&self, hold: &v1::Hold, card: &str) -> v1::PayHoldRequest {
+    pub(super) fn draft_payment(&self, hold: &v1::Hold, card: &str) -> v1::PayHoldRequest {
         let (request_id, v1::Hold { name, buyer_id, amount_minor, .. }) = (self.dice.uuid(), hold.clone());
         message!(PayHoldRequest {
             hold: name,

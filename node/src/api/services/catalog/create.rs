@@ -1,8 +1,8 @@
 //! Creates venues and performances, one for each `request_id`.
 
-use earlybird_core::catalog::{BodyError, PerformanceSpec, VenueBytes as _};
+use earlybird_core::catalog::{BodyError, PerformanceSpec, VenueBytes as _, VenueSummary};
 use earlybird_core::runtime::time::to_store;
-use earlybird_engine::{Form, LimitsOverTime, Rejection, Timestamp};
+use earlybird_engine::{Form, LimitsOverTime, Rejection, SeatIndex, Timestamp};
 use earlybird_persistence::{
     Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, PerformanceRow, RequestId,
     StoreError, VenueId, VenueRow,
@@ -20,7 +20,7 @@ use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
 use super::refunds::check_policy_format;
 use super::rooms::{join_rooms, named_rooms};
-use super::venue::wire_venue;
+use super::venue::{wire_seat, wire_venue};
 use super::{CatalogService, venue_not_found};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
@@ -70,6 +70,23 @@ impl CatalogService {
                 Err(Problem::new(Reason::VenueExists, message).into())
             }
         }
+    }
+
+    pub(super) async fn preview_plan(
+        &self,
+        request: &v1::ImportVenueRequest,
+    ) -> Result<v1::PreviewVenueResponse, Status> {
+        let mut wrong = Violations::default();
+        let front = wrong.check_value("front", read_front(request.front.as_ref())).flatten();
+        wrong.into_result(Reason::InvalidVenue)?;
+        let named = SeatingHints { front, wheelchair_categories: request.wheelchair_categories.clone() };
+        let (ImportedPlan { venue, front, warnings }, _) = self.read_plan(request, named).await?;
+        let summary = VenueSummary::new(&VenueId::from(""), &venue, to_store(self.node.clock.now()));
+        let import_report = Some(v1::ImportReport { front, warnings });
+        Ok(v1::PreviewVenueResponse {
+            venue: Some(v1::Venue { name: String::new(), import_report, ..wire_venue(&summary) }),
+            seats: (0..).map_while(|seat| wire_seat(SeatIndex(seat), &venue)).collect(),
+        })
     }
 
     /// Whether a request is the one that has created a stored row. Then that row is durable.

@@ -3,11 +3,14 @@
 mod allotments;
 mod create;
 mod dry_run;
+mod former_starts;
+mod handovers;
 mod hints;
 mod limits;
 mod listings;
 mod performance;
 mod phases;
+mod postpone;
 mod prices;
 mod refund_steps;
 mod refunds;
@@ -158,6 +161,14 @@ impl Catalog for CatalogService {
         caller.require_admin()?;
         caller.may_see(&request.get_ref().venue_id)?;
         self.create_venue(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn preview_venue(
+        &self,
+        request: Request<v1::ImportVenueRequest>,
+    ) -> Result<Response<v1::PreviewVenueResponse>, Status> {
+        Caller::of_request(&request).require_admin()?;
+        self.preview_plan(request.get_ref()).await.map(Response::new)
     }
 
     async fn get_venue(&self, request: Request<v1::GetVenueRequest>) -> Result<Response<v1::Venue>, Status> {

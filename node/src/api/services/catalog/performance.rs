@@ -9,9 +9,12 @@ use earlybird_persistence::CancellationRow;
 use earlybird_proto::v1;
 
 use super::allotments::{check_allotments, wire_allotment};
+use super::former_starts::wire_former_starts;
+use super::handovers::{check_resale_policy, check_transfer_policy, show_handover_policies};
 use super::limits::{check_limits, wire_limits};
 use super::phases::check_phases;
 use super::prices::{add_ticket_rules, check_booking_fee, check_prices, check_ticket_types};
+use super::refund_steps::read_step_hours;
 use super::refunds::{check_deposit_ttl, check_refund_policy, wire_deposit_ttl, wire_refund_policy};
 use super::returns::{check_return_policy, wire_return_policy};
 use super::seat_prices::{check_seat_prices, wire_seat_prices};
@@ -67,6 +70,9 @@ pub(super) fn check_spec(
             .as_ref()
             .is_some_and(|policy| policy.remaining_seats_must_qualify),
         tax: check_tax(wire, wrong),
+        transfer_policy: wire.transfer_policy.map(|policy| check_transfer_policy(policy, start_time, wrong)),
+        resale_policy: wire.resale_policy.map(|policy| check_resale_policy(policy, start_time, wrong)),
+        refund_step_hours: read_step_hours(wire.refund_policy.as_ref()),
         ..TermsExtension::default()
     };
     let mut spec = PerformanceSpec {
@@ -150,15 +156,20 @@ fn show_terms(
     shown.booking_fee_minor = settings.booking_fee_minor;
     shown.phases = settings.phases_with_rooms().map(|(phase, room)| wire_phase(phase, room)).collect();
     shown.limits = Some(wire_limits(&settings.limits));
-    shown.refund_policy =
-        Some(wire_refund_policy(&settings.refunds, settings.remaining_seats_must_qualify()));
+    shown.refund_policy = Some(wire_refund_policy(
+        &settings.refunds,
+        settings.remaining_seats_must_qualify(),
+        settings.refund_step_hours(),
+    ));
     shown.return_policy = wire_return_policy(settings.returns);
     shown.deposit_ttl = wire_deposit_ttl(settings.deposit_ttl_ms);
     shown.allotments = settings.allotments().iter().map(wire_allotment).collect();
     shown.companion_release_time = settings.companion_release_time().map(wire_time);
     shown.exchanges_max = settings.exchanges_max();
     shown.reveal_before_start = settings.reveal_before_start().map(wire_span);
+    shown.former_starts = wire_former_starts(settings);
     show_tax(shown, settings);
+    show_handover_policies(shown, settings);
 }
 
 /// How a performance was cancelled, on the wire.

@@ -1,5 +1,7 @@
 //! Refund fees that depend on the day, and the calendar of the venue that they are counted by.
 
+use std::collections::BTreeMap;
+
 use earlybird_core::runtime::time::{from_calendar, to_calendar};
 use earlybird_engine::{
     CloseBeforeStart, LocalClock, RefundFee, RefundSchedule, RefundStep, Timestamp, UtcOffset,
@@ -139,8 +141,15 @@ fn utc_offsets(zone: &TimeZone, starts_at: Timestamp) -> Vec<UtcOffset> {
     std::iter::once(first).chain(changes).collect()
 }
 
-pub(super) fn wire_step(step: &RefundStep) -> v1::RefundStep {
+/// The `hours_after_payment_max` of the steps that have one, by position.
+pub(super) fn read_step_hours(policy: Option<&v1::RefundPolicy>) -> BTreeMap<u32, u32> {
+    let hours = policy.into_iter().flat_map(|policy| &policy.steps).map(|step| step.hours_after_payment_max);
+    (0..).zip(hours).filter(|(_, hours)| *hours > 0).collect()
+}
+
+pub(super) fn wire_step(step: &RefundStep, hours_after_payment_max: u32) -> v1::RefundStep {
     v1::RefundStep {
+        hours_after_payment_max,
         days_after_payment_max: step.days_after_payment_max,
         days_before_start_min: step.days_before_start_min,
         fee_basis_points: step.basis_points,

@@ -12,16 +12,22 @@ use super::*;
 use crate::api::services::catalog::refunds::{check_refund_policy, wire_refund_policy};
 
 const KOREAN: &str = include_str!("../../../../../venues/refunds-korea.json");
+const STANDARD: &str = include_str!("../../../../../venues/refunds-korea-standard.json");
 const PRICES_MINOR: [i64; 2] = [150_000, 30_000];
 const BOOKING_FEE_MINOR: i64 = 2_000;
 const HOUR_MS: u64 = 3_600_000;
 
-/// The example file, as a client sends it.
 fn korean() -> v1::RefundPolicy {
-    let file: Value = serde_json::from_str(KOREAN).expect("JSON");
+    read_policy(KOREAN)
+}
+
+/// An example file, as a client sends it.
+fn read_policy(text: &str) -> v1::RefundPolicy {
+    let file: Value = serde_json::from_str(text).expect("JSON");
     let number = |value: &Value| value.as_u64().map(|number| number as u32);
     let step = |step: &Value| v1::RefundStep {
         days_after_payment_max: number(&step["days_after_payment_max"]),
+        hours_after_payment_max: number(&step["hours_after_payment_max"]).unwrap_or_default(),
         days_before_start_min: number(&step["days_before_start_min"]).unwrap_or_default(),
         fee_basis_points: number(&step["fee_basis_points"]),
         fee_per_seat_minor: step["fee_per_seat_minor"].as_i64(),
@@ -30,7 +36,7 @@ fn korean() -> v1::RefundPolicy {
     let close = &file["close_before_start"];
     v1::RefundPolicy {
         steps: file["steps"].as_array().expect("steps").iter().map(step).collect(),
-        close_before_start: Some(v1::CloseBeforeStart {
+        close_before_start: close.is_object().then(|| v1::CloseBeforeStart {
             days: number(&close["days"]).expect("days"),
             time: close["time"].as_str().expect("a time").to_owned(),
         }),
@@ -70,8 +76,21 @@ fn printed_fee(paid: &Zoned, now: &Zoned, start: &Zoned) -> Option<i64> {
     Some(PRICES_MINOR.into_iter().map(|price_minor| kept(price_minor) + BOOKING_FEE_MINOR).sum())
 }
 
+/// The same for the consumer dispute standard.
+fn standard_fee(paid: &Zoned, now: &Zoned, start: &Zoned) -> Option<i64> {
+    let percent = match (start.date() - now.date()).get_days() {
+        10.. => 0,
+        3.. if at(now).since(at(paid)) <= Millis(24 * HOUR_MS) => 0,
+        7.. => 10,
+        3.. => 20,
+        1.. => 30,
+        _ => 90,
+    };
+    (now < start).then(|| PRICES_MINOR.iter().sum::<i64>() * percent / 100)
+}
+
 /// A sale for ever of one seat in each category.
-fn sale(refunds: RefundPolicy) -> State {
+fn sale(refunds: RefundPolicy, refund_step_hours: BTreeMap<u32, u32>) -> State {
     let place = |seat: u32| SeatPlace {
         category: CategoryIndex(seat as u16),
         row: RowIndex(0),
@@ -99,7 +118,7 @@ fn sale(refunds: RefundPolicy) -> State {
         refunds,
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
-        extension: None,
+        extension: Some(Box::new(TermsExtension { refund_step_hours, ..TermsExtension::default() })),
     };
     State::new(Arc::new(layout), Arc::new(settings))
 }
@@ -130,16 +149,30 @@ fn buy(state: &mut State, now: Timestamp) {
     }
 }
 
-/// In Seoul, and where the clocks are set within these days.
 #[test]
 fn the_korean_table_is_kept_for_each_hour_of_60_days() {
+    check_each_hour(&korean(), printed_fee, 60);
+}
+
+#[test]
+fn the_korean_standard_is_kept_for_each_hour_of_14_days() {
+    check_each_hour(&read_policy(STANDARD), standard_fee, 14);
+}
+
+/// In Seoul, and where the clocks are set within these days.
+fn check_each_hour(
+    policy: &v1::RefundPolicy,
+    printed_fee: fn(&Zoned, &Zoned, &Zoned) -> Option<i64>,
+    days: u8,
+) {
     for (name, day) in [("Asia/Seoul", date(2027, 5, 15)), ("America/New_York", date(2027, 3, 20))] {
         let zone = TimeZone::get(name).expect("a time zone");
         let start = day.at(19, 30, 0, 0).to_zoned(zone.clone()).expect("a time");
-        let wire = v1::RefundPolicy { time_zone: name.into(), ..korean() };
-        let empty = sale(checked(&wire, Some(at(&start))).expect("a good policy"));
-        let first = day.saturating_sub(Span::new().days(60)).to_zoned(zone.clone()).expect("a time");
-        let hours: Vec<Zoned> = (0..60 * 24)
+        let wire = v1::RefundPolicy { time_zone: name.into(), ..policy.clone() };
+        let empty =
+            sale(checked(&wire, Some(at(&start))).expect("a good policy"), read_step_hours(Some(&wire)));
+        let first = day.saturating_sub(Span::new().days(days)).to_zoned(zone.clone()).expect("a time");
+        let hours: Vec<Zoned> = (0..u64::from(days + 1) * 24)
             .map(|hour| to_calendar(at(&first).plus(Millis(hour * HOUR_MS))).to_zoned(zone.clone()))
             .collect();
         for (hour, paid) in hours.iter().enumerate().step_by(7) {
@@ -166,7 +199,7 @@ fn a_policy_with_steps_is_shown_as_it_was_given() {
     let policy = checked(&korean(), start_time).expect("a good policy");
     let closes_at: jiff::Timestamp = "2027-05-14T17:00:00+09:00".parse().expect("a time");
     assert_eq!(policy.closes_at, Some(Timestamp(closes_at.as_millisecond().cast_unsigned())));
-    let shown = wire_refund_policy(&policy, false);
+    let shown = wire_refund_policy(&policy, false, &Default::default());
     assert_eq!((&shown.steps, &shown.time_zone), (&korean().steps, &korean().time_zone));
     assert_eq!(shown.close_before_start, korean().close_before_start);
     assert_eq!(checked(&shown, start_time), Ok(policy), "what is shown can be sent back");

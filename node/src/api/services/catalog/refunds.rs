@@ -1,5 +1,7 @@
 //! The refund policy of a performance, and how long it waits for deposits to virtual accounts.
 
+use std::collections::BTreeMap;
+
 use earlybird_engine::{Form, Millis, RefundFee, RefundPolicy, Settings, Timestamp};
 use earlybird_proto::v1::{self, refund_policy::Fee};
 
@@ -42,6 +44,15 @@ pub(super) fn check_policy_format(settings: &Settings, form: Form) -> Result<(),
     if settings.remaining_seats_must_qualify() && form < Form::V10 {
         return Err(Problem::needs_format_10("refund_policy.remaining_seats_must_qualify"));
     }
+    if !settings.refund_step_hours().is_empty() && form < Form::V10 {
+        return Err(Problem::needs_format_10("refund_policy.steps.hours_after_payment_max"));
+    }
+    if settings.transfer_policy().is_some() && form < Form::V10 {
+        return Err(Problem::needs_format_10("transfer_policy"));
+    }
+    if settings.resale_policy().is_some() && form < Form::V10 {
+        return Err(Problem::needs_format_10("resale_policy"));
+    }
     if settings.tax().is_some() && form < Form::V10 {
         return Err(Problem::needs_format_10("tax_rates"));
     }
@@ -80,6 +91,7 @@ pub(super) fn check_deposit_ttl(
 pub(super) fn wire_refund_policy(
     policy: &RefundPolicy,
     remaining_seats_must_qualify: bool,
+    step_hours: &BTreeMap<u32, u32>,
 ) -> v1::RefundPolicy {
     let schedule = policy.schedule.as_ref();
     let steps = schedule.map_or(&[][..], |schedule| &schedule.steps);
@@ -91,7 +103,10 @@ pub(super) fn wire_refund_policy(
             RefundFee::PerSeatMinor(fee) => Fee::FeePerSeatMinor(fee),
         }),
         remaining_seats_must_qualify,
-        steps: steps.iter().map(wire_step).collect(),
+        steps: (0..)
+            .zip(steps)
+            .map(|(at, step)| wire_step(step, step_hours.get(&at).copied().unwrap_or(0)))
+            .collect(),
         close_before_start: schedule.and_then(|schedule| schedule.close).map(wire_close),
         time_zone: schedule.map(|schedule| schedule.clock.time_zone.to_string()).unwrap_or_default(),
     }

@@ -7,18 +7,21 @@
 //! ```
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use earlybird_core::catalog::{PerformanceChanges, PerformanceInfo, PerformanceSpec};
 use earlybird_core::sale::reply::Failure;
+use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{
-    Action, Answer, Command, Event, Layout, Rejection, RequestStamp, Sequence, Settings, State, Terms,
-    Timestamp, decode_entry,
+    Action, Answer, Command, Event, Form, Layout, Postponement, Rejection, RequestStamp, Sequence, Settings,
+    State, Terms, Timestamp, decode_entry,
 };
 use earlybird_persistence::{self as store, StoreError};
 use earlybird_proto::{time, v1};
 use tokio::time::Instant;
 use tonic::Status;
 
+use super::former_starts::record_former_starts;
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
 use super::refunds::check_policy_format;
@@ -31,7 +34,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 18] = [
+pub(super) const FIELDS: [&str; 20] = [
     "display_name",
     "start_time",
     "prices",
@@ -50,7 +53,17 @@ pub(super) const FIELDS: [&str; 18] = [
     "tax_rates",
     "default_tax_rate",
     "fee_tax_rate",
+    "transfer_policy",
+    "resale_policy",
 ];
+
+/// The fields of a performance that are to change, with their new values.
+#[derive(Default)]
+pub(super) struct TermsPlan {
+    pub(super) wanted: v1::Performance,
+    pub(super) fields: Vec<String>,
+    pub(super) postponement: Option<Postponement>,
+}
 
 impl Api {
     pub(in crate::api::services) async fn update_performance(
@@ -72,37 +85,66 @@ impl Api {
         if is_new_policy && !shard.read_state(|state| state.has_answered(id)) {
             count_days_at_venue(&*self.node.store, &mut wanted, &info.venue).await?;
         }
+        let etag = wanted.etag.clone();
+        let plan = |_: &v1::Performance| {
+            Ok(TermsPlan { wanted: wanted.clone(), fields: fields.clone(), postponement: None })
+        };
+        self.replace_terms(caller, &shard, (stamp, &etag), plan, expires_at).await
+    }
+
+    /// Puts the terms into force that `plan` makes of the present ones. With an `etag`, the present ones must have it.
+    pub(super) async fn replace_terms(
+        &self,
+        caller: &Caller,
+        shard: &Arc<Shard>,
+        (stamp, etag): (RequestStamp, &str),
+        plan: impl Fn(&v1::Performance) -> Result<TermsPlan, Problem>,
+        expires_at: Instant,
+    ) -> Result<v1::Performance, Status> {
+        let (info, mut moves_start) = (shard.performance(), false);
         let answer = loop {
             // 2. Make the new terms from the present ones. A request that is repeated has changed the etag itself.
-            let (present, is_repeated) =
-                shard.read_state(|state| (wire_present(info, state), state.has_answered(id)));
-            if !wanted.etag.is_empty() && wanted.etag != present.etag && !is_repeated {
+            let (present, former_starts, is_repeated) = shard.read_state(|state| {
+                (
+                    wire_present(info, state),
+                    state.settings().former_starts().to_vec(),
+                    state.has_answered(stamp.id),
+                )
+            });
+            if !etag.is_empty() && etag != present.etag && !is_repeated {
                 return Err(Problem::from_rejection(Rejection::TermsChanged, &info.name).into());
             }
             // Its first answer comes again (I8), also if its fields would not go with what has changed since.
-            let (wanted_now, fields_now) =
-                if is_repeated { (&present, &[][..]) } else { (&wanted, fields.as_slice()) };
-            let terms = change_terms(&present, wanted_now, fields_now, &info.layout)?;
-            check_policy_format(&terms.settings, self.node.cluster.journal_form().form_to_write())?;
-            if fields_now.iter().any(|field| field == "phases" || field == "start_time") {
+            let TermsPlan { wanted, fields, postponement } =
+                if is_repeated { TermsPlan::default() } else { plan(&present)? };
+            let mut terms = change_terms(&present, &wanted, &fields, &info.layout)?;
+            let form = self.node.cluster.journal_form().form_to_write();
+            check_policy_format(&terms.settings, form)?;
+            if form >= Form::V10 {
+                record_former_starts(&mut terms, former_starts, &present, postponement, shard.now());
+            }
+            // The first attempt may have ended before it woke the deposits.
+            moves_start |= is_repeated || fields.iter().any(|field| field == "start_time");
+            if fields.iter().any(|field| field == "phases" || field == "start_time") {
                 join_rooms(&self.node, &info.id, &rooms_to_join(&present, &terms.settings, shard.now()))
                     .await?;
             }
+
             // 3. Have the shard decide it. It refuses terms that were not made from the present ones. Past the deadline it decides
             //    nothing, so this comes to an end.
             let by = caller.name_in_journal(None).into();
             let action = Action::ChangeTerms { terms: Box::new(terms) };
             let command = Command { request: Some(stamp), by, ..action.into() };
             match shard.submit_and_wait(command, Some(expires_at)).await {
-                Err(Failure::Rejected(Rejection::TermsChanged)) if wanted.etag.is_empty() => {}
+                Err(Failure::Rejected(Rejection::TermsChanged)) if etag.is_empty() => {}
                 Err(failure) => return Err(Problem::from_failure(failure, &info.name).into()),
                 Ok(answer) => break answer,
             }
         };
-        if fields.iter().any(|field| field == "start_time") {
+        if moves_start {
             self.node.payments.wake_deposits(&info.id);
         }
-        let mut changes = self.read_durably(&shard, PerformanceChanges::of_state).await?;
+        let mut changes = self.read_durably(shard, PerformanceChanges::of_state).await?;
         // The answer has the terms of this request, also if a later one has changed them (I8).
         if let Answer::TermsChanged { sequence, revision } = answer
             && changes.terms.as_ref().is_some_and(|terms| terms.revision != revision)
@@ -173,6 +215,8 @@ pub(super) fn change_terms(
             "tax_rates" => changed.tax_rates.clone_from(&wanted.tax_rates),
             "default_tax_rate" => changed.default_tax_rate.clone_from(&wanted.default_tax_rate),
             "fee_tax_rate" => changed.fee_tax_rate.clone_from(&wanted.fee_tax_rate),
+            "transfer_policy" => changed.transfer_policy = wanted.transfer_policy,
+            "resale_policy" => changed.resale_policy = wanted.resale_policy,
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }

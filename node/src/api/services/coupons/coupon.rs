@@ -9,7 +9,7 @@ use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
 
 /// The coupon with its state at `now`. A coupon past its date is `EXPIRED`, even if the job that marks it has not run yet.
-pub(super) fn wire_coupon(row: &CouponRow, now: Timestamp) -> v1::Coupon {
+pub(crate) fn wire_coupon(row: &CouponRow, now: Timestamp) -> v1::Coupon {
     let state = match row.state {
         CouponState::Issued if row.expires_at.0 <= now.0 => v1::coupon::State::Expired,
         CouponState::Issued => v1::coupon::State::Issued,

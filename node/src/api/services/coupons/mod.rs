@@ -8,13 +8,14 @@ mod promo_code;
 mod quote;
 mod update;
 
+pub(super) use coupon::wire_coupon;
+
 use earlybird_persistence::{CampaignId, Fingerprint};
 use earlybird_proto::v1::{self, coupons_server::Coupons};
 use prost::Message;
 use tonic::{Request, Response, Status};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-use self::coupon::wire_coupon;
 use super::jobs;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason};

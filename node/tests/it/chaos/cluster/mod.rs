@@ -19,6 +19,7 @@ mod drains;
 mod expiries;
 mod faults;
 mod frozen;
+mod mail;
 mod mistakes;
 mod moves;
 mod network;

@@ -20,16 +20,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use bytes::Bytes;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::PaymentStore;
-use http::HeaderMap;
+use http::{HeaderMap, Method, StatusCode};
 use secrecy::{ExposeSecret as _, SecretString};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use self::client::STRIPE_VERSION;
 use self::client::{CallError, CallKind, StripeClient};
 use self::wire::{
-    IntentObject, NamedObject, ORDER_REFERENCE, PAYMENT_KEY, REFUND_MARK, RefundObject, TokenObject,
+    ErrorBody, IntentObject, NamedObject, ORDER_REFERENCE, PAYMENT_KEY, REFUND_MARK, RefundObject,
+    TokenObject,
 };
 use super::gateway::{
     CancelState, Cancellation, Charge, DISPUTED, GatewayError, PaymentName, PaymentRecord, TransactionPage,
@@ -49,8 +51,8 @@ const KEY_REUSED: &str = "idempotency_error";
 pub(super) struct StripeAccount {
     http: ProviderHttp,
     config: PaymentsConfig,
-    is_live: bool,
-    webhook_secret: Option<SecretString>,
+    pub(super) is_live: bool,
+    pub(super) webhook_secret: Option<SecretString>,
 }
 
 pub(super) struct StripeGateway {
@@ -89,6 +91,22 @@ impl StripeAccount {
             ProviderHttp::new(&config.stripe.settings(), &credentials, config.concurrency_max, connect)?;
         let webhook_secret = config.stripe.read_webhook_secret(organiser)?;
         Ok(Self { http, config: config.clone(), is_live, webhook_secret })
+    }
+
+    /// Asks for a payment intent that does not exist. Stripe says so only to a key that it accepts.
+    pub(super) async fn try_key(&self) -> Result<(), GatewayError> {
+        let request = self.http.build_request(Method::GET, &["payment_intents", "pi_none"], &[]);
+        let request = request.header("stripe-version", STRIPE_VERSION);
+        let response = self.http.send_request(request, Bytes::new(), self.config.stripe.read_timeout).await;
+        let response = response.map_err(GatewayError::from_silence)?;
+        let refusal = serde_json::from_slice::<ErrorBody>(response.body()).ok();
+        match response.status() {
+            status @ (StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN) => {
+                Err(GatewayError::Misconfigured(status.to_string()))
+            }
+            _ if refusal.is_some_and(|body| body.error.read_code() == "resource_missing") => Ok(()),
+            status => Err(GatewayError::from_silence(format!("unexpected status {status}"))),
+        }
     }
 
     pub(super) fn start(self, name: &str, store: &Arc<dyn PaymentStore>) -> StripeGateway {

@@ -5,7 +5,7 @@ use earlybird_engine::Receipt;
 use super::amount::from_stripe;
 use super::wire::{DisputeObject, IntentObject, REFUND_MARK, RefundObject};
 use crate::payments::provider::gateway::{
-    BankRefund, CancelRecord, CancelState, Dispute, PaymentRecord, PaymentState,
+    BankRefund, CancelRecord, CancelState, Dispute, PaymentRecord, PaymentState, RefundWindow,
 };
 use crate::payments::provider::intents::{IntentState, NextAction};
 
@@ -90,7 +90,16 @@ pub(super) fn read_payment(
     };
     let url =
         intent.latest_charge.as_ref().and_then(|charge| charge.receipt_url.as_deref()).unwrap_or_default();
+    let method = intent
+        .latest_charge
+        .as_ref()
+        .and_then(|charge| Some(charge.payment_method_details.as_ref()?.kind.as_str()));
     Ok(PaymentRecord {
+        refund_window: if matches!(method, Some("ideal" | "paypal")) {
+            RefundWindow::Days(180)
+        } else {
+            RefundWindow::Unlimited
+        },
         payment: intent.metadata.read_payment_name().ok_or("the metadata of the intent names no order")?,
         state,
         amount_minor,

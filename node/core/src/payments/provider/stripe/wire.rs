@@ -92,6 +92,13 @@ pub(super) struct ChargeObject {
     pub(super) disputed: bool,
     /// The newest ten.
     pub(super) refunds: Option<ListObject<RefundObject>>,
+    pub(super) payment_method_details: Option<MethodObject>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct MethodObject {
+    #[serde(rename = "type")]
+    pub(super) kind: String,
 }
 
 #[derive(Deserialize)]

@@ -8,7 +8,7 @@ use super::amount::to_minor;
 use super::wire::{PaymentObject, TransactionObject, parse_time};
 use crate::payments::provider::gateway::{
     BankRefund, CancelRecord, CancelState, Deposit, Direction, PaymentName, PaymentRecord, PaymentState,
-    Transaction, TransactionPage, UnreadableTransaction,
+    RefundWindow, Transaction, TransactionPage, UnreadableTransaction,
 };
 
 pub(super) fn read_payment(payment: PaymentObject) -> Result<PaymentRecord, String> {
@@ -44,6 +44,11 @@ pub(super) fn read_payment(payment: PaymentObject) -> Result<PaymentRecord, Stri
         },
         cancels,
         bank_refund,
+        refund_window: match payment.method.as_deref() {
+            Some("계좌이체" | "TRANSFER") => RefundWindow::Days(180),
+            Some("휴대폰" | "MOBILE_PHONE") => RefundWindow::SameKoreanMonth,
+            _ => RefundWindow::Unlimited,
+        },
         dispute: None,
     })
 }

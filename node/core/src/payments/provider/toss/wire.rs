@@ -64,6 +64,8 @@ pub(super) struct PaymentObject {
     pub(super) currency: String,
     pub(super) total_amount: Number,
     pub(super) balance_amount: Number,
+    #[serde(default)]
+    pub(super) method: Option<String>,
     /// The tax-free part of `balance_amount`.
     #[serde(default)]
     pub(super) tax_free_amount: Option<Number>,

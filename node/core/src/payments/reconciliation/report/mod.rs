@@ -11,7 +11,10 @@
 //! a refund that somebody made by hand and booked days later, the payment's record decides. The sums of the period are then not those of
 //! the provider, although both sides agree: the report says of how many payments.
 
+mod cash_up;
+mod changed_orders;
 mod record;
+mod settlement_sheet;
 mod sums;
 mod taxes;
 
@@ -19,18 +22,19 @@ use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
 use earlybird_engine::{OrderId, Timestamp};
-use earlybird_persistence::{DamagedOrder, OrderCursor, OrderRow, PerformanceId, StoreError, UnixMillis};
+use earlybird_persistence::{OrderRow, PerformanceId, StoreError};
 use futures::{StreamExt as _, stream};
 
-pub(crate) use self::sums::CategorySums;
-pub use self::sums::kept_by_reports;
+pub use self::cash_up::{CashUp, CashUpLine, cash_up};
+use self::changed_orders::visit_orders;
+pub use self::settlement_sheet::{SettlementSheet, TicketGroup, write_settlement_sheet};
+pub use self::sums::{CategorySums, kept_by_reports};
 use self::sums::{Movement, ReportLine};
-use self::taxes::{TaxLine, TaxSums};
+pub use self::taxes::{TaxLine, TaxSums};
 use super::{ListedTransaction, ReconcileError, Reconciliation};
 use crate::payments::reference::payment_name;
 use crate::payments::{Direction, PaymentName, Window, order_reference_prefix};
 
-const PAGE_ORDERS: usize = 1_000;
 const PAGE_PERFORMANCES: usize = 500;
 /// How far the times of the two sides may be apart.
 const MARGIN_MS: u64 = 3 * 3_600 * 1_000;
@@ -63,6 +67,8 @@ pub struct Books {
     pub named: Vec<String>,
     /// What of the provider's books could not be compared, in words for people.
     pub gaps: Vec<String>,
+    /// Orders whose money moved within the period without a provider.
+    pub outside_orders: u64,
 }
 
 /// What moved of a payment, by both sides.
@@ -93,37 +99,22 @@ impl Reconciliation {
         let wide = within.start.saturating_sub(MARGIN_MS)..within.end.saturating_add(MARGIN_MS);
         let mut report = Report::default();
         let mut balances: HashMap<PaymentName, Balance> = HashMap::new();
-        let mut first_ms = wide.end;
+        let (mut first_ms, mut outside_orders) = (wide.end, 0);
         // 1. Go through the orders that have changed since.
-        let mut after = None;
-        loop {
-            let page = self
-                .payments
-                .store
-                .changed_orders(performance, UnixMillis(wide.start), after.as_ref(), PAGE_ORDERS)
-                .await?;
-            let is_last = page.len() < PAGE_ORDERS;
-            after = page.last().map(OrderCursor::from).map(|last| (last.performance, last.order));
-            for listed in &page {
-                let order = match listed {
-                    Ok(order) => order,
-                    Err(DamagedOrder { place, .. }) => {
-                        report.damaged.push((place.performance.clone(), OrderId(place.order.0)));
-                        continue;
-                    }
-                };
-                let kept_minor = sums::add_order(&mut report.lines, order, &within);
-                taxes::add_taxes(&mut report.taxes, order, &within);
-                // The provider's books have nothing of what others have taken.
-                if compares && order.details.settle_by_ms.is_none() {
-                    let moved_ms = add_movements(&mut balances, order, kept_minor, &within, &wide);
-                    first_ms = first_ms.min(moved_ms.unwrap_or(wide.end));
-                }
+        let add = |order: &OrderRow| {
+            let kept_minor = sums::add_order(&mut report.lines, order, &within);
+            taxes::add_taxes(&mut report.taxes, order, &within);
+            // The provider's books have nothing of what others have taken.
+            if compares && order.details.settle_by_ms.is_none() {
+                let moved_ms = add_movements(&mut balances, order, kept_minor, &within, &wide);
+                first_ms = first_ms.min(moved_ms.unwrap_or(wide.end));
+            } else if compares {
+                let has_moved = |moved: &Movement| moved.amount_minor != 0 && within.contains(&moved.at_ms);
+                outside_orders += u64::from(sums::list_movements(order).iter().any(has_moved));
             }
-            if is_last {
-                break;
-            }
-        }
+        };
+        report.damaged = visit_orders(&*self.payments.store, performance, wide.start, add).await?;
+
         // 2. Compare with the provider's transactions.
         if compares && self.payments.has_books() {
             // A period without a beginning begins when there was something to sell: the provider may have money from before our first order.
@@ -141,10 +132,10 @@ impl Reconciliation {
                     "all of it, since no performance is known that was on sale: name a period".to_owned(),
                 );
             }
-            report.books = Some(Books { gaps, ..self.compare_books(balances).await });
+            report.books = Some(Books { gaps, outside_orders, ..self.compare_books(balances).await });
         } else if balances.values().any(|balance| balance.is_within) {
             let gaps = vec!["all of it, since this node has payments.gateway = \"off\"".to_owned()];
-            report.books = Some(Books { gaps, ..Books::default() });
+            report.books = Some(Books { gaps, outside_orders, ..Books::default() });
         }
         Ok(report)
     }

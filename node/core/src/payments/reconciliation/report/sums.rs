@@ -30,6 +30,16 @@ impl CategorySums {
     pub fn kept_minor(&self) -> i128 {
         self.prices_minor + self.fees_minor - self.discounts_minor - self.refunded_minor
     }
+
+    pub(super) fn add(&mut self, other: &Self) {
+        self.seats_sold += other.seats_sold;
+        self.seats_returned += other.seats_returned;
+        self.prices_minor += other.prices_minor;
+        self.fees_minor += other.fees_minor;
+        self.discounts_minor += other.discounts_minor;
+        self.refunded_minor += other.refunded_minor;
+        self.refund_fees_minor += other.refund_fees_minor;
+    }
 }
 
 /// The key of a line of a report. Lines are sorted by its fields.
@@ -51,6 +61,22 @@ pub(super) struct Movement {
     pub(super) amount_minor: i128,
 }
 
+/// The sale or the refund of one seat.
+pub(super) struct SeatMovement<'o> {
+    pub(super) charge: &'o ChargeDetails,
+    pub(super) at_ms: u64,
+    /// The number of the refund; none for the sale.
+    pub(super) refund: Option<u64>,
+    pub(super) sums: CategorySums,
+}
+
+impl SeatMovement<'_> {
+    /// The category at the time of the sale.
+    pub(super) fn category(&self) -> Box<str> {
+        self.charge.exchanged.as_ref().map_or(&self.charge.category, |seat| &seat.sold_category).clone()
+    }
+}
+
 /// Adds an order to the sums of its categories, as far as its money moved within the period. Returns what that adds to the money that
 /// is kept.
 pub(super) fn add_order(
@@ -58,27 +84,34 @@ pub(super) fn add_order(
     order: &OrderRow,
     period: &Range<u64>,
 ) -> i128 {
-    let charges = charges_of(order);
     let mut kept = 0;
-    let mut change = |charge: &ChargeDetails, add: &dyn Fn(&mut CategorySums)| {
+    visit_seats(order, period, |moved| {
         let line = ReportLine {
             performance: order.performance.clone(),
             currency: order.currency.as_ref().into(),
-            category: charge.exchanged.as_ref().map_or(&charge.category, |seat| &seat.sold_category).clone(),
+            category: moved.category(),
             channel: order.details.channel.clone(),
             allotment: order.details.allotment.clone(),
         };
-        add(lines.entry(line).or_default());
-    };
-    if paid_at(order).is_some_and(|at| period.contains(&at)) {
+        kept += moved.sums.kept_minor();
+        lines.entry(line).or_default().add(&moved.sums);
+    });
+    kept
+}
+
+/// Calls `visit` for each seat of an order that was sold or given back within the period. Reports and sheets all add these up.
+pub(super) fn visit_seats(order: &OrderRow, period: &Range<u64>, mut visit: impl FnMut(SeatMovement<'_>)) {
+    let charges = charges_of(order);
+    if let Some(at_ms) = paid_at(order).filter(|at| period.contains(at)) {
         for charge in &charges {
-            kept += i128::from(paid_for(charge));
-            change(charge, &|sums| {
-                sums.seats_sold += 1;
-                sums.prices_minor += i128::from(charge.price_minor);
-                sums.fees_minor += i128::from(charge.fee_minor);
-                sums.discounts_minor += i128::from(charge.discount_minor);
-            });
+            let sums = CategorySums {
+                seats_sold: 1,
+                prices_minor: charge.price_minor.into(),
+                fees_minor: charge.fee_minor.into(),
+                discounts_minor: charge.discount_minor.into(),
+                ..CategorySums::default()
+            };
+            visit(SeatMovement { charge, at_ms, refund: None, sums });
         }
     }
     for refund in completed_refunds(order).filter(|refund| period.contains(&settled_at(refund))) {
@@ -97,15 +130,15 @@ pub(super) fn add_order(
             let (before, by_now) = (paid_so_far, paid_so_far + paid_for_seat);
             paid_so_far = by_now;
             let share = |sum: i128| sum * by_now / paid - sum * before / paid;
-            kept -= share(back);
-            change(charge, &|sums| {
-                sums.seats_returned += 1;
-                sums.refunded_minor += share(back);
-                sums.refund_fees_minor += share(refund.fee_minor.into());
-            });
+            let sums = CategorySums {
+                seats_returned: 1,
+                refunded_minor: share(back),
+                refund_fees_minor: share(refund.fee_minor.into()),
+                ..CategorySums::default()
+            };
+            visit(SeatMovement { charge, at_ms: settled_at(refund), refund: Some(refund.refund), sums });
         }
     }
-    kept
 }
 
 /// The money that all reports together count as kept of an order.

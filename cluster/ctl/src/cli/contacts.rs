@@ -1,0 +1,62 @@
+//! Arguments of the commands for contacts.
+
+use clap::{Args, Subcommand};
+use earlybird_text::contacts::{parse_email, parse_language, parse_name, parse_phone};
+
+use super::box_office::{RowLimit, Waiting};
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ContactsCommand {
+    /// Finds contacts
+    Search {
+        /// Part of a name, an address, a phone number or a buyer id, or a booking reference [default: all]
+        text: Option<String>,
+        #[command(flatten)]
+        rows: RowLimit,
+    },
+    /// Creates a buyer's contact, or changes the given fields; an empty value clears its field
+    Update {
+        /// Buyer id
+        buyer: String,
+        #[command(flatten)]
+        fields: ContactFields,
+        /// The organiser whose contact it is [default: that of your token, or the house]
+        #[arg(long, value_name = "NAME")]
+        organiser: Option<String>,
+    },
+    /// Prints the data that is stored about a buyer, as JSON
+    Export {
+        /// Buyer id
+        buyer: String,
+    },
+    /// Lists the buyers who have asked to be erased
+    Requests(RowLimit),
+    /// Erases a buyer for good, which also closes their request
+    Erase {
+        /// Buyer id
+        buyer: String,
+        #[command(flatten)]
+        waiting: Waiting,
+    },
+    /// Closes a buyer's request without erasing them
+    Dismiss {
+        /// Buyer id
+        buyer: String,
+    },
+}
+
+#[derive(Clone, Debug, Args)]
+pub(crate) struct ContactFields {
+    /// The buyer's name, which the door list and the tickets show
+    #[arg(long, value_parser = parse_name)]
+    pub(crate) name: Option<String>,
+    /// The buyer's e-mail address, which gets the tickets if mail is on
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_email)]
+    pub(crate) email: Option<String>,
+    /// The buyer's phone number
+    #[arg(long, value_name = "NUMBER", value_parser = parse_phone)]
+    pub(crate) phone: Option<String>,
+    /// The language of the buyer's mail, such as ko
+    #[arg(long, value_name = "TAG", value_parser = parse_language)]
+    pub(crate) language: Option<String>,
+}

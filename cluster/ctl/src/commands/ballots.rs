@@ -1,0 +1,59 @@
+//! `ballots`: lists, shows and cancels ballots, and saves their records.
+
+use std::path::Path;
+
+use earlybird_proto::v1::{
+    CancelBallotRequest, GetBallotRecordRequest, GetBallotRequest, ListBallotsRequest,
+};
+
+use crate::cli::{BallotsCommand, Manner};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::id_of;
+use crate::output::Listing;
+use crate::rows::{BallotFigures, BallotRow};
+
+pub(super) async fn ballots(on: &Node, manner: Manner, command: BallotsCommand) -> Result<(), Failure> {
+    let mut ballots = Vec::new();
+    match command {
+        BallotsCommand::List => {
+            let mut token = Some(String::new());
+            while let Some(page_token) = token {
+                let page = on
+                    .ballots()
+                    .list_ballots(on.quick(ListBallotsRequest { page_token, ..Default::default() }))
+                    .await?
+                    .into_inner();
+                ballots.extend(page.ballots);
+                token = Some(page.next_page_token).filter(|next| !next.is_empty());
+            }
+        }
+        BallotsCommand::Show { ballot: name } => {
+            let ballot =
+                on.ballots().get_ballot(on.patient(GetBallotRequest { name, with_payments: true })).await?;
+            return manner.output.print(&BallotFigures::from(ballot.into_inner()));
+        }
+        BallotsCommand::Cancel { ballot: name } => {
+            confirm(manner, &format!("Cancel the ballot {} for good?", id_of(&name)))?;
+            ballots
+                .push(on.ballots().cancel_ballot(on.quick(CancelBallotRequest { name })).await?.into_inner());
+        }
+        BallotsCommand::Record { ballot, file } => return save_record(on, &ballot, &file).await,
+    }
+    manner.output.print(&Listing::new(ballots.into_iter().map(BallotRow::from).collect(), "no ballots"))
+}
+
+async fn save_record(on: &Node, name: &str, file: &Path) -> Result<(), Failure> {
+    let (mut record, mut token) = (String::new(), Some(String::new()));
+    while let Some(page_token) = token {
+        let page = on
+            .ballots()
+            .get_ballot_record(on.quick(GetBallotRecordRequest { name: name.to_owned(), page_token }))
+            .await?
+            .into_inner();
+        record += &page.text;
+        token = Some(page.next_page_token).filter(|next| !next.is_empty());
+    }
+    std::fs::write(file, record).map_err(|error| Failure::failed(format!("{}: {error}", file.display())))
+}

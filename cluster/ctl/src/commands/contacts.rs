@@ -1,0 +1,99 @@
+//! `contacts`: finds and changes contacts, and exports or erases a buyer's data.
+
+use earlybird_proto::reflection::write_export_json;
+use earlybird_proto::v1::{
+    Contact, DismissErasureRequestRequest, ExportBuyerRequest, ListErasureRequestsRequest,
+    SearchContactsRequest, UpdateContactRequest,
+};
+use prost_types::FieldMask;
+
+use super::jobs::jobs;
+use super::pages::read_first;
+use super::retry::call_until_known;
+use crate::cli::{ContactFields, ContactsCommand, JobsCommand, Manner};
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::output::{Listing, Output};
+use crate::rows::{ContactRow, ErasureRow};
+
+pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand) -> Result<(), Failure> {
+    let output = manner.output;
+    match command {
+        ContactsCommand::Search { text, rows } => {
+            let rows = read_first(rows, async |page_size, page_token| {
+                let request = SearchContactsRequest {
+                    text: text.clone().unwrap_or_default(),
+                    page_size,
+                    page_token,
+                    ..Default::default()
+                };
+                let page = on.contacts().search_contacts(on.quick(request)).await?.into_inner();
+                Ok((page.contacts.into_iter().map(ContactRow::from).collect(), page.next_page_token))
+            });
+            output.print(&Listing::new(rows.await?, "no contacts"))
+        }
+        ContactsCommand::Update { buyer, fields, organiser } => {
+            let stored = store_contact(on, &buyer, &organiser.unwrap_or_default(), &fields).await?;
+            let stored = stored.ok_or_else(|| {
+                Failure::usage("give at least one of --name, --email, --phone and --language")
+            })?;
+            output.print(&Listing::new(vec![ContactRow::from(stored)], ""))
+        }
+        ContactsCommand::Export { buyer } => {
+            let export =
+                on.contacts().export_buyer(on.patient(ExportBuyerRequest { buyer_id: buyer })).await?;
+            Output::print_json(&write_export_json(export.get_ref()).map_err(Failure::failed)?)
+        }
+        ContactsCommand::Requests(rows) => {
+            let rows = read_first(rows, async |page_size, page_token| {
+                let page = on
+                    .contacts()
+                    .list_erasure_requests(on.quick(ListErasureRequestsRequest { page_size, page_token }))
+                    .await?
+                    .into_inner();
+                Ok((page.erasure_requests.into_iter().map(ErasureRow::from).collect(), page.next_page_token))
+            });
+            output.print(&Listing::new(rows.await?, "no requests for erasure"))
+        }
+        ContactsCommand::Erase { buyer, waiting } => {
+            let arguments = vec![("buyer".to_owned(), buyer)];
+            jobs(on, manner, JobsCommand::Start { kind: "buyer-erasure".to_owned(), arguments, waiting })
+                .await
+        }
+        ContactsCommand::Dismiss { buyer } => {
+            on.contacts()
+                .dismiss_erasure_request(on.quick(DismissErasureRequestRequest { buyer_id: buyer }))
+                .await?;
+            eprintln!("The buyer has no open request now.");
+            Ok(())
+        }
+    }
+}
+
+/// Changes the given fields. Sends nothing if none is given.
+pub(super) async fn store_contact(
+    on: &Node,
+    buyer: &str,
+    organiser: &str,
+    fields: &ContactFields,
+) -> Result<Option<Contact>, Failure> {
+    let mut contact =
+        Contact { buyer_id: buyer.to_owned(), organiser: organiser.to_owned(), ..Contact::default() };
+    let mut paths = Vec::new();
+    for (path, given, field) in [
+        ("name", &fields.name, &mut contact.name),
+        ("email", &fields.email, &mut contact.email),
+        ("phone", &fields.phone, &mut contact.phone),
+        ("language", &fields.language, &mut contact.language),
+    ] {
+        if let Some(value) = given {
+            field.clone_from(value);
+            paths.push(path.to_owned());
+        }
+    }
+    if paths.is_empty() {
+        return Ok(None);
+    }
+    let request = UpdateContactRequest { contact: Some(contact), update_mask: Some(FieldMask { paths }) };
+    Ok(Some(call_until_known(async || on.contacts().update_contact(on.quick(request.clone())).await).await?))
+}

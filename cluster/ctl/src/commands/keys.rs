@@ -1,0 +1,43 @@
+//! `keys`: creates, lists and revokes API keys.
+
+use std::time::SystemTime;
+
+use earlybird_proto::v1::{CreateApiKeyRequest, ListApiKeysRequest, RevokeApiKeyRequest};
+
+use crate::cli::{KeysCommand, Manner};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names::id_of;
+use crate::output::Listing;
+use crate::rows::KeyRow;
+
+pub(super) async fn keys(on: &Node, manner: Manner, command: KeysCommand) -> Result<(), Failure> {
+    let keys = match command {
+        KeysCommand::Create { name, roles, organiser, expires } => {
+            let expire_time = expires.map(|span| {
+                SystemTime::now()
+                    .checked_add(span)
+                    .ok_or_else(|| Failure::usage("--expires is too far ahead"))
+            });
+            let expire_time = expire_time.transpose()?.map(Into::into);
+            let request = CreateApiKeyRequest {
+                api_key_id: name,
+                roles,
+                organiser: organiser.unwrap_or_default(),
+                expire_time,
+            };
+            let key = on.api_keys().create_api_key(on.quick(request)).await?.into_inner();
+            eprintln!("Created the key {}. Its secret is shown only now:", id_of(&key.name));
+            return manner.output.print(&KeyRow::from(key));
+        }
+        KeysCommand::List => {
+            on.api_keys().list_api_keys(on.quick(ListApiKeysRequest {})).await?.into_inner().api_keys
+        }
+        KeysCommand::Revoke { name } => {
+            confirm(manner, &format!("Revoke the key {} for good?", id_of(&name)))?;
+            vec![on.api_keys().revoke_api_key(on.quick(RevokeApiKeyRequest { name })).await?.into_inner()]
+        }
+    };
+    manner.output.print(&Listing::new(keys.into_iter().map(KeyRow::from).collect(), "no keys"))
+}

@@ -1,0 +1,249 @@
+//! The cash-up and the settlement sheet. Both end with a total for each currency.
+
+use std::collections::BTreeMap;
+
+use earlybird_proto::v1;
+use earlybird_text::money::format_amount;
+use serde::Serialize;
+
+use super::report_taxes::{TaxLine, has_no_recorded_tax};
+use crate::names::{short, short_channel};
+use crate::output::{Row, Shown, table};
+
+#[derive(Clone, Default, Serialize)]
+struct SheetSums {
+    currency_code: String,
+    seats_sold: u64,
+    seats_returned: u64,
+    price_minor: i64,
+    fee_minor: i64,
+    discount_minor: i64,
+    refunded_minor: i64,
+    refund_fee_minor: i64,
+    kept_minor: i64,
+}
+
+impl SheetSums {
+    fn add(&mut self, currency: &str, sums: Option<v1::SalesSums>) {
+        let sums = sums.unwrap_or_default();
+        currency.clone_into(&mut self.currency_code);
+        self.seats_sold += sums.seats_sold;
+        self.seats_returned += sums.seats_returned;
+        self.price_minor += sums.price_minor;
+        self.fee_minor += sums.fee_minor;
+        self.discount_minor += sums.discount_minor;
+        self.refunded_minor += sums.refunded_minor;
+        self.refund_fee_minor += sums.refund_fee_minor;
+        self.kept_minor += sums.kept_minor;
+    }
+
+    fn new(currency: &str, sums: Option<v1::SalesSums>) -> Self {
+        let mut new = Self::default();
+        new.add(currency, sums);
+        new
+    }
+
+    /// The cells of a row that starts with `names` and ends with these amounts.
+    fn write_cells(&self, names: &[&str], amounts: &[i64]) -> Vec<String> {
+        let names = names.iter().copied().chain([&*self.currency_code]).map(str::to_owned);
+        let counts = [self.seats_sold, self.seats_returned].map(|count| count.to_string());
+        names
+            .chain(counts)
+            .chain(amounts.iter().map(|amount| format_amount(*amount, &self.currency_code)))
+            .collect()
+    }
+}
+
+#[derive(Serialize)]
+pub(crate) struct CashUpSheet {
+    pub(crate) lines: Vec<CashUpRow>,
+    /// For each currency: one for each channel, and one for all, whose `channel` is empty.
+    totals: Vec<CashUpRow>,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub(crate) struct CashUpRow {
+    day: String,
+    cashier: String,
+    cashier_name: String,
+    /// In the API's words.
+    channel: &'static str,
+    #[serde(flatten)]
+    sums: SheetSums,
+}
+
+impl CashUpSheet {
+    pub(crate) fn new(lines: Vec<v1::CashUpLine>) -> Self {
+        let mut totals = BTreeMap::<_, CashUpRow>::new();
+        let read = |line: v1::CashUpLine| {
+            let channel = line.channel().as_str_name();
+            for channel in [channel, ""] {
+                let total = totals.entry((line.currency_code.clone(), channel.is_empty(), channel));
+                total
+                    .or_insert(CashUpRow { channel, ..CashUpRow::default() })
+                    .sums
+                    .add(&line.currency_code, line.sums);
+            }
+            let sums = SheetSums::new(&line.currency_code, line.sums);
+            CashUpRow { day: line.day, cashier: line.cashier, cashier_name: line.cashier_name, channel, sums }
+        };
+        Self { lines: lines.into_iter().map(read).collect(), totals: totals.into_values().collect() }
+    }
+}
+
+impl Row for CashUpRow {
+    const HEADER: &'static [&'static str] = &[
+        "day",
+        "cashier",
+        "name",
+        "channel",
+        "currency",
+        " sold",
+        " returned",
+        " taken",
+        " refunds",
+        " kept",
+    ];
+
+    fn cells(&self) -> Vec<String> {
+        let channel = v1::SalesChannel::from_str_name(self.channel).map_or("all", short_channel);
+        let day = if self.day.is_empty() { "total" } else { &self.day };
+        let SheetSums { refunded_minor, kept_minor, .. } = self.sums;
+        self.sums.write_cells(
+            &[day, &self.cashier, &self.cashier_name, channel],
+            &[kept_minor + refunded_minor, refunded_minor, kept_minor],
+        )
+    }
+}
+
+impl Shown for CashUpSheet {
+    fn text(&self) -> String {
+        table(&[&self.lines[..], &self.totals].concat(), "nothing was sold or given back")
+    }
+}
+
+#[derive(Default, Serialize)]
+pub(crate) struct SettlementSheet {
+    performances: Vec<HouseRow>,
+    pub(crate) lines: Vec<SettlementRow>,
+    totals: Vec<SettlementRow>,
+    taxes: Vec<TaxLine>,
+}
+
+/// The seats of one performance. Tickets that came back do not count.
+#[derive(Serialize)]
+struct HouseRow {
+    performance: String,
+    capacity: u32,
+    paid_tickets: u64,
+    complimentary_tickets: u64,
+    attendance: u32,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub(crate) struct SettlementRow {
+    performance: String,
+    category: String,
+    ticket_type: String,
+    complimentary: bool,
+    /// None in a total.
+    unit_price_minor: Option<i64>,
+    #[serde(flatten)]
+    sums: SheetSums,
+}
+
+impl SettlementSheet {
+    pub(crate) fn new(dates: Vec<v1::Settlement>) -> Self {
+        let (mut sheet, mut totals) = (Self::default(), BTreeMap::<String, SettlementRow>::new());
+        for v1::Settlement { performance, currency_code, capacity, attendance, lines, taxes, .. } in dates {
+            let count = |complimentary: bool| {
+                let sums = lines
+                    .iter()
+                    .filter(|line| line.complimentary == complimentary)
+                    .filter_map(|line| line.sums);
+                sums.map(|sums| sums.seats_sold.saturating_sub(sums.seats_returned)).sum()
+            };
+            let (paid_tickets, complimentary_tickets) = (count(false), count(true));
+            for v1::SettlementLine { category, ticket_type, unit_price_minor, complimentary, sums } in lines {
+                totals.entry(currency_code.clone()).or_default().sums.add(&currency_code, sums);
+                let (unit_price_minor, sums) = (Some(unit_price_minor), SheetSums::new(&currency_code, sums));
+                let performance = performance.clone();
+                sheet.lines.push(SettlementRow {
+                    performance,
+                    category,
+                    ticket_type,
+                    complimentary,
+                    unit_price_minor,
+                    sums,
+                });
+            }
+            sheet.performances.push(HouseRow {
+                performance,
+                capacity,
+                paid_tickets,
+                complimentary_tickets,
+                attendance,
+            });
+            sheet.taxes.extend(taxes.into_iter().map(TaxLine::from));
+        }
+        Self { totals: totals.into_values().collect(), ..sheet }
+    }
+}
+
+impl Row for HouseRow {
+    const HEADER: &'static [&'static str] =
+        &["performance", " capacity", " paid tickets", " complimentary", " attendance"];
+
+    fn cells(&self) -> Vec<String> {
+        let counts =
+            [self.capacity.into(), self.paid_tickets, self.complimentary_tickets, self.attendance.into()];
+        std::iter::once(short(&self.performance)).chain(counts.map(|count| count.to_string())).collect()
+    }
+}
+
+impl Row for SettlementRow {
+    const HEADER: &'static [&'static str] = &[
+        "performance",
+        "category",
+        "ticket type",
+        " each",
+        "currency",
+        " sold",
+        " returned",
+        " price",
+        " fees",
+        " discounts",
+        " refunds",
+        " refund fees",
+        " kept",
+    ];
+
+    fn cells(&self) -> Vec<String> {
+        let SheetSums {
+            price_minor,
+            fee_minor,
+            discount_minor,
+            refunded_minor,
+            refund_fee_minor,
+            kept_minor,
+            ..
+        } = self.sums;
+        let performance =
+            if self.performance.is_empty() { "total".to_owned() } else { short(&self.performance) };
+        let ticket_type = if self.complimentary { "complimentary" } else { &self.ticket_type };
+        let each = self
+            .unit_price_minor
+            .map(|price| format_amount(price, &self.sums.currency_code))
+            .unwrap_or_default();
+        let amounts = [price_minor, fee_minor, discount_minor, refunded_minor, refund_fee_minor, kept_minor];
+        self.sums.write_cells(&[&performance, &self.category, ticket_type, &each], &amounts)
+    }
+}
+
+impl Shown for SettlementSheet {
+    fn text(&self) -> String {
+        let tickets = table(&[&self.lines[..], &self.totals].concat(), "nothing was sold");
+        let taxes = (!has_no_recorded_tax(&self.taxes)).then(|| table(&self.taxes, ""));
+        [table(&self.performances, ""), tickets].into_iter().chain(taxes).collect::<Vec<_>>().join("\n\n")
+    }
+}

@@ -1,0 +1,93 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: earlybird-shop
+spec:
+  replicas: 2
+  selector:
+    matchLabels: &shop
+      app.kubernetes.io/name: earlybird-shop
+  template:
+    metadata:
+      labels: *shop
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9091"}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: shop
+          image: earlybird
+          command: [earlybird-shop, --config, /etc/earlybird/shop/shop.toml]
+          env:
+            # The authority of the nodes' certificates, beside the image's own.
+            - {name: SSL_CERT_DIR, value: "/etc/ssl/certs:/etc/earlybird/ca"}
+          ports:
+            - {name: http, containerPort: 8000}
+            - {name: status, containerPort: 9091}
+          # A new pod must reach a node. Later it stays ready without one, to tell buyers what is wrong.
+          startupProbe:
+            httpGet: {path: /readyz, port: status}
+            timeoutSeconds: 2
+            periodSeconds: 2
+            failureThreshold: 60
+          readinessProbe:
+            httpGet: {path: /healthz, port: status}
+          livenessProbe:
+            httpGet: {path: /healthz, port: status}
+          resources:
+            requests: {cpu: 500m, memory: 128Mi}
+            limits: {memory: 512Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: config, mountPath: /etc/earlybird/shop, readOnly: true}
+            - {name: secrets, mountPath: /etc/earlybird/secrets, readOnly: true}
+            - {name: ca, mountPath: /etc/earlybird/ca, readOnly: true}
+      volumes:
+        - name: config
+          configMap: {name: earlybird-shop-config}
+        - name: secrets
+          secret: {secretName: earlybird-shop}
+        - name: ca
+          secret:
+            secretName: earlybird-tls
+            items: [{key: ca.crt, path: ca.crt}]
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: earlybird-shop
+spec:
+  selector:
+    app.kubernetes.io/name: earlybird-shop
+  ports:
+    - {name: http, port: 8000, targetPort: http}
+    - {name: status, port: 9091, targetPort: status}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: earlybird-shop
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: earlybird-shop
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              earlybird/browsers: "true"
+      ports: [{port: http, protocol: TCP}]
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              earlybird/http: "true"
+      ports: [{port: status, protocol: TCP}]

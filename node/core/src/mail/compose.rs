@@ -1,0 +1,258 @@
+//! Gathers the facts of a message from the present state, and decides whether it is still true.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use earlybird_engine::{HoldId, Millis, SeatIndex, State, Timestamp};
+use earlybird_persistence::{BuyerId, MailRow, PerformanceId};
+use earlybird_proto::v1::mail_message::Kind;
+
+use super::Mail;
+use super::error::MailError;
+use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat};
+use super::row::{MailDetails, is_for_all_holders, kind_of};
+use crate::catalog::StoredVenue;
+use crate::runtime::time::from_store;
+use crate::sale::directory::ActivateError;
+use crate::sale::shard::Shard;
+
+/// A shop may store the contact just after the payment, and the reason of a cancellation is stored just after its entry.
+const LATE_FACTS_WITHIN: Millis = Millis(60_000);
+const LATE_FACTS_PAUSE: Millis = Millis(1_000);
+const DURABLE_WITHIN: Duration = Duration::from_secs(2);
+
+/// A performance that a letter is about.
+pub(super) struct LetterSource {
+    pub(super) shard: Arc<Shard>,
+    venue: Arc<StoredVenue>,
+}
+
+impl LetterSource {
+    pub(super) fn describe_seat(&self, seat: SeatIndex) -> LetterSeat {
+        let Some(seat) = self.venue.venue.seat(seat) else { return LetterSeat::default() };
+        LetterSeat {
+            zone: seat.zone.into(),
+            row: seat.row.into(),
+            number: seat.label.number.to_string(),
+            is_standing: seat.is_standing,
+        }
+    }
+
+    /// A message must not tell of a change that a crash could take back.
+    pub(super) async fn wait_until_durable(&self) -> Result<(), MailError> {
+        Ok(self.shard.wait_until_durable(self.shard.read_state(State::sequence), DURABLE_WITHIN).await?)
+    }
+}
+
+impl Mail {
+    pub(super) async fn compose(&self, row: &MailRow) -> Result<Letter, MailError> {
+        let (kind, now) = (kind_of(row), self.parts.clock.now());
+        let mut letter = Letter {
+            id: row.id.clone(),
+            kind,
+            organiser: row.organiser.clone(),
+            written_at: now.0,
+            ..Letter::default()
+        };
+        let details = match MailDetails::read(row)? {
+            MailDetails::SignIn(id) => return self.compose_sign_in(&id, letter).await,
+            MailDetails::Invitation { staff, console_url, language } => {
+                return self.address_invitation(&staff, Letter { console_url, language, ..letter }).await;
+            }
+            MailDetails::CopyOf(id) => MailDetails::read(
+                &self
+                    .parts
+                    .store
+                    .mail(&id)
+                    .await?
+                    .ok_or(MailError::Outdated("its text is no longer stored"))?,
+            )?,
+            details => details,
+        };
+        let facts_by = from_store(row.created_at).plus(LATE_FACTS_WITHIN);
+        if !is_for_all_holders(row) {
+            self.address_letter(&mut letter, &row.buyer, &row.performance).await?;
+            if let MailDetails::TransferLink { email, .. } = &details {
+                letter.email.clone_from(email);
+            }
+            if letter.email.is_empty() {
+                const WHY: &str = "the buyer has no address";
+                // The pauses double, so that an address which is one second late delays the message by about a second.
+                let next_try =
+                    now.plus(now.since(from_store(row.created_at)).max(LATE_FACTS_PAUSE)).min(facts_by);
+                return Err(if now < facts_by {
+                    MailError::Early(WHY, next_try)
+                } else {
+                    MailError::Outdated(WHY)
+                });
+            }
+        }
+        if let MailDetails::Ballot(news) = &details {
+            letter.ballot.clone_from(news);
+            if kind == Kind::BallotLost {
+                return Ok(letter);
+            }
+        }
+        let source = self.describe_performance(self.find_shard(row).await?, &mut letter).await?;
+        let is_cancelled = source.shard.read_state(State::cancelled_at).is_some();
+        if is_cancelled
+            && !matches!(
+                kind,
+                Kind::Cancelled | Kind::Refund | Kind::Announcement | Kind::TransferVoid | Kind::BallotVoid
+            )
+        {
+            return Err(MailError::Outdated("the performance is cancelled"));
+        }
+        match details {
+            MailDetails::Hold(hold) => describe_offer(&source, HoldId(hold), &mut letter)?,
+            MailDetails::Ballot(_) if kind == Kind::BallotVoid => {
+                letter.text = self.read_reason(&source.shard.performance().id, facts_by).await?;
+            }
+            MailDetails::Ballot(news) => {
+                let hold = source
+                    .shard
+                    .read_state(|state| Some(state.won_hold(&news.id, &row.buyer.as_str().into())?.hold));
+                describe_offer(
+                    &source,
+                    hold.ok_or(MailError::Outdated("the seats are paid, or no longer held"))?,
+                    &mut letter,
+                )?;
+            }
+            MailDetails::NewStart { new, .. } if new != source.shard.start_time() => {
+                return Err(MailError::Outdated("the start has changed again"));
+            }
+            MailDetails::NewStart { old, .. } => {
+                letter.old_start = old.map(|at| at.0);
+                describe_postponement(&source, &row.buyer, &mut letter);
+            }
+            MailDetails::Announcement { subject, text } => (letter.subject, letter.text) = (subject, text),
+            MailDetails::TransferLink { token, .. } => describe_link(&source, token, &mut letter)?,
+            MailDetails::Seats(seats) if matches!(kind, Kind::TransferAccepted | Kind::TransferVoid) => {
+                letter.seats = seats.into_iter().map(|seat| source.describe_seat(SeatIndex(seat))).collect();
+                if is_cancelled {
+                    letter.text = self.read_reason(&source.shard.performance().id, facts_by).await?;
+                    letter.refund =
+                        Some(LetterRefund { reason: "PERFORMANCE_CANCELLED", ..LetterRefund::default() });
+                }
+            }
+            _ if kind == Kind::Cancelled => {
+                letter.text = self.read_reason(&source.shard.performance().id, facts_by).await?
+            }
+            details => self.describe_order(&source, row, &details, &mut letter).await?,
+        }
+        source.wait_until_durable().await?;
+        Ok(letter)
+    }
+
+    pub(super) async fn find_shard(&self, row: &MailRow) -> Result<Arc<Shard>, MailError> {
+        self.parts.directory.get_shard(&row.performance.as_str().into()).await.map_err(MailError::Performance)
+    }
+
+    pub(super) async fn address_letter(
+        &self,
+        letter: &mut Letter,
+        buyer: &str,
+        performance: &str,
+    ) -> Result<(), MailError> {
+        let buyers = [BuyerId::from(buyer)];
+        let contact = self.parts.contacts.of_buyers(&buyers).await?.for_performance(&buyers[0], performance);
+        (letter.name, letter.email, letter.language) = (contact.name, contact.email, contact.language);
+        Ok(())
+    }
+
+    pub(super) async fn describe_performance(
+        &self,
+        shard: Arc<Shard>,
+        letter: &mut Letter,
+    ) -> Result<LetterSource, MailError> {
+        let (catalog, info) = (&self.parts.catalog, shard.performance());
+        let venue =
+            catalog.venue(&info.venue).await?.ok_or(MailError::Performance(ActivateError::NotFound))?;
+        let changes = catalog.venue_changes(&info.venue).await?;
+        let (title, revision) = shard.read_state(|state| {
+            (
+                state.terms().map_or(&info.spec.display_name, |terms| &terms.display_name).to_string(),
+                state.terms_revision(),
+            )
+        });
+        letter.performance = Some(LetterPerformance {
+            id: info.id.to_string(),
+            title,
+            venue: changes
+                .as_ref()
+                .map_or(&venue.venue.display_name, |changes| &changes.display_name)
+                .to_string(),
+            time_zone: changes.map(|changes| changes.time_zone.to_string()).unwrap_or_default(),
+            start: shard.start_time().map(|at| at.0),
+            revision,
+            currency: info.settings.currency.to_string(),
+        });
+        Ok(LetterSource { shard, venue })
+    }
+
+    async fn read_reason(
+        &self,
+        performance: &PerformanceId,
+        facts_by: Timestamp,
+    ) -> Result<String, MailError> {
+        let now = self.parts.clock.now();
+        match self.parts.store.cancellations(performance, performance).await?.pop() {
+            None if now < facts_by => {
+                Err(MailError::Early("the reason is not stored yet", now.plus(LATE_FACTS_PAUSE)))
+            }
+            found => Ok(found.map(|row| row.reason.into()).unwrap_or_default()),
+        }
+    }
+}
+
+/// Adds the reason, and the end of the full refunds if the buyer has paid. A customer with only a long hold has nothing to refund.
+fn describe_postponement(source: &LetterSource, buyer: &str, letter: &mut Letter) {
+    source.shard.read_state(|state| {
+        let Some(postponement) =
+            state.settings().former_starts().last().and_then(|former| former.postponement.as_ref())
+        else {
+            return;
+        };
+        letter.text.clone_from(&postponement.reason);
+        let has_orders =
+            buyer.is_empty() || state.orders_of(&earlybird_engine::BuyerId(buyer.into())).next().is_some();
+        letter.deadline = has_orders.then_some(postponement.full_refunds_until_ms);
+    });
+}
+
+fn describe_offer(source: &LetterSource, hold: HoldId, letter: &mut Letter) -> Result<(), MailError> {
+    source.shard.read_state(|state| {
+        let offer = state
+            .hold(hold)
+            .and_then(|hold| state.live_hold(source.shard.now(), hold))
+            .filter(|hold| hold.order.is_none());
+        let offer = offer.ok_or(MailError::Outdated("the offer has ended"))?;
+        let fees_minor = state
+            .terms_in_force()
+            .settings_of(hold)
+            .booking_fee_minor
+            .saturating_mul(offer.seats.len() as i64);
+        letter.amount_minor =
+            state.price_of(hold, offer.seats).unwrap_or_default().saturating_add(fees_minor);
+        letter.seats = offer.seats.iter().map(|&seat| source.describe_seat(seat)).collect();
+        letter.deadline = Some(offer.deadline.0);
+        Ok(())
+    })
+}
+
+/// Turns a letter to the sender of a transfer into one from the sender.
+fn describe_link(source: &LetterSource, token: String, letter: &mut Letter) -> Result<(), MailError> {
+    let transfer = earlybird_proto::names::parse_transfer_token(&token).and_then(|(order, secret)| {
+        source.shard.read_state(|state| {
+            state
+                .find_open_transfer(source.shard.now(), earlybird_engine::OrderId(order), secret)
+                .ok()
+                .cloned()
+        })
+    });
+    let transfer = transfer.ok_or(MailError::Outdated("the transfer is no longer open"))?;
+    letter.seats = transfer.seat_indexes().into_iter().map(|seat| source.describe_seat(seat)).collect();
+    (letter.deadline, letter.transfer_token) = (Some(transfer.deadline_ms), token);
+    letter.text = std::mem::take(&mut letter.name);
+    Ok(())
+}

@@ -1,0 +1,158 @@
+//! The facts of one message, in no language. Templates get them under these names. Times are milliseconds since 1970.
+
+use earlybird_proto::v1::mail_message::Kind;
+use serde::{Deserialize, Serialize};
+
+/// It has no `Debug`, which keeps addresses and codes out of logs.
+#[derive(Clone, Default, Serialize)]
+pub struct Letter {
+    /// The first part of the `Message-ID`.
+    pub id: String,
+    #[serde(skip)]
+    pub kind: Kind,
+    pub organiser: String,
+    pub written_at: u64,
+    pub name: String,
+    pub email: String,
+    pub language: String,
+    pub performance: Option<LetterPerformance>,
+    pub order: Option<LetterOrder>,
+    /// Empty before `reveal_time`.
+    pub tickets: Vec<LetterTicket>,
+    pub reveal_time: Option<u64>,
+    /// The seats of an offer, a refund, a listing or a transfer.
+    pub seats: Vec<LetterSeat>,
+    /// The price of an offer, or the payout of a listing.
+    pub amount_minor: i64,
+    /// The end of an offer, of the time for a deposit, or of the full refunds after a postponement.
+    pub deadline: Option<u64>,
+    pub account: Option<LetterAccount>,
+    pub refund: Option<LetterRefund>,
+    pub old_start: Option<u64>,
+    /// The subject of an announcement.
+    pub subject: String,
+    /// The text of an announcement, the reason for a cancellation or a postponement, or the name of a transfer's sender.
+    pub text: String,
+    pub sign_in_code: String,
+    pub transfer_token: String,
+    /// The role of an invited staff account.
+    pub role: String,
+    /// The address of the console in an invitation; may be empty.
+    pub console_url: String,
+    pub ballot: BallotNews,
+}
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct BallotNews {
+    pub id: String,
+    pub title: String,
+    pub has_more_rounds: bool,
+    pub is_cancelled: bool,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterPerformance {
+    pub id: String,
+    pub title: String,
+    pub venue: String,
+    /// Empty if the venue has none.
+    pub time_zone: String,
+    pub start: Option<u64>,
+    /// Grows with each update, so that a calendar replaces its entry.
+    pub revision: u64,
+    pub currency: String,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterOrder {
+    /// `performances/{performance}/orders/{order}`. Empty for the recipient of a transfer, who gets no link to it.
+    pub name: String,
+    #[serde(skip)]
+    pub buyer_id: String,
+    pub booking_reference: String,
+    pub lines: Vec<LetterLine>,
+    pub booking_fees_minor: i64,
+    pub discount_minor: i64,
+    pub total_minor: i64,
+    /// Each rate in basis points, with the tax that the total includes.
+    pub taxes: Vec<(u32, i64)>,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterLine {
+    pub seat: LetterSeat,
+    pub ticket_type: String,
+    pub price_minor: i64,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterTicket {
+    pub line: LetterLine,
+    pub code: String,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterSeat {
+    pub zone: String,
+    pub row: String,
+    pub number: String,
+    pub is_standing: bool,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterAccount {
+    pub bank_code: String,
+    pub number: String,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterRefund {
+    pub amount_minor: i64,
+    pub fee_minor: i64,
+    /// A name of `Refund.Reason`.
+    pub reason: &'static str,
+    /// The box office has handed the money back.
+    pub is_cash: bool,
+}
+
+impl Letter {
+    /// Invented facts, for test messages and for the check of templates. The ticket's code opens no door.
+    #[must_use]
+    pub fn sample(kind: Kind, now_ms: u64) -> Self {
+        let seat =
+            LetterSeat { zone: "Stalls".into(), row: "A".into(), number: "1".into(), is_standing: false };
+        let line = LetterLine { seat: seat.clone(), ticket_type: String::new(), price_minor: 50_000 };
+        let performance = LetterPerformance {
+            id: "sample".into(),
+            title: "Sample: Café Müller 카르멘".into(),
+            venue: "Sample hall".into(),
+            start: Some(now_ms),
+            currency: "KRW".into(),
+            ..LetterPerformance::default()
+        };
+        let order = LetterOrder {
+            booking_reference: "TEST-1".into(),
+            lines: vec![line.clone()],
+            total_minor: 50_000,
+            ..LetterOrder::default()
+        };
+        Self {
+            kind,
+            written_at: now_ms,
+            performance: (!matches!(kind, Kind::SignIn | Kind::Invitation | Kind::BallotLost))
+                .then_some(performance),
+            order: Some(order),
+            tickets: vec![LetterTicket { line, code: "SAMPLE".repeat(22) }],
+            seats: vec![seat],
+            deadline: Some(now_ms),
+            account: Some(LetterAccount { bank_code: "88".into(), number: "0000".into() }),
+            refund: Some(LetterRefund { reason: "BUYER", ..LetterRefund::default() }),
+            old_start: Some(now_ms),
+            subject: "Sample".into(),
+            text: "Sample".into(),
+            sign_in_code: "000000".into(),
+            ballot: BallotNews { id: "sample".into(), title: "Sample".into(), ..BallotNews::default() },
+            ..Self::default()
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Mail to buyers. No sale waits for it: a message is a row in the store, which names its cause and has neither text nor address.
+//!
+//! ```text
+//!  change feed ──feed.rs──► rows ──sender.rs, on the owner of the performance──► compose.rs ──► Letter ──Mailer──► SMTP server
+//!  sign_in.rs ────────────►  ▲ └── a row for all ticket holders ──fan_out.rs──┐
+//!                            └────────────────────────────────────────────────┘
+//! ```
+//!
+//! The id of a row follows from its cause, so each cause has one row. A sender that dies after the server has accepted a message leaves
+//! a lease that ends, and the message is sent again with the same `Message-ID`.
+
+mod ballot;
+mod compose;
+mod error;
+mod fan_out;
+mod feed;
+mod invitation;
+mod letter;
+mod mailer;
+mod order_letter;
+mod requests;
+mod row;
+mod sender;
+mod sign_in;
+mod transfer;
+mod upkeep;
+
+use std::sync::Arc;
+
+use earlybird_engine::Timestamp;
+use earlybird_persistence::{MailBatch, MailRow, MailingStore, StoreError};
+use parking_lot::Mutex;
+use ring::hmac;
+use tokio::sync::Semaphore;
+
+pub use error::MailError;
+pub use letter::{
+    BallotNews, Letter, LetterAccount, LetterLine, LetterOrder, LetterPerformance, LetterRefund, LetterSeat,
+    LetterTicket,
+};
+pub use mailer::{Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
+pub use sender::MAIL_OUTCOMES;
+pub use sign_in::SignInScope;
+
+use crate::catalog::Catalog;
+use crate::changes::Changes;
+use crate::config::MailConfig;
+use crate::contacts::Contacts;
+use crate::runtime::clock::Clock;
+use crate::sale::directory::Directory;
+use crate::tickets::TicketKeys;
+
+pub(crate) struct MailParts {
+    pub config: MailConfig,
+    pub mailer: Option<Arc<dyn Mailer>>,
+    pub store: Arc<dyn MailingStore>,
+    pub clock: Arc<Clock>,
+    pub catalog: Arc<Catalog>,
+    pub changes: Arc<Changes>,
+    pub contacts: Arc<Contacts>,
+    pub directory: Arc<Directory>,
+    pub ticket_keys: Arc<TicketKeys>,
+}
+
+pub struct Mail {
+    parts: MailParts,
+    /// One permit for each batch that is being sent. A drain closes it.
+    connections: Arc<Semaphore>,
+    server_health: Mutex<sender::ServerHealth>,
+    sign_in_key: hmac::Key,
+    /// The start of the present minute, and the sign-in codes since then.
+    recent_sign_ins: Mutex<(Timestamp, usize)>,
+}
+
+impl Mail {
+    pub(crate) fn new(parts: MailParts) -> Arc<Self> {
+        Arc::new(Self {
+            connections: Arc::new(Semaphore::new(parts.config.connections)),
+            server_health: Mutex::default(),
+            sign_in_key: parts.ticket_keys.derive_key("sign-in codes"),
+            recent_sign_ins: Mutex::new((Timestamp(0), 0)),
+            parts,
+        })
+    }
+
+    /// Queues and sends mail until it is dropped.
+    pub(crate) async fn run(self: Arc<Self>) {
+        if let Ok(mailer) = self.require_mailer() {
+            futures::join!(self.follow_feed(), self.keep_sending(mailer), self.keep_tidy());
+        }
+    }
+
+    fn require_mailer(&self) -> Result<&Arc<dyn Mailer>, MailError> {
+        self.parts.mailer.as_ref().filter(|_| self.parts.config.is_on()).ok_or(MailError::Off)
+    }
+
+    async fn queue(&self, rows: Vec<MailRow>) -> Result<(), StoreError> {
+        self.parts.store.queue_mail(&MailBatch { rows, ..MailBatch::default() }).await.map(drop)
+    }
+
+    /// Runs the work of the mailer at low priority, since a PDF takes milliseconds.
+    async fn render<T: Send + 'static>(
+        &self,
+        letter: Letter,
+        work: fn(&dyn Mailer, &Letter) -> Result<T, String>,
+    ) -> Result<T, MailError> {
+        let mailer = Arc::clone(self.parts.mailer.as_ref().ok_or(MailError::NotBuilt)?);
+        let rendered = self
+            .parts
+            .clock
+            .machine()
+            .run_low_priority("earlybird-mail", async move { work(&*mailer, &letter) })
+            .await;
+        rendered.unwrap_or_else(|error| Err(error.to_string())).map_err(MailError::Unrenderable)
+    }
+}

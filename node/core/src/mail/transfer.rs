@@ -1,0 +1,82 @@
+//! Mail about transfers: the link, and copies for the holders of an order's tickets.
+
+use std::collections::BTreeSet;
+
+use earlybird_engine::{OrderId, SeatIndex};
+use earlybird_persistence::{BuyerId, MailBatch, MailRow, PerformanceId, StoreError};
+use earlybird_proto::names::{organiser_of, parse_transfer_token};
+use earlybird_proto::v1::mail_message::Kind;
+
+use super::Mail;
+use super::error::MailError;
+use super::row::{MailDetails, id_of, kind_of, new_row};
+
+impl Mail {
+    /// Whether a link can be mailed for this performance.
+    #[must_use]
+    pub fn has_transfer_url(&self, performance: &str) -> bool {
+        !self.parts.config.sender_of(organiser_of(performance).unwrap_or_default()).transfer_url.is_empty()
+    }
+
+    /// Queues the one message with a transfer's link. The row is its sender's, so that the sender's erasure deletes the address.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn send_transfer_link(
+        &self,
+        performance: &str,
+        sender: String,
+        token: String,
+        email: String,
+    ) -> Result<(), StoreError> {
+        let (cause, order) = (
+            format!("{performance}/transfers/{token}"),
+            parse_transfer_token(&token).map_or(0, |(order, _)| order),
+        );
+        let details = MailDetails::TransferLink { token, email };
+        let row = new_row(&cause, Kind::TransferOffered, performance, &details, self.parts.clock.now());
+        self.queue(vec![MailRow { buyer: sender, order, ..row }]).await
+    }
+
+    /// Lets a recipient's account find a performance in which they have no order, also while it is not in memory.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn remember_recipient(
+        &self,
+        buyer: BuyerId,
+        performance: PerformanceId,
+    ) -> Result<(), StoreError> {
+        self.parts
+            .store
+            .queue_mail(&MailBatch { waiters: vec![(buyer, performance)], ..MailBatch::default() })
+            .await
+            .map(drop)
+    }
+
+    /// Copies the message of an exchange or a reissue for the recipients of its seats.
+    pub(super) async fn copy_for_recipients(&self, row: &MailRow) -> Result<(), MailError> {
+        let (Kind::Exchange | Kind::Reissue, MailDetails::Seats(seats)) =
+            (kind_of(row), MailDetails::read(row)?)
+        else {
+            return Ok(());
+        };
+        let holders: BTreeSet<String> = self.find_shard(row).await?.read_state(|state| {
+            let is_payers = state.order(OrderId(row.order)).is_some_and(|order| *order.buyer.0 == *row.buyer);
+            let holders = seats
+                .iter()
+                .filter(|_| is_payers)
+                .filter_map(|&seat| state.recipient_of(OrderId(row.order), SeatIndex(seat)));
+            holders.map(|holder| holder.0.to_string()).collect()
+        });
+        let copy = |buyer: String| {
+            let details = MailDetails::Seats(seats.clone());
+            let copy = new_row("", kind_of(row), &row.performance, &details, self.parts.clock.now());
+            MailRow { id: id_of(&format!("{}/{buyer}", row.id)), buyer, order: row.order, ..copy }
+        };
+        if !holders.is_empty() {
+            self.queue(holders.into_iter().map(copy).collect()).await?;
+        }
+        Ok(())
+    }
+}

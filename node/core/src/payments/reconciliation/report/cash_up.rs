@@ -1,0 +1,142 @@
+//! The takings of a period by day, cashier and channel. The sums come from the orders. Only the journal names the cashier.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
+
+use earlybird_engine::{Entry, Event, OrderId, Timestamp, decode_entry};
+use earlybird_persistence::{FeedStore, JournalStore, OrderRow, PerformanceId, Sequence, StoreError};
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+
+use super::changed_orders::visit_orders;
+use super::sums::{CategorySums, visit_seats};
+use crate::runtime::time::to_calendar;
+
+/// Few enough to decode on a thread that serves sessions.
+const PAGE_ENTRIES: usize = 500;
+
+#[derive(Default)]
+pub struct CashUp {
+    pub lines: BTreeMap<CashUpLine, CategorySums>,
+    pub damaged: Vec<(PerformanceId, OrderId)>,
+}
+
+/// The key of a line. Lines are sorted by its fields.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct CashUpLine {
+    pub day: Date,
+    pub currency: Box<str>,
+    /// In the API's words; none for `ONLINE`.
+    pub channel: Option<Cow<'static, str>>,
+    /// The subject of a token, without its role.
+    pub cashier: Box<str>,
+}
+
+/// An order's number, and that of one of its refunds or none for its sale.
+type CounterDeal = (u64, Option<u64>);
+
+/// The box office's deals in one performance, before their cashiers are known.
+struct CounterDeals {
+    sums: BTreeMap<CounterDeal, (CashUpLine, CategorySums)>,
+    first_ms: u64,
+    /// No deal has a later entry.
+    last_sequence: u64,
+}
+
+/// Adds up the performances that `is_included` accepts.
+///
+/// # Errors
+/// The store does not answer, or a journal is damaged.
+pub async fn cash_up(
+    store: &dyn FeedStore,
+    period: Range<u64>,
+    zone: &TimeZone,
+    is_included: impl Fn(&PerformanceId) -> bool,
+) -> Result<CashUp, StoreError> {
+    let (mut sheet, mut counters) = (CashUp::default(), BTreeMap::<PerformanceId, CounterDeals>::new());
+    let add = |order: &OrderRow| {
+        if !is_included(&order.performance) {
+            return;
+        }
+        visit_seats(order, &period, |moved| {
+            let line = CashUpLine {
+                day: zone.to_datetime(to_calendar(Timestamp(moved.at_ms))).date(),
+                currency: order.currency.as_ref().into(),
+                channel: order.details.channel.clone(),
+                cashier: Box::default(),
+            };
+            if line.channel.is_none() {
+                return sheet.lines.entry(line).or_default().add(&moved.sums);
+            }
+            let none = CounterDeals { sums: BTreeMap::new(), first_ms: u64::MAX, last_sequence: 0 };
+            let deals = counters.entry(order.performance.clone()).or_insert(none);
+            deals.first_ms = deals.first_ms.min(moved.at_ms);
+            deals.last_sequence = deals.last_sequence.max(order.sequence.0);
+            let deal = deals.sums.entry((order.order.0, moved.refund));
+            deal.or_insert((line, CategorySums::default())).1.add(&moved.sums);
+        });
+    };
+    sheet.damaged = visit_orders(store, None, period.start, add).await?;
+    sheet.damaged.retain(|(performance, _)| is_included(performance));
+    for (performance, deals) in counters {
+        let mut cashiers = find_cashiers(store, &performance, &deals).await?;
+        for (deal, (line, sums)) in deals.sums {
+            let cashier = cashiers.remove(&deal).unwrap_or_default();
+            sheet.lines.entry(CashUpLine { cashier, ..line }).or_default().add(&sums);
+        }
+    }
+    Ok(sheet)
+}
+
+/// Reads the journal from the first deal to the last.
+async fn find_cashiers(
+    store: &dyn JournalStore,
+    performance: &PerformanceId,
+    deals: &CounterDeals,
+) -> Result<HashMap<CounterDeal, Box<str>>, StoreError> {
+    // A binary search for the last entry before the first deal: the times of a journal never decrease.
+    let (mut before, mut not_before) = (0, deals.last_sequence);
+    while before + 1 < not_before {
+        let middle = before.midpoint(not_before);
+        match read_entries(store, performance, middle - 1, 1).await?.first() {
+            Some(entry) if entry.at.0 < deals.first_ms => before = middle,
+            _ => not_before = middle,
+        }
+    }
+    let mut cashiers = HashMap::new();
+    while before < deals.last_sequence && cashiers.len() < deals.sums.len() {
+        let entries = read_entries(store, performance, before, PAGE_ENTRIES).await?;
+        before = entries.last().map_or(deals.last_sequence, |last| last.sequence.0);
+        for entry in &entries {
+            let subject = entry.by.split_once(':').map_or("", |(_, subject)| subject);
+            let found =
+                entry.events.iter().filter_map(read_deal).filter(|deal| deals.sums.contains_key(deal));
+            cashiers.extend(found.map(|deal| (deal, subject.into())));
+        }
+    }
+    Ok(cashiers)
+}
+
+fn read_deal(event: &Event) -> Option<CounterDeal> {
+    match event {
+        Event::PaymentConfirmed { order, .. } => Some((order.0, None)),
+        Event::Refunded { refund, order } => Some((order.0, Some(refund.0))),
+        _ => None,
+    }
+}
+
+async fn read_entries(
+    store: &dyn JournalStore,
+    performance: &PerformanceId,
+    after: u64,
+    count: usize,
+) -> Result<Vec<Entry>, StoreError> {
+    let records = store.journal(performance, Sequence(after), count).await?;
+    let damaged =
+        |sequence, error| StoreError::Corrupt { what: format!("entry {sequence} of {performance}: {error}") };
+    records
+        .iter()
+        .map(|record| decode_entry(&record.body).map_err(|error| damaged(record.sequence, error)))
+        .collect()
+}

@@ -1,0 +1,26 @@
+//! Fields of contacts, booking references and the settings of mail.
+
+#![no_main]
+
+use earlybird_core::config::{SmtpServer, parse_mailbox};
+use earlybird_text::search::{parse_booking_reference, write_booking_reference};
+
+const SEEDS: [&str; 7] = [
+    "José 김민지",
+    "kim@예시.한국",
+    "+44 (0)20 7946 0018",
+    "en_GB",
+    "cmrt 17",
+    "Box office <tickets@example.com>",
+    "smtp://box%40hall:secret@mail.example:587?tls=required",
+];
+
+libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |input: &[u8]| {
+    let typed = String::from_utf8_lossy(input);
+    earlybird_text::contacts::check_typed_field(&typed);
+    if let Some((letters, order)) = parse_booking_reference(&typed) {
+        assert_eq!(parse_booking_reference(&write_booking_reference(&letters, order)), Some((letters, order)));
+    }
+    assert!(parse_mailbox(&typed).is_none_or(|(name, address)| !(name + &address).contains(char::is_control)));
+    assert!(!SmtpServer::parse(&typed).is_ok_and(|server| server.host.is_empty()));
+});

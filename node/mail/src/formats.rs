@@ -1,0 +1,36 @@
+//! Times, amounts and seats as each language writes them. The templates of `[formats]` get the parts.
+
+use earlybird_templates::{fill_in, group_digits, split_time, to_zoned};
+use earlybird_text::money::format_amount;
+use minijinja::{Environment, Error, State, Value, context};
+
+pub(crate) fn add_filters(templates: &mut Environment<'static>) {
+    let read = |state: &State<'_, '_>, field: &str| {
+        let value = state.lookup("performance").and_then(|performance| performance.get_attr(field).ok());
+        value.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned()
+    };
+    templates.add_filter("time", move |state: &State<'_, '_>, at_ms: Option<u64>| {
+        write_time(state.env(), at_ms, &read(state, "time_zone"))
+    });
+    templates.add_filter("money", move |state: &State<'_, '_>, minor: i64| {
+        write_money(state.env(), minor, &read(state, "currency"))
+    });
+    templates
+        .add_filter("seat", |state: &State<'_, '_>, seat: Value| fill_in(state.env(), "formats.seat", seat));
+}
+
+/// In UTC if the venue has no time zone.
+pub(crate) fn write_time(
+    templates: &Environment<'_>,
+    at_ms: Option<u64>,
+    time_zone: &str,
+) -> Result<String, Error> {
+    let Some(at_ms) = at_ms else { return fill_in(templates, "formats.no_time", context! {}) };
+    fill_in(templates, "formats.time", split_time(&to_zoned(at_ms, time_zone)))
+}
+
+/// The template gets the amount as `1,234.50`.
+pub(crate) fn write_money(templates: &Environment<'_>, minor: i64, currency: &str) -> Result<String, Error> {
+    let amount = group_digits(format_amount(minor, currency));
+    fill_in(templates, "formats.money", context! { amount, currency })
+}

@@ -1,0 +1,172 @@
+//! The [`Mailer`] of a real node: it writes a letter in the buyer's language, attaches tickets, and sends it by SMTP.
+
+mod calendar;
+mod content;
+mod formats;
+mod mime;
+mod smtp;
+
+use std::sync::OnceLock;
+
+use anyhow::Context as _;
+use async_trait::async_trait;
+use earlybird_core::config::MailConfig;
+use earlybird_core::mail::{Letter, Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
+use earlybird_print::Fonts;
+use earlybird_proto::v1::{MailPreview, TicketsPdf};
+use earlybird_templates::{BuiltInTexts, Language, Texts};
+
+use content::{MailContent, write_content, write_ticket_pages};
+use smtp::SmtpClient;
+
+const BUILT_IN: BuiltInTexts = BuiltInTexts {
+    languages: &[("en", include_str!("../texts/en.toml")), ("ko", include_str!("../texts/ko.toml"))],
+    layouts: &[
+        ("layout.txt", include_str!("../texts/layout.txt")),
+        ("layout.html", include_str!("../texts/layout.html")),
+    ],
+    prepare: formats::add_filters,
+};
+
+pub struct SmtpMailer {
+    config: MailConfig,
+    built_in: Texts,
+    /// With the files of `mail.templates_dir`.
+    custom: Option<Texts>,
+    /// Found at the first ticket, so that a node without mail reads no font.
+    fonts: OnceLock<Fonts>,
+    client: Option<SmtpClient>,
+}
+
+impl SmtpMailer {
+    /// Also returns the faults of templates and fonts. They stop no sale and no mail: the built-in texts replace a broken template.
+    ///
+    /// # Errors
+    /// The password or the certificates cannot be read.
+    pub fn open(config: &MailConfig) -> anyhow::Result<(Self, Vec<String>)> {
+        let client = config.is_on().then(|| SmtpClient::new(config)).transpose()?;
+        let (mut faults, fonts) = (Vec::new(), OnceLock::new());
+        let custom =
+            config.templates_dir.as_deref().map(|folder| Texts::read(&BUILT_IN, folder, &mut faults));
+        if let Some(custom) = &custom {
+            faults.extend(custom.languages().flat_map(|language| content::find_faults(&language)));
+        }
+        faults.iter_mut().for_each(|fault| fault.insert_str(0, "mail.templates_dir: "));
+        if let Some(folder) = &config.fonts_dir
+            && fonts.get_or_init(|| Fonts::find(Some(folder))).is_empty()
+        {
+            faults.push(format!("mail.fonts_dir: {} has no TrueType or OpenType font", folder.display()));
+        }
+        Ok((
+            Self { config: config.clone(), built_in: Texts::built_in(&BUILT_IN), custom, fonts, client },
+            faults,
+        ))
+    }
+
+    /// Checks that the server accepts the password and the sender. No message is sent.
+    ///
+    /// # Errors
+    /// The server's refusal, or why it cannot be reached.
+    pub async fn try_server(&self) -> anyhow::Result<()> {
+        self.client.as_ref().context("mail.smtp_url is not set")?.try_sender(&self.config.from).await
+    }
+
+    pub fn has_fonts(&self) -> bool {
+        !self.fonts.get_or_init(|| Fonts::find(None)).is_empty()
+    }
+
+    fn write<T>(
+        &self,
+        letter: &Letter,
+        work: impl Fn(&Language) -> Result<T, minijinja::Error>,
+    ) -> anyhow::Result<T> {
+        let wanted = [letter.language.as_str(), &self.config.language];
+        match self.custom.as_ref().map(|texts| work(&texts.choose(&wanted))) {
+            Some(Ok(written)) => return Ok(written),
+            Some(Err(error)) => {
+                warn(&format!("a template is broken, so the built-in texts are used: {error}"))
+            }
+            None => {}
+        }
+        Ok(work(&self.built_in.choose(&wanted))?)
+    }
+
+    fn write_content(&self, letter: &Letter) -> anyhow::Result<MailContent> {
+        self.write(letter, |language| {
+            write_content(language, letter, &self.config.sender_of(&letter.organiser))
+        })
+    }
+
+    fn write_pdf(&self, letter: &Letter) -> anyhow::Result<TicketsPdf> {
+        let pages = self.write(letter, |language| write_ticket_pages(language, letter))?;
+        let file = earlybird_print::print_tickets(self.fonts.get_or_init(|| Fonts::find(None)), &pages)?;
+        let missing_scripts: Vec<String> = file.missing_scripts.into_iter().map(String::from).collect();
+        if !missing_scripts.is_empty() {
+            warn(&format!("a ticket lacks characters: install a font for {}", missing_scripts.join(" and ")));
+        }
+        Ok(TicketsPdf {
+            content: file.bytes,
+            file_name: name_pdf(letter).context("the order has no tickets")?,
+            missing_scripts,
+        })
+    }
+
+    fn write_mail(&self, letter: &Letter) -> anyhow::Result<RenderedMail> {
+        let tickets = name_pdf(letter).map(|_| self.write_pdf(letter)).transpose()?;
+        mime::write_message(
+            letter,
+            &self.config.sender_of(&letter.organiser),
+            self.write_content(letter)?,
+            tickets,
+        )
+    }
+}
+
+#[async_trait]
+impl Mailer for SmtpMailer {
+    fn print_tickets(&self, letter: &Letter) -> Result<TicketsPdf, String> {
+        self.write_pdf(letter).map_err(|error| format!("{error:#}"))
+    }
+
+    fn preview(&self, letter: &Letter) -> Result<MailPreview, String> {
+        let MailContent { subject, text, html } =
+            self.write_content(letter).map_err(|error| format!("{error:#}"))?;
+        let calendar = calendar::write_calendar(letter, "").map(|_| calendar::FILE_NAME.to_owned());
+        let attachments = name_pdf(letter).into_iter().chain(calendar).collect();
+        Ok(MailPreview { email: letter.email.clone(), subject, text, html, attachments })
+    }
+
+    fn render(&self, letter: &Letter) -> Result<RenderedMail, String> {
+        self.write_mail(letter).map_err(|error| format!("{error:#}"))
+    }
+
+    async fn send(&self, mail: &RenderedMail) -> SmtpAnswer {
+        match &self.client {
+            Some(client) => client.send(mail).await,
+            None => {
+                SmtpAnswer { outcome: SmtpOutcome::Unreachable, text: "mail.smtp_url is not set".to_owned() }
+            }
+        }
+    }
+}
+
+/// The name of the file with the letter's tickets, if it has any.
+fn name_pdf(letter: &Letter) -> Option<String> {
+    letter
+        .order
+        .as_ref()
+        .filter(|_| !letter.tickets.is_empty())
+        .map(|order| format!("tickets-{}.pdf", order.booking_reference))
+}
+
+/// Counts a fault, and logs it unless it repeats the one before. A sale would otherwise log it for each order.
+fn warn(message: &str) {
+    static LAST: parking_lot::Mutex<String> = parking_lot::Mutex::new(String::new());
+    metrics::counter!("earlybird_mail_warnings_total").increment(1);
+    if std::mem::replace(&mut *LAST.lock(), message.to_owned()) != message {
+        tracing::warn!("{message}");
+    }
+}
+
+#[cfg(test)]
+mod tests;

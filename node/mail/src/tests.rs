@@ -1,0 +1,106 @@
+use earlybird_proto::v1::mail_message::Kind;
+use tempfile::TempDir;
+
+use super::*;
+
+const NOW_MS: u64 = 4_102_482_600_000;
+
+fn open_mailer(templates: &[(&str, &[u8])]) -> (SmtpMailer, Vec<String>) {
+    let folder = TempDir::new().unwrap();
+    for (name, content) in templates {
+        std::fs::write(folder.path().join(name), content).unwrap();
+    }
+    let templates_dir = (!templates.is_empty()).then(|| folder.path().to_owned());
+    SmtpMailer::open(&MailConfig {
+        from: "tickets@hall.example".into(),
+        templates_dir,
+        ..MailConfig::default()
+    })
+    .unwrap()
+}
+
+fn sample_in(language: &str, kind: Kind) -> Letter {
+    Letter { email: "ann@example.com".into(), language: language.into(), ..Letter::sample(kind, NOW_MS) }
+}
+
+#[test]
+fn every_kind_has_texts_of_its_own_in_both_languages() {
+    let (mailer, _) = open_mailer(&[]);
+    for kind in (1..).map_while(|number| Kind::try_from(number).ok()) {
+        let [english, korean] =
+            ["en", "ko"].map(|language| mailer.preview(&sample_in(language, kind)).unwrap());
+        assert_eq!(english.subject == korean.subject, kind == Kind::Announcement, "{kind:?}");
+        assert!(!korean.text.contains("Hello") && korean.html.contains(r#"lang="ko""#), "{}", korean.text);
+        assert_eq!(mailer.preview(&sample_in("fr-CA", kind)).unwrap(), english);
+    }
+}
+
+#[test]
+fn title_stays_text_in_html_headers_and_the_calendar() {
+    let mut letter = sample_in("en", Kind::Confirmation);
+    letter.performance.as_mut().unwrap().title = "<script>a,b;\r\nBcc: eve".into();
+    let (mailer, _) = open_mailer(&[]);
+    let preview = mailer.preview(&letter).unwrap();
+    assert_eq!(preview.subject, "Your booking TEST-1: <script>a,b; Bcc: eve");
+    assert!(!preview.html.contains("<script>") && preview.html.contains("&lt;script&gt;"));
+    let entry = calendar::write_calendar(&letter, "hall.example").unwrap();
+    assert!(entry.contains(r"SUMMARY:<script>a\,b\;") && !entry.contains("\nBcc"), "{entry}");
+}
+
+#[test]
+fn files_as_editors_save_them_replace_single_texts_and_add_a_language() {
+    let text = "[confirmation]\r\nsubject = 'Billets {{ order.booking_reference }} à {{ order.total_minor | money }}'\r\n";
+    let utf_16: Vec<u8> = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for content in [text.as_bytes(), format!("\u{feff}{text}").as_bytes(), &utf_16] {
+        let (mailer, faults) = open_mailer(&[("fr.toml", content), ("._fr.toml", b"\0")]);
+        assert_eq!(faults, [""; 0]);
+        let preview = mailer.preview(&sample_in("fr-CA", Kind::Confirmation)).unwrap();
+        assert_eq!(preview.subject, "Billets TEST-1 à KRW 50,000");
+        assert!(preview.text.contains("Your booking is confirmed"));
+    }
+}
+
+#[test]
+fn broken_template_is_reported_and_the_built_in_text_is_sent() {
+    let letter = sample_in("en", Kind::Offer);
+    let built_in = open_mailer(&[]).0.preview(&letter).unwrap();
+    for (name, content, cause) in [
+        ("en.toml", "[offer", "en.toml"),
+        ("en.toml", "[offer]\nbody = '{% if %}'", "offer.body"),
+        ("en.toml", "[offer]\nbody = '{{ nmae }}'", "offer.body"),
+        ("en.toml", "[ofer]\nbody = 'Hello'", "no text named ofer.body"),
+        ("en.toml", "[offer]\nbody = '{% include \"offer.body\" %}'", "offer.body"),
+        ("english.toml", "", "language tag"),
+        (
+            "layout.html",
+            "{% for a in range(9999) %}{% for b in range(9999) %}{% endfor %}{% endfor %}",
+            "fuel",
+        ),
+    ] {
+        let (mailer, faults) = open_mailer(&[(name, content.as_bytes())]);
+        assert!(faults.iter().any(|fault| fault.contains(cause)), "{content}: {faults:?}");
+        assert_eq!(mailer.preview(&letter).unwrap(), built_in, "{content}");
+    }
+}
+
+#[test]
+fn missing_script_is_reported_and_the_ticket_is_still_made() {
+    let empty = TempDir::new().unwrap();
+    let (mailer, faults) =
+        SmtpMailer::open(&MailConfig { fonts_dir: Some(empty.path().into()), ..MailConfig::default() })
+            .unwrap();
+    assert!(faults[0].contains("has no TrueType or OpenType font"), "{faults:?}");
+    let file = mailer.print_tickets(&sample_in("en", Kind::Tickets)).unwrap();
+    assert_eq!(file.missing_scripts, ["Hangul", "Latin", "Symbols"]);
+    assert!(file.content.starts_with(b"%PDF"));
+}
+
+#[test]
+fn amounts_have_the_decimals_of_their_currency() {
+    let english = Texts::built_in(&BUILT_IN).choose(&["en"]).templates;
+    for (minor, currency, written) in
+        [(123_456_789, "GBP", "GBP 1,234,567.89"), (-100_000, "KRW", "KRW -100,000"), (5, "EUR", "EUR 0.05")]
+    {
+        assert_eq!(formats::write_money(&english, minor, currency).unwrap(), written);
+    }
+}

@@ -1,0 +1,107 @@
+//! Scripts, styles and pictures: the built-in ones, and those of the venue's folder `public/`.
+
+use std::collections::HashMap;
+use std::path::Path;
+
+use anyhow::{Context as _, ensure};
+use bytes::Bytes;
+use data_encoding::HEXLOWER;
+use http::header::{CACHE_CONTROL, ETAG};
+use ring::digest::{SHA256, digest};
+
+use crate::answer::Answer;
+use crate::settings::{Settings, parse_colour};
+
+const FILE_BYTES_MAX: u64 = 10 << 20;
+
+macro_rules! embed {
+    ($($folder:literal: $($name:literal),*;)*) => {
+        &[$($((concat!("/", $name), include_bytes!(concat!($folder, $name))),)*)*]
+    };
+}
+
+pub(crate) const BUILT_IN_FILES: &[(&str, &[u8])] = embed! {
+    "../public/": "shop.css", "exchange.js", "pay.js", "print.js", "queue.js", "seats.js", "stripe.js", "turn.js";
+    "../public/": "posters/first-light.svg", "posters/neon-tide.svg", "posters/paper-orchard.svg";
+    "../../web/dist/demo/": "icon.svg";
+    "../../web/dist/element/": "earlybird-seat-map.js";
+    "../../web/dist/waiting-room/": "earlybird-waiting-room.js";
+};
+
+/// The answers by path.
+pub(crate) fn load_files(settings: &Settings) -> anyhow::Result<HashMap<String, Answer>> {
+    let mut files: HashMap<String, Bytes> =
+        BUILT_IN_FILES.iter().map(|&(path, content)| (path.to_owned(), content.into())).collect();
+    if let Some(folder) =
+        settings.files_dir.as_ref().map(|folder| folder.join("public")).filter(|folder| folder.is_dir())
+    {
+        read_folder(&folder, "", &mut files)?;
+    }
+    if let Some(accent) = parse_colour(&settings.accent) {
+        let rule = format!(
+            ":root {{ --accent: {}; --onaccent: {}; }}\n",
+            settings.accent,
+            choose_text_colour(accent)
+        );
+        files.entry("/shop.css".into()).and_modify(|style| *style = [style, rule.as_bytes()].concat().into());
+    }
+    ensure!(
+        files.contains_key(&settings.logo),
+        "logo: {:?} is not in public/ of files_dir. Name it like \"/logo.png\"",
+        settings.logo
+    );
+    let serve = |(path, content): (String, Bytes)| {
+        let etag = format!("W/\"{}\"", HEXLOWER.encode(&digest(&SHA256, &content).as_ref()[..8]));
+        let answer = Answer::new(find_type(&path), content).with(CACHE_CONTROL, "no-cache").with(ETAG, &etag);
+        (path, answer)
+    };
+    Ok(files.into_iter().map(serve).collect())
+}
+
+fn read_folder(folder: &Path, prefix: &str, files: &mut HashMap<String, Bytes>) -> anyhow::Result<()> {
+    for entry in std::fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()))? {
+        let entry = entry?;
+        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+        if name.starts_with('.') {
+            continue;
+        }
+        let (address, cannot_read) =
+            (format!("{prefix}/{name}"), || format!("cannot read {}", path.display()));
+        let metadata = path.metadata().with_context(cannot_read)?;
+        if metadata.is_dir() {
+            read_folder(&path, &address, files)?;
+        } else {
+            ensure!(metadata.len() <= FILE_BYTES_MAX, "{} is larger than 10 MiB", path.display());
+            files.insert(address, std::fs::read(&path).with_context(cannot_read)?.into());
+        }
+    }
+    Ok(())
+}
+
+fn find_type(path: &str) -> &'static str {
+    match path.rsplit('.').next().unwrap_or_default().to_lowercase().as_str() {
+        "css" => "text/css; charset=utf-8",
+        "js" => "text/javascript; charset=utf-8",
+        "txt" => "text/plain; charset=utf-8",
+        "svg" => "image/svg+xml",
+        "png" => "image/png",
+        "jpg" | "jpeg" => "image/jpeg",
+        "gif" => "image/gif",
+        "webp" => "image/webp",
+        "avif" => "image/avif",
+        "ico" => "image/x-icon",
+        "woff2" => "font/woff2",
+        "pdf" => "application/pdf",
+        _ => "application/octet-stream",
+    }
+}
+
+/// Black or white, whichever has more contrast by WCAG. That is at least 4.5 on any colour.
+fn choose_text_colour(ground: [u8; 3]) -> &'static str {
+    const EQUAL_CONTRAST_LUMINANCE: f64 = 0.179;
+    let [red, green, blue] = ground.map(|part| match f64::from(part) / 255.0 {
+        dark @ ..0.04045 => dark / 12.92,
+        light => ((light + 0.055) / 1.055).powf(2.4),
+    });
+    if 0.2126 * red + 0.7152 * green + 0.0722 * blue > EQUAL_CONTRAST_LUMINANCE { "#000" } else { "#fff" }
+}

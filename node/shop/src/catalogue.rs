@@ -1,0 +1,285 @@
+//! The facts that are the same for all buyers: performances, venues, shows and seat counts. All are cached.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::Duration;
+
+use earlybird_proto::v1::{self, seat_price::Price};
+use minijinja::value::Object;
+use minijinja::{Value, context};
+
+use crate::cache::Cache;
+use crate::node::{NodeClient, Outcome};
+use crate::values::{has_come, show, to_ms};
+
+/// An event's own page keeps the facts that seldom change this many times longer than its seat counts.
+const SELDOM: u32 = 60;
+const PRICE_COLOURS: usize = 4;
+
+pub(crate) struct Catalogue {
+    node: NodeClient,
+    age_max: Duration,
+    time_zone: String,
+    all_performances: Cache<Vec<v1::Performance>>,
+    performances: Cache<v1::Performance>,
+    venues: Cache<v1::Venue>,
+    places: Cache<Places>,
+    shows: Cache<Vec<Arc<v1::Show>>>,
+    seat_maps: Cache<v1::SeatMap>,
+    running_ballots: Cache<Vec<v1::Ballot>>,
+    ballots: Cache<v1::Ballot>,
+}
+
+/// The seats of a venue by index, with zones as a ticket names them.
+#[derive(Debug)]
+pub(crate) struct Places(pub(crate) Vec<v1::Seat>);
+
+impl Object for Places {
+    fn get_value(self: &Arc<Self>, index: &Value) -> Option<Value> {
+        let seat = self.0.get(index.as_usize()?)?;
+        Some(context! {
+            block => seat.zone.as_str(), row => seat.row.as_str(), number => seat.number.as_str(),
+            category => seat.category.as_str(), standing => seat.standing,
+        })
+    }
+}
+
+/// A performance at its venue.
+#[derive(Clone)]
+pub(crate) struct Event {
+    pub(crate) performance: Arc<v1::Performance>,
+    pub(crate) venue: Arc<v1::Venue>,
+    pub(crate) places: Arc<Places>,
+    pub(crate) time_zone: String,
+}
+
+impl Catalogue {
+    pub(crate) fn new(node: NodeClient, age_max: Duration, time_zone: String) -> Self {
+        Self {
+            node,
+            age_max,
+            time_zone,
+            all_performances: Cache::default(),
+            performances: Cache::default(),
+            venues: Cache::default(),
+            places: Cache::default(),
+            shows: Cache::default(),
+            seat_maps: Cache::default(),
+            running_ballots: Cache::default(),
+            ballots: Cache::default(),
+        }
+    }
+
+    pub(crate) async fn list_performances(&self) -> Outcome<Arc<Vec<v1::Performance>>> {
+        let ask = |page_token| v1::ListPerformancesRequest { page_size: 1_000, page_token };
+        self.all_performances
+            .get("", self.age_max, self.node.list_all(ask, |page| (page.performances, page.next_page_token)))
+            .await
+    }
+
+    pub(crate) async fn read_performance(&self, name: &str) -> Outcome<Arc<v1::Performance>> {
+        self.read_aged_performance(name, self.age_max).await
+    }
+
+    pub(crate) async fn read_event(&self, name: &str) -> Outcome<Event> {
+        self.add_venue(self.read_performance(name).await?).await
+    }
+
+    pub(crate) async fn add_venue(&self, performance: Arc<v1::Performance>) -> Outcome<Event> {
+        self.add_aged_venue(performance, self.age_max).await
+    }
+
+    /// The facts of an event's own page. Most often this is one call, because the seat map tells when the performance has changed.
+    pub(crate) async fn read_event_page(
+        &self,
+        name: &str,
+    ) -> Outcome<(Event, Arc<v1::SeatMap>, Option<Arc<v1::Show>>)> {
+        let (seat_map, seldom) = (self.read_seat_map(name).await?, self.age_max * SELDOM);
+        let mut performance = self.read_aged_performance(name, seldom).await?;
+        if performance.etag != seat_map.performance_etag
+            || performance.cancellation.is_some() != seat_map.cancelled
+        {
+            performance = self.read_performance(name).await?;
+        }
+        let show = find_show(&self.list_aged_shows(seldom).await, name);
+        Ok((self.add_aged_venue(performance, seldom).await?, seat_map, show))
+    }
+
+    /// Without the states of the seats.
+    pub(crate) async fn read_seat_map(&self, name: &str) -> Outcome<Arc<v1::SeatMap>> {
+        let read = async {
+            let seat_map = self.node.call(v1::GetSeatMapRequest { performance: name.into() }).await?;
+            Ok(v1::SeatMap { states: Default::default(), ..seat_map })
+        };
+        self.seat_maps.get(name, self.age_max, read).await
+    }
+
+    /// The shows with dates to come; none if they cannot be read.
+    pub(crate) async fn list_shows(&self) -> Arc<Vec<Arc<v1::Show>>> {
+        self.list_aged_shows(self.age_max).await
+    }
+
+    /// The ballots that have neither finished nor been cancelled; none if they cannot be read.
+    pub(crate) async fn list_ballots(&self, is_for_event_page: bool) -> Arc<Vec<v1::Ballot>> {
+        let ask = |page_token| v1::ListBallotsRequest { unfinished_only: true, page_size: 100, page_token };
+        let is_on =
+            |ballot: &v1::Ballot| ballot.status.as_ref().is_some_and(|status| status.next_time.is_some());
+        let read = self
+            .node
+            .list_all(ask, |page| (page.ballots.into_iter().filter(is_on).collect(), page.next_page_token));
+        self.running_ballots
+            .get("", self.age_max * if is_for_event_page { SELDOM } else { 1 }, read)
+            .await
+            .unwrap_or_default()
+    }
+
+    pub(crate) async fn read_ballot(&self, name: &str) -> Outcome<Arc<v1::Ballot>> {
+        self.ballots
+            .get(
+                name,
+                self.age_max,
+                self.node.call(v1::GetBallotRequest { name: name.into(), with_payments: false }),
+            )
+            .await
+    }
+
+    async fn list_aged_shows(&self, age_max: Duration) -> Arc<Vec<Arc<v1::Show>>> {
+        let ask = |page_token| v1::SearchShowsRequest { page_size: 100, page_token, ..Default::default() };
+        let read = self
+            .node
+            .list_all(ask, |page| (page.shows.into_iter().map(Arc::new).collect(), page.next_page_token));
+        self.shows.get("", age_max, read).await.unwrap_or_default()
+    }
+
+    async fn read_aged_performance(&self, name: &str, age_max: Duration) -> Outcome<Arc<v1::Performance>> {
+        self.performances
+            .get(name, age_max, self.node.call(v1::GetPerformanceRequest { name: name.into() }))
+            .await
+    }
+
+    async fn add_aged_venue(&self, performance: Arc<v1::Performance>, age_max: Duration) -> Outcome<Event> {
+        let name = &performance.venue;
+        let venue = self
+            .venues
+            .get(name, age_max, self.node.call(v1::GetVenueRequest { name: name.clone() }))
+            .await?;
+        // The seats of a venue never change.
+        let places = self.places.get(name, Duration::MAX, self.read_places(name)).await?;
+        let time_zone = if venue.time_zone.is_empty() { &self.time_zone } else { &venue.time_zone }.clone();
+        Ok(Event { performance, venue, places, time_zone })
+    }
+
+    async fn read_places(&self, venue: &str) -> Outcome<Places> {
+        let ask = |page_token| v1::ListSeatsRequest {
+            parent: venue.into(),
+            page_size: 10_000,
+            page_token,
+            ..Default::default()
+        };
+        let mut seats = self.node.list_all(ask, |page| (page.seats, page.next_page_token)).await?;
+        let mut uses: HashMap<String, usize> = HashMap::new();
+        for zone in seats.iter().map(|seat| seat.zone.as_str()).collect::<BTreeSet<_>>() {
+            *uses.entry(shorten_zone(zone).to_owned()).or_default() += 1;
+        }
+        for seat in seats.iter_mut().filter(|seat| !seat.standing && uses[shorten_zone(&seat.zone)] == 1) {
+            seat.zone = shorten_zone(&seat.zone).to_owned();
+        }
+        Ok(Places(seats))
+    }
+}
+
+/// "Lower 106" is "106" on a ticket, if no other block is.
+fn shorten_zone(zone: &str) -> &str {
+    let is_short = |end: &&str| {
+        end.contains(|sign: char| sign.is_ascii_digit())
+            || (1..=2).contains(&end.len()) && end.bytes().all(|sign| sign.is_ascii_uppercase())
+    };
+    zone.rsplit_once(' ').map(|(_, end)| end).filter(is_short).unwrap_or(zone)
+}
+
+pub(crate) fn find_show(shows: &[Arc<v1::Show>], performance: &str) -> Option<Arc<v1::Show>> {
+    shows.iter().find(|show| show.dates.iter().any(|date| date.performance == performance)).cloned()
+}
+
+/// `performances/a` of `performances/a/orders/1`.
+pub(crate) fn performance_of(name: &str) -> &str {
+    name.match_indices('/').nth(1).map_or(name, |(end, _)| &name[..end])
+}
+
+pub(crate) fn id_of(name: &str) -> &str {
+    name.rsplit('/').next().unwrap_or(name)
+}
+
+/// The phases that are open or to come, the earliest first.
+pub(crate) fn list_coming_phases(performance: &v1::Performance) -> Vec<&v1::SalePhase> {
+    let mut phases: Vec<_> = performance
+        .phases
+        .iter()
+        .filter(|phase| performance.cancellation.is_none() && !has_come(phase.close_time))
+        .collect();
+    phases.sort_by_key(|phase| to_ms(phase.open_time));
+    phases
+}
+
+impl Event {
+    pub(crate) fn show(&self) -> Value {
+        let performance = &*self.performance;
+        let amounts: BTreeSet<i64> = performance.prices.iter().map(|price| price.amount_minor).collect();
+        let rank = |price: &v1::Price| {
+            (
+                price.category.clone(),
+                amounts.range(price.amount_minor..).count().saturating_sub(1) % PRICE_COLOURS,
+            )
+        };
+        context! {
+            venue => self.venue.display_name.as_str(),
+            time_zone => self.time_zone.as_str(),
+            has_standing => !self.venue.standing_areas.is_empty(),
+            places => Value::from_dyn_object(Arc::clone(&self.places)),
+            ranks => Value::from_pairs(performance.prices.iter().map(rank)),
+            is_refundable => self.is_refundable(),
+            ..show("Performance", performance)
+        }
+    }
+
+    /// Whether a buyer may return tickets now.
+    pub(crate) fn is_refundable(&self) -> bool {
+        let policy = self.performance.refund_policy.as_ref();
+        !policy.is_some_and(|policy| policy.buyers_forbidden)
+            && !has_come(policy.and_then(|policy| policy.close_time).or(self.performance.start_time))
+    }
+
+    /// The price of a standard ticket for each seat, without the booking fee.
+    pub(crate) fn list_seat_prices(&self) -> Vec<i64> {
+        let of_category = |category: &str| {
+            self.performance
+                .prices
+                .iter()
+                .find(|price| price.category == category)
+                .map_or(0, |price| price.amount_minor)
+        };
+        let mut prices: Vec<i64> = self.places.0.iter().map(|seat| of_category(&seat.category)).collect();
+        for own in &self.performance.seat_prices {
+            let amount = match &own.price {
+                Some(Price::AmountMinor(amount)) => *amount,
+                Some(Price::Category(category)) => of_category(category),
+                None => continue,
+            };
+            for &seat in &own.seats {
+                prices.get_mut(seat as usize).into_iter().for_each(|price| *price = amount);
+            }
+        }
+        prices
+    }
+
+    /// The lowest price of a seat that can be bought alone, with its booking fee.
+    pub(crate) fn find_lowest_price(&self) -> Option<i64> {
+        let is_released = has_come(self.performance.companion_release_time);
+        let prices = self.list_seat_prices().into_iter().zip(&self.places.0);
+        let lowest = prices
+            .filter(|(_, seat)| is_released || seat.companion_of.is_none())
+            .map(|(price, _)| price)
+            .min();
+        lowest.map(|price| price.saturating_add(self.performance.booking_fee_minor))
+    }
+}

@@ -1,0 +1,37 @@
+//! The shop: the website on which buyers sign in, choose seats and pay. It calls only the node's public API, and stores nothing.
+//!
+//! ```text
+//! browser ── pages and forms ──► server ──► routes ──► pages/ ──► templates/
+//!    │                                                    └─────► node ── gRPC ──► earlybird
+//!    └── <earlybird-seat-map>, with a session that the shop has opened ─────────► earlybird
+//! ```
+
+mod answer;
+mod assets;
+mod bank;
+mod cache;
+mod catalogue;
+mod cookies;
+mod documents;
+mod filters;
+mod form;
+pub mod node;
+mod openid;
+mod ownership;
+mod pages;
+mod routes;
+mod server;
+pub mod settings;
+mod shop;
+mod status;
+mod texts;
+mod values;
+mod visit;
+
+#[cfg(any(test, fuzzing))]
+pub mod fuzz;
+#[cfg(test)]
+mod tests;
+
+pub use routes::list_routes;
+pub use server::{ShopServer, run_runtime, wait_for_stop};

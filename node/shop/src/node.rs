@@ -1,0 +1,250 @@
+//! Calls of the node's public API.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use anyhow::Context as _;
+use earlybird_proto::{Reason, v1};
+use http::uri::PathAndQuery;
+use tokio::time::{Instant, sleep, timeout_at};
+use tonic::metadata::AsciiMetadataValue;
+use tonic::transport::{Channel, ClientTlsConfig, Endpoint};
+use tonic::{Code, Status};
+use tonic_types::StatusExt as _;
+
+/// A page waits this long for a call, with its retries.
+const CALL_TIME_MAX: Duration = Duration::from_secs(10);
+const CONNECT_TIME_MAX: Duration = Duration::from_secs(2);
+const RETRY_PAUSES_MS: [u64; 4] = [50, 200, 600, 1_200];
+const RESPONSE_BYTES_MAX: usize = 64 << 20;
+
+/// A request, and the method that takes it.
+pub trait Rpc: prost::Message + Clone + 'static {
+    type Response: prost::Message + Default + 'static;
+    const PATH: &'static str;
+}
+
+macro_rules! define_rpcs {
+    ($($request:ident $method:literal $response:ident,)*) => {$(
+        impl Rpc for v1::$request {
+            type Response = v1::$response;
+            const PATH: &'static str = concat!("/earlybird.v1.", $method);
+        }
+    )*};
+}
+
+define_rpcs! {
+    AcceptTransferRequest "Tickets/AcceptTransfer" TicketTransfer,
+    ApplyRequest "Ballots/Apply" Application,
+    BeginPaymentRequest "Orders/BeginPayment" Order,
+    BeginSignInRequest "SignIn/BeginSignIn" BeginSignInResponse,
+    CancelDepositRequest "Orders/CancelDeposit" Order,
+    CancelPaymentRequest "Orders/CancelPayment" Order,
+    CancelTransferRequest "Tickets/CancelTransfer" TicketTransfer,
+    ClaimCouponRequest "Coupons/ClaimCoupon" Coupon,
+    CompleteSignInRequest "SignIn/CompleteSignIn" CompleteSignInResponse,
+    CreateBallotRequest "Ballots/CreateBallot" Ballot,
+    CreateBrowserSessionRequest "Browsers/CreateBrowserSession" BrowserSession,
+    CreateCampaignRequest "Coupons/CreateCampaign" Campaign,
+    CreatePerformanceRequest "Catalog/CreatePerformance" Performance,
+    CreateShowRequest "Shows/CreateShow" Show,
+    CreateWaitingRoomRequest "WaitingRooms/CreateWaitingRoom" WaitingRoom,
+    ExchangeSeatsRequest "Orders/ExchangeSeats" Order,
+    ExportBuyerRequest "Contacts/ExportBuyer" BuyerExport,
+    GetApplicationRequest "Ballots/GetApplication" Application,
+    GetBallotRecordRequest "Ballots/GetBallotRecord" GetBallotRecordResponse,
+    GetBallotRequest "Ballots/GetBallot" Ballot,
+    GetCampaignRequest "Coupons/GetCampaign" Campaign,
+    GetContactRequest "Contacts/GetContact" Contact,
+    GetHoldRequest "Seating/GetHold" Hold,
+    GetMemberRequest "Members/GetMember" Member,
+    GetOrderRequest "Orders/GetOrder" Order,
+    GetPerformanceRequest "Catalog/GetPerformance" Performance,
+    GetSeatMapRequest "Seating/GetSeatMap" SeatMap,
+    GetTicketsPdfRequest "Tickets/GetTicketsPdf" TicketsPdf,
+    GetTransferRequest "Tickets/GetTransfer" TicketTransfer,
+    GetVenueRequest "Catalog/GetVenue" Venue,
+    ImportVenueRequest "Catalog/ImportVenue" Venue,
+    ListAccessCodesRequest "AccessCodes/ListAccessCodes" ListAccessCodesResponse,
+    ListApplicationsRequest "Ballots/ListApplications" ListApplicationsResponse,
+    ListBallotsRequest "Ballots/ListBallots" ListBallotsResponse,
+    ListBuyerClaimsRequest "Contacts/ListBuyerClaims" BuyerClaims,
+    ListCampaignsRequest "Coupons/ListCampaigns" ListCampaignsResponse,
+    ListCouponsRequest "Coupons/ListCoupons" ListCouponsResponse,
+    ListForResaleRequest "Orders/ListForResale" Order,
+    ListHoldsRequest "Seating/ListHolds" ListHoldsResponse,
+    ListOrdersRequest "Orders/ListOrders" ListOrdersResponse,
+    ListPerformancesRequest "Catalog/ListPerformances" ListPerformancesResponse,
+    ListSeatsRequest "Catalog/ListSeats" ListSeatsResponse,
+    ListTicketsRequest "Tickets/ListTickets" ListTicketsResponse,
+    ListTransfersRequest "Tickets/ListTransfers" ListTransfersResponse,
+    ListWaitlistEntriesRequest "Waitlist/ListWaitlistEntries" ListWaitlistEntriesResponse,
+    PayHoldRequest "Orders/PayHold" Order,
+    QuotePriceRequest "Coupons/QuotePrice" PriceQuote,
+    QuoteRefundRequest "Orders/QuoteRefund" QuoteRefundResponse,
+    QuoteResaleRequest "Orders/QuoteResale" QuoteResaleResponse,
+    RedeemAccessCodeRequest "AccessCodes/RedeemAccessCode" RedeemAccessCodeResponse,
+    RefundOrderRequest "Orders/RefundOrder" Order,
+    RequestErasureRequest "Contacts/RequestErasure" ErasureRequest,
+    ReturnTicketRequest "Tickets/ReturnTicket" TicketTransfer,
+    SearchContactsRequest "Contacts/SearchContacts" SearchContactsResponse,
+    SearchShowsRequest "Shows/SearchShows" SearchShowsResponse,
+    SettlePaymentRequest "Orders/SettlePayment" Order,
+    SettleRefundRequest "Orders/SettleRefund" Order,
+    SignInWithIdentityRequest "SignIn/SignInWithIdentity" CompleteSignInResponse,
+    TakeTurnRequest "WaitingRooms/TakeTurn" Entrant,
+    TransferTicketRequest "Tickets/TransferTicket" TicketTransfer,
+    UpdateContactRequest "Contacts/UpdateContact" Contact,
+    UpdateVenueRequest "Catalog/UpdateVenue" Venue,
+    WithdrawApplicationRequest "Ballots/WithdrawApplication" Application,
+    WithdrawFromResaleRequest "Orders/WithdrawFromResale" Order,
+}
+
+/// A refusal by the node, or a failure of the shop.
+#[derive(Clone, Debug)]
+pub struct ShopError {
+    pub code: Code,
+    /// Empty if the node gave none.
+    pub reason: String,
+    pub metadata: HashMap<String, String>,
+    pub message: String,
+}
+
+pub type Outcome<T> = Result<T, ShopError>;
+
+impl ShopError {
+    pub(crate) fn not_found() -> Self {
+        Status::not_found("no such page").into()
+    }
+
+    pub(crate) fn internal(cause: impl std::fmt::Display) -> Self {
+        Status::internal(format!("{cause:#}")).into()
+    }
+
+    /// Whether the call may have had its effect.
+    pub(crate) fn is_outcome_unknown(&self) -> bool {
+        matches!(
+            self.code,
+            Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled | Code::Unknown | Code::Internal
+        ) && self.reason != Reason::PaymentsOff
+    }
+
+    pub(crate) fn detail(&self, key: &str) -> &str {
+        self.metadata.get(key).map_or("", String::as_str)
+    }
+
+    fn is_passing(&self) -> bool {
+        self.reason == Reason::Overloaded
+            || self.code == Code::Unavailable
+                && self.reason != Reason::PaymentUnknown
+                && self.reason != Reason::PaymentsOff
+    }
+}
+
+impl From<Status> for ShopError {
+    fn from(status: Status) -> Self {
+        let (reason, metadata) =
+            status.get_details_error_info().map(|info| (info.reason, info.metadata)).unwrap_or_default();
+        Self { code: status.code(), reason, metadata, message: status.message().to_owned() }
+    }
+}
+
+impl std::fmt::Display for ShopError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for ShopError {}
+
+#[derive(Clone)]
+pub struct NodeClient {
+    channel: Channel,
+    authorization: Option<AsciiMetadataValue>,
+}
+
+impl NodeClient {
+    /// Connects at the first call. `token` is empty for a node that asks for none.
+    ///
+    /// # Errors
+    /// The address or the token has a wrong form.
+    pub fn new(address: &str, token: &str) -> anyhow::Result<Self> {
+        let mut endpoint = Endpoint::from_shared(address.to_owned())
+            .context("node (NODE)")?
+            .connect_timeout(CONNECT_TIME_MAX);
+        if address.starts_with("https:") {
+            endpoint = endpoint.tls_config(ClientTlsConfig::new().with_native_roots())?;
+        }
+        // Pings find a node that has vanished without closing the connection.
+        let channel = endpoint
+            .http2_keep_alive_interval(CALL_TIME_MAX)
+            .keep_alive_timeout(CALL_TIME_MAX)
+            .connect_lazy();
+        let authorization = (!token.is_empty()).then(|| format!("Bearer {token}").parse()).transpose();
+        Ok(Self {
+            channel,
+            authorization: authorization.context("token_file (TOKEN): must be one line of ASCII")?,
+        })
+    }
+
+    /// Calls a method that is safe to repeat.
+    ///
+    /// # Errors
+    /// The node refuses, or does not answer in time.
+    pub async fn call<R: Rpc>(&self, request: R) -> Outcome<R::Response> {
+        self.call_within(request, CALL_TIME_MAX).await
+    }
+
+    pub(crate) async fn call_within<R: Rpc>(&self, request: R, time_max: Duration) -> Outcome<R::Response> {
+        let deadline = Instant::now() + time_max;
+        for pause in RETRY_PAUSES_MS.map(Duration::from_millis) {
+            match self.send(request.clone(), deadline).await {
+                Err(error) if error.is_passing() && Instant::now() + pause < deadline => sleep(pause).await,
+                outcome => return outcome,
+            }
+        }
+        self.send(request, deadline).await
+    }
+
+    pub(crate) async fn call_once<R: Rpc>(&self, request: R) -> Outcome<R::Response> {
+        self.send(request, Instant::now() + CALL_TIME_MAX).await
+    }
+
+    /// Reads all pages of a list. `split` returns the items of a page, and its `next_page_token`.
+    pub(crate) async fn list_all<R: Rpc, T>(
+        &self,
+        ask: impl Fn(String) -> R,
+        split: impl Fn(R::Response) -> (Vec<T>, String),
+    ) -> Outcome<Vec<T>> {
+        let (mut all, mut token) = (Vec::new(), String::new());
+        loop {
+            let (items, next) = split(self.call(ask(token)).await?);
+            all.extend(items);
+            if next.is_empty() {
+                return Ok(all);
+            }
+            token = next;
+        }
+    }
+
+    async fn send<R: Rpc>(&self, message: R, deadline: Instant) -> Outcome<R::Response> {
+        let mut request = tonic::Request::new(message);
+        request.set_timeout(deadline.saturating_duration_since(Instant::now()));
+        if let Some(authorization) = &self.authorization {
+            request.metadata_mut().insert("authorization", authorization.clone());
+        }
+        let mut grpc =
+            tonic::client::Grpc::new(self.channel.clone()).max_decoding_message_size(RESPONSE_BYTES_MAX);
+        let call = async {
+            grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
+            grpc.unary(request, PathAndQuery::from_static(R::PATH), tonic_prost::ProstCodec::default()).await
+        };
+        let outcome = timeout_at(deadline, call)
+            .await
+            .unwrap_or_else(|_| Err(Status::deadline_exceeded("the node did not answer in time")));
+        let code = format!("{:?}", outcome.as_ref().map_or_else(Status::code, |_| Code::Ok));
+        let method = R::PATH.trim_start_matches("/earlybird.v1.");
+        metrics::counter!("earlybird_shop_node_calls_total", "method" => method, "code" => code).increment(1);
+        Ok(outcome?.into_inner())
+    }
+}

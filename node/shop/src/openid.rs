@@ -1,0 +1,230 @@
+//! OpenID Connect: the authorisation code flow with PKCE.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context as _, ensure};
+use bytes::Bytes;
+use data_encoding::BASE64URL_NOPAD;
+use futures::future::BoxFuture;
+use http_body_util::{BodyExt as _, Full, Limited};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client as HttpClient;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioExecutor;
+use oauth2::basic::{
+    BasicErrorResponse, BasicRevocationErrorResponse, BasicTokenIntrospectionResponse, BasicTokenType,
+};
+use oauth2::{
+    AsyncHttpClient, AuthUrl, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointNotSet,
+    EndpointSet, ExtraTokenFields, HttpRequest, HttpResponse, PkceCodeChallenge, PkceCodeVerifier,
+    RedirectUrl, Scope, StandardRevocableToken, StandardTokenResponse, TokenResponse as _, TokenUrl,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::cache::Cache;
+use crate::cookies::draw_secret;
+use crate::node::{Outcome, ShopError};
+use crate::settings::{OpenIdSettings, parse_address, read_secret};
+use crate::values::now_ms;
+
+const CALL_TIME_MAX: Duration = Duration::from_secs(10);
+const METADATA_AGE_MAX: Duration = Duration::from_secs(3_600);
+const RESPONSE_BYTES_MAX: usize = 1 << 20;
+
+type OAuthClient = oauth2::Client<
+    BasicErrorResponse,
+    StandardTokenResponse<IdTokenField, BasicTokenType>,
+    BasicTokenIntrospectionResponse,
+    StandardRevocableToken,
+    BasicRevocationErrorResponse,
+    EndpointSet,
+    EndpointNotSet,
+    EndpointNotSet,
+    EndpointNotSet,
+    EndpointSet,
+>;
+
+#[derive(Debug, Deserialize, Serialize)]
+struct IdTokenField {
+    id_token: String,
+}
+
+impl ExtraTokenFields for IdTokenField {}
+
+#[derive(Deserialize)]
+struct ProviderMetadata {
+    issuer: String,
+    authorization_endpoint: AuthUrl,
+    token_endpoint: TokenUrl,
+    userinfo_endpoint: Option<String>,
+}
+
+/// The secrets of one sign-in. The buyer's cookie keeps them until the provider's answer.
+#[derive(Deserialize, Serialize)]
+pub(crate) struct SignInAttempt {
+    pub(crate) state: String,
+    nonce: String,
+    verifier: String,
+    pub(crate) next: String,
+}
+
+pub(crate) struct Identity {
+    pub(crate) issuer: String,
+    pub(crate) subject: String,
+    /// Empty unless the provider has verified it.
+    pub(crate) email: String,
+}
+
+pub(crate) struct IdentityProvider {
+    issuer: String,
+    client_id: String,
+    client_secret: Option<ClientSecret>,
+    return_url: RedirectUrl,
+    http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    metadata: Cache<ProviderMetadata>,
+}
+
+impl IdentityProvider {
+    pub(crate) fn new(settings: &OpenIdSettings, shop_url: &str) -> anyhow::Result<Self> {
+        let issuer = parse_address("openid.issuer", &settings.issuer)?;
+        let is_local = matches!(issuer.host_str(), Some("127.0.0.1" | "localhost" | "[::1]"));
+        ensure!(issuer.scheme() == "https" || is_local, "openid.issuer: must begin with https://");
+        let tls = HttpsConnectorBuilder::new()
+            .with_provider_and_native_roots(rustls::crypto::ring::default_provider());
+        let tls = tls.context("cannot read the certificates that this machine trusts")?;
+        let connector = if is_local { tls.https_or_http() } else { tls.https_only() }.enable_http1().build();
+        let secret =
+            settings.client_secret_file.as_deref().map(|path| read_secret("openid.client_secret_file", path));
+        Ok(Self {
+            issuer: settings.issuer.trim_end_matches('/').to_owned(),
+            client_id: settings.client_id.clone(),
+            client_secret: secret.transpose()?.map(ClientSecret::new),
+            return_url: RedirectUrl::new(format!("{shop_url}/sign-in/openid/return"))?,
+            http: HttpClient::builder(TokioExecutor::new()).build(connector),
+            metadata: Cache::default(),
+        })
+    }
+
+    /// Returns the address of the provider's sign-in page.
+    pub(crate) async fn begin(&self, next: &str) -> Outcome<(String, SignInAttempt)> {
+        let client = self.build_client(&*self.discover().await?);
+        let ((challenge, verifier), nonce) = (PkceCodeChallenge::new_random_sha256(), draw_secret());
+        let request = client
+            .authorize_url(CsrfToken::new_random)
+            .add_scopes(["openid", "email"].map(|name| Scope::new(name.into())));
+        let (url, state) =
+            request.add_extra_param("nonce", nonce.clone()).set_pkce_challenge(challenge).url();
+        Ok((
+            url.into(),
+            SignInAttempt {
+                state: state.into_secret(),
+                nonce,
+                verifier: verifier.into_secret(),
+                next: next.to_owned(),
+            },
+        ))
+    }
+
+    /// The ID token comes straight from the provider over TLS, so its signature need not be checked (OpenID Connect Core, 3.1.3.7).
+    pub(crate) async fn complete(&self, attempt: &SignInAttempt, code: &str) -> anyhow::Result<Identity> {
+        let metadata = self.discover().await?;
+        let client = self.build_client(&metadata);
+        let request = client
+            .exchange_code(AuthorizationCode::new(code.into()))
+            .set_pkce_verifier(PkceCodeVerifier::new(attempt.verifier.clone()));
+        let tokens = request.request_async(self).await?;
+        let mut claims =
+            read_claims(&tokens.extra_fields().id_token, &metadata.issuer, &self.client_id, &attempt.nonce)?;
+        let subject = claims["sub"].as_str().context("the ID token has no subject")?.to_owned();
+        if let (Value::Null, Some(address)) = (&claims["email"], &metadata.userinfo_endpoint) {
+            claims = self
+                .fetch_json(
+                    http::Request::get(address)
+                        .header("authorization", format!("Bearer {}", tokens.access_token().secret())),
+                )
+                .await?;
+            ensure!(claims["sub"] == subject, "the user info is of another subject");
+        }
+        let email = claims["email"]
+            .as_str()
+            .filter(|_| claims["email_verified"] == true || claims["email_verified"] == "true");
+        Ok(Identity { issuer: metadata.issuer.clone(), subject, email: email.unwrap_or_default().to_owned() })
+    }
+
+    fn build_client(&self, metadata: &ProviderMetadata) -> OAuthClient {
+        let mut client = oauth2::Client::new(ClientId::new(self.client_id.clone()))
+            .set_redirect_uri(self.return_url.clone());
+        if let Some(secret) = &self.client_secret {
+            client = client.set_client_secret(secret.clone());
+        }
+        client
+            .set_auth_uri(metadata.authorization_endpoint.clone())
+            .set_token_uri(metadata.token_endpoint.clone())
+    }
+
+    async fn discover(&self) -> Outcome<Arc<ProviderMetadata>> {
+        let read = async {
+            let json = self
+                .fetch_json(http::Request::get(format!("{}/.well-known/openid-configuration", self.issuer)))
+                .await?;
+            let metadata: ProviderMetadata = serde_json::from_value(json)?;
+            ensure!(
+                metadata.issuer.trim_end_matches('/') == self.issuer,
+                "the provider calls itself {}",
+                metadata.issuer
+            );
+            Ok(metadata)
+        };
+        self.metadata.get("", METADATA_AGE_MAX, async { read.await.map_err(ShopError::internal) }).await
+    }
+
+    async fn fetch_json(&self, request: http::request::Builder) -> anyhow::Result<Value> {
+        let response = self.fetch(request.body(Vec::new())?).await?;
+        ensure!(response.status().is_success(), "the identity provider answers {}", response.status());
+        Ok(serde_json::from_slice(response.body())?)
+    }
+
+    async fn fetch(&self, request: HttpRequest) -> anyhow::Result<HttpResponse> {
+        let exchange = async {
+            let (head, body) =
+                self.http.request(request.map(|body| Full::new(body.into()))).await?.into_parts();
+            let body =
+                Limited::new(body, RESPONSE_BYTES_MAX).collect().await.map_err(anyhow::Error::from_boxed)?;
+            Ok(HttpResponse::from_parts(head, body.to_bytes().into()))
+        };
+        tokio::time::timeout(CALL_TIME_MAX, exchange)
+            .await
+            .context("the identity provider does not answer")?
+    }
+}
+
+impl<'c> AsyncHttpClient<'c> for IdentityProvider {
+    type Error = ShopError;
+    type Future = BoxFuture<'c, Outcome<HttpResponse>>;
+
+    fn call(&'c self, request: HttpRequest) -> Self::Future {
+        Box::pin(async move { self.fetch(request).await.map_err(ShopError::internal) })
+    }
+}
+
+pub(crate) fn read_claims(
+    id_token: &str,
+    issuer: &str,
+    client_id: &str,
+    nonce: &str,
+) -> anyhow::Result<Value> {
+    let body = id_token.split('.').nth(1).context("the ID token is not a JWT")?;
+    let claims: Value = serde_json::from_slice(&BASE64URL_NOPAD.decode(body.as_bytes())?)?;
+    let audience = &claims["aud"];
+    ensure!(claims["iss"] == issuer, "the ID token is of another issuer");
+    ensure!(
+        audience == client_id
+            || audience.as_array().is_some_and(|all| all.iter().any(|one| one == client_id)),
+        "the ID token is for another client"
+    );
+    ensure!(claims["nonce"] == nonce, "the ID token is of another sign-in");
+    ensure!(claims["exp"].as_u64().is_some_and(|end_s| end_s > now_ms() / 1_000), "the ID token has expired");
+    Ok(claims)
+}

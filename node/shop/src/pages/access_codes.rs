@@ -1,0 +1,120 @@
+//! A buyer's access codes. The node checks a code, and a cookie keeps it for the seat map, the checkout and exchanges.
+
+use data_encoding::BASE64URL_NOPAD;
+use earlybird_proto::v1;
+
+use crate::answer::Answer;
+use crate::cookies::YEAR_S;
+use crate::form::add_query;
+use crate::node::Outcome;
+use crate::visit::Visit;
+
+/// The cookie keeps the codes of this many performances, which fits its 4 KB.
+const KEPT_MAX: usize = 8;
+const CODE_CHARS_MAX: usize = 64;
+/// After these reasons, a kept code is useless. After others, it may work again.
+const REFUSALS: [&str; 3] = ["ACCESS_CODE_INVALID", "ACCESS_CODE_USED", "INVALID_FIELD"];
+
+#[derive(Default)]
+pub(super) struct Access {
+    pub(super) code: String,
+    /// That of the code, or else of the member.
+    pub(super) grade: String,
+    pub(super) is_withdrawn: bool,
+}
+
+/// Whether a code can open a presale, an allotment or a ticket type of the performance.
+pub(super) fn takes_codes(performance: &v1::Performance) -> bool {
+    performance.phases.iter().any(|phase| !phase.grades.is_empty())
+        || performance.allotments.iter().any(|allotment| !allotment.grades.is_empty())
+        || performance.ticket_types.iter().any(|ticket_type| !ticket_type.grades.is_empty())
+}
+
+pub(super) async fn find_access(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Access {
+    if !takes_codes(performance) {
+        return Access::default();
+    }
+    let mut access = check_kept_code(visit, buyer, &performance.name).await;
+    if access.grade.is_empty() && buyer != visit.guest {
+        let member = visit.shop.node.call(v1::GetMemberRequest { member_id: buyer.into() }).await;
+        access.grade = member.map(|member| member.grade).unwrap_or_default();
+    }
+    access
+}
+
+/// Keeps the code of the form if the node accepts it. An empty code removes the kept one.
+pub(crate) async fn enter_code(visit: &Visit) -> Outcome<Answer> {
+    let (performance, code) =
+        (visit.name(), visit.form.text("code").split_whitespace().collect::<Vec<_>>().join(" "));
+    let refusal = match code.chars().count() {
+        0 => None,
+        1..=CODE_CHARS_MAX => {
+            redeem(visit, visit.buyer(), performance, &code).await.err().map(|error| error.reason)
+        }
+        _ => Some("INVALID_FIELD".to_owned()),
+    };
+    let failure = match refusal.as_deref() {
+        None => {
+            keep_code(visit, performance, &code);
+            ""
+        }
+        Some("INVALID_FIELD") => "ACCESS_CODE_INVALID",
+        Some("LIMIT_REACHED") => "TOO_MANY_CODES",
+        Some("") => "FAILED",
+        Some(reason) => reason,
+    };
+    Ok(Answer::go_to(&add_query(&format!("/{performance}"), &[("failure", failure)])))
+}
+
+/// The code may have been revoked. A performance without an entry gets one try with the latest code, so a buyer types a code once for all
+/// dates of a show.
+async fn check_kept_code(visit: &Visit, buyer: &str, performance: &str) -> Access {
+    let codes = read_codes(visit);
+    let own = codes.iter().find(|(name, _)| name == performance);
+    let Some((_, code)) =
+        own.or_else(|| codes.iter().find(|(_, code)| !code.is_empty())).filter(|(_, code)| !code.is_empty())
+    else {
+        return Access::default();
+    };
+    match redeem(visit, buyer, performance, code).await {
+        Ok(grade) => {
+            keep_code(visit, performance, code);
+            Access { code: code.clone(), grade, is_withdrawn: false }
+        }
+        Err(error) if REFUSALS.contains(&error.reason.as_str()) => {
+            keep_code(visit, performance, "");
+            Access { is_withdrawn: own.is_some(), ..Access::default() }
+        }
+        Err(_) => Access { code: own.map(|(_, code)| code.clone()).unwrap_or_default(), ..Access::default() },
+    }
+}
+
+async fn redeem(visit: &Visit, buyer: &str, performance: &str, code: &str) -> Outcome<String> {
+    let request = v1::RedeemAccessCodeRequest {
+        performance: performance.into(),
+        buyer_id: buyer.into(),
+        code: code.into(),
+    };
+    Ok(visit.shop.node.call(request).await?.grade)
+}
+
+/// The code of each performance, the latest first. An empty code means that the buyer has none for it.
+fn read_codes(visit: &Visit) -> Vec<(String, String)> {
+    let bytes =
+        BASE64URL_NOPAD.decode(visit.cookies.get("codes").unwrap_or_default().as_bytes()).unwrap_or_default();
+    String::from_utf8_lossy(&bytes)
+        .lines()
+        .filter_map(|line| line.split_once(' '))
+        .map(|(name, code)| (name.into(), code.into()))
+        .collect()
+}
+
+fn keep_code(visit: &Visit, performance: &str, code: &str) {
+    let others = read_codes(visit)
+        .into_iter()
+        .filter(|(name, _)| name != performance)
+        .map(|(name, code)| format!("{name} {code}"));
+    let lines: Vec<String> =
+        [format!("{performance} {code}")].into_iter().chain(others).take(KEPT_MAX).collect();
+    visit.cookies.set("codes", &BASE64URL_NOPAD.encode(lines.join("\n").as_bytes()), YEAR_S);
+}

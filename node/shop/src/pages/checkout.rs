@@ -1,0 +1,215 @@
+//! The checkout: ticket types, coupons, the buyer's contact and the way to pay.
+
+use earlybird_proto::Reason;
+use earlybird_proto::v1::{self, hold, order};
+use earlybird_text::money::currency_decimals;
+use http::StatusCode;
+use minijinja::{Value, context};
+use tonic::Code;
+
+use super::access_codes::find_access;
+use super::contact::{read_contact, save_contact};
+use crate::answer::Answer;
+use crate::catalogue::{id_of, performance_of};
+use crate::cookies::hash;
+use crate::form::add_query;
+use crate::node::Outcome;
+use crate::ownership::{find_order_of_hold, read_hold};
+use crate::settings::SignInRule;
+use crate::values::{has_come, show};
+use crate::visit::Visit;
+
+/// No hold lives longer.
+const SEAL_LASTS_S: u64 = 2 * 86_400;
+
+pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
+    let hold = match read_hold(visit).await {
+        Ok(hold) if hold.state() == hold::State::Active => hold,
+        Err(error) if error.reason != Reason::HoldNotFound => return Err(error),
+        _ => return leave_hold(visit).await,
+    };
+    let (shop, buyer) = (&visit.shop, hold.buyer_id.as_str());
+    let event = shop.catalogue.read_event(performance_of(&hold.name)).await?;
+    let (performance, currency) = (&*event.performance, event.performance.currency_code.as_str());
+    let access = find_access(visit, buyer, performance).await;
+    let plain = v1::QuotePriceRequest {
+        hold: hold.name.clone(),
+        buyer_id: buyer.into(),
+        access_code: access.code,
+        ..Default::default()
+    };
+    let mut coupon = visit.form.text("coupon");
+    let mut failure = match visit.form.text("code") {
+        "" => visit.form.text("failure"),
+        cancelled @ "PAY_PROCESS_CANCELED" => cancelled,
+        _ => "PAYMENT_DECLINED",
+    };
+    let chosen = shop
+        .node
+        .call(v1::QuotePriceRequest { coupon: coupon.into(), tickets: visit.form.tickets(), ..plain.clone() })
+        .await;
+    let mut quote = match &chosen {
+        Ok(quote) => quote.clone(),
+        // A choice that is no longer possible is left out.
+        Err(error) => {
+            (coupon, failure) = ("", &error.reason);
+            shop.node.call(plain).await?
+        }
+    };
+    quote.ticket_types.retain(|kind| {
+        !kind.box_office_only && (kind.grades.is_empty() || kind.grades.contains(&access.grade))
+    });
+    let contact =
+        if shop.settings.sign_in == SignInRule::Off { None } else { Some(read_contact(visit, buyer).await?) };
+    let uses_toss_window = !shop.uses_stripe && !shop.is_simulated && shop.takes_online(currency);
+    let toss = uses_toss_window.then(|| {
+        context! { client_key => shop.settings.toss_client_key.as_str(), order_id => format!("{}{}", performance.payment_order_id_prefix, id_of(&hold.name)) }
+    });
+    let values = context! {
+        event => event.show(),
+        hold => show("Hold", &hold),
+        quote => show("PriceQuote", &quote),
+        contact => contact.map(|contact| show("Contact", &contact)),
+        coupons => list_coupons(visit, buyer, performance).await?,
+        own_price_seats => performance.seat_prices.iter().flat_map(|own| own.seats.clone()).collect::<Vec<_>>(),
+        seal => write_seal(visit, buyer),
+        stripe => context! { methods => shop.settings.stripe_methods.as_str(), decimals => count_stripe_decimals(currency) },
+        coupon,
+        failure,
+        toss,
+    };
+    visit.render("checkout.html", values)
+}
+
+/// Applies a coupon or a promo code, and shows the checkout again.
+pub(crate) async fn choose(visit: &Visit) -> Outcome<Answer> {
+    // Only for somebody who is about to pay, because the stock of coupons is limited.
+    let hold = match read_hold(visit).await {
+        Err(error) if error.reason == Reason::HoldNotFound => return leave_hold(visit).await,
+        hold => hold?,
+    };
+    if visit.shop.settings.sign_in != SignInRule::Off && visit.form.find("email").is_some() {
+        save_contact(visit, &hold.buyer_id).await?;
+    }
+    let (coupon, promo_code) = (visit.form.text("coupon"), visit.form.text("promo"));
+    let is_campaign = coupon.starts_with("campaigns/");
+    let claim = match promo_code {
+        "" if !is_campaign => return Ok(return_to_checkout(visit, coupon, "")),
+        "" => v1::ClaimCouponRequest { campaign: coupon.into(), ..Default::default() },
+        _ => v1::ClaimCouponRequest {
+            promo_code: promo_code.into(),
+            performance: performance_of(&hold.name).into(),
+            ..Default::default()
+        },
+    };
+    let claim = v1::ClaimCouponRequest {
+        member_id: hold.buyer_id,
+        request_id: uuid::Uuid::new_v4().to_string(),
+        ..claim
+    };
+    Ok(match visit.shop.node.call(claim).await {
+        Ok(claimed) => return_to_checkout(visit, &claimed.name, ""),
+        Err(error) => {
+            let failure = match (promo_code.is_empty(), error.reason.as_str()) {
+                (false, "INVALID_FIELD") => "PROMO_CODE_INVALID",
+                (false, "LIMIT_REACHED") => "PROMO_CODE_USED",
+                (_, "") => "FAILED",
+                (_, reason) => reason,
+            };
+            return_to_checkout(visit, if is_campaign { "" } else { coupon }, failure)
+        }
+    })
+}
+
+/// The checkout with the ticket types of the form.
+pub(super) fn return_to_checkout(visit: &Visit, coupon: &str, failure: &str) -> Answer {
+    let tickets: Vec<String> =
+        visit.form.tickets().iter().map(|ticket| format!("{}:{}", ticket.seat, ticket.ticket_type)).collect();
+    let fields = [("coupon", coupon), ("failure", failure)]
+        .into_iter()
+        .chain(tickets.iter().map(|ticket| ("ticket", ticket.as_str())));
+    Answer::go_to(&add_query(&format!("/pay/{}", visit.name()), &fields.collect::<Vec<_>>()))
+}
+
+/// The page for a hold that cannot be paid any more. After the back button or in a second tab, that is its order.
+pub(super) async fn leave_hold(visit: &Visit) -> Outcome<Answer> {
+    let order = match find_order_of_hold(visit).await {
+        Err(error) if error.code != Code::NotFound => return Err(error),
+        order => order.ok().flatten(),
+    };
+    match order.filter(|order| order.state() != order::State::Declined) {
+        Some(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
+        None => visit.tell(
+            StatusCode::OK,
+            "failures.HOLD_EXPIRED",
+            context! { back => format!("/{}", performance_of(visit.name())) },
+        ),
+    }
+}
+
+/// The provider sends the buyer back by a link, which any site could make. The seal shows that it comes from this buyer's checkout. A
+/// signed seal also works in another browser, such as that of a banking app.
+fn write_seal(visit: &Visit, buyer: &str) -> String {
+    match &visit.shop.signer {
+        Some(signer) => signer.sign(visit.name(), &buyer, SEAL_LASTS_S),
+        None => hash(&format!("{} {}", visit.name(), visit.guest_secret))[..32].to_owned(),
+    }
+}
+
+/// The buyer whose checkout wrote the form's seal.
+pub(super) fn read_seal(visit: &Visit) -> Option<String> {
+    let seal = visit.form.text("seal");
+    match &visit.shop.signer {
+        Some(signer) => signer.verify(visit.name(), seal),
+        None => (seal == write_seal(visit, &visit.guest)).then(|| visit.guest.clone()),
+    }
+}
+
+/// The coupons that a buyer has, and the campaigns of which they may take one.
+async fn list_coupons(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Outcome<Vec<Value>> {
+    let node = &visit.shop.node;
+    let (owned, campaigns) = tokio::try_join!(
+        node.call(v1::ListCouponsRequest { member_id: buyer.into(), ..Default::default() }),
+        node.list_all(
+            |page_token| v1::ListCampaignsRequest { page_size: 1_000, page_token },
+            |page| (page.campaigns, page.next_page_token)
+        ),
+    )?;
+    let is_for_it = |name: &String| {
+        *name == performance.name || name.ends_with("--") && performance.name.starts_with(name)
+    };
+    let usable: Vec<_> = campaigns
+        .iter()
+        .filter(|campaign| {
+            campaign.currency_code.is_empty() || campaign.currency_code == performance.currency_code
+        })
+        .filter(|campaign| campaign.performances.is_empty() || campaign.performances.iter().any(is_for_it))
+        .collect();
+    let issued = owned.coupons.iter().filter(|coupon| coupon.state() == v1::coupon::State::Issued);
+    let issued = issued.filter_map(|coupon| {
+        Some((&coupon.name, *usable.iter().find(|campaign| campaign.name == coupon.campaign)?))
+    });
+    let open = usable
+        .iter()
+        .filter(|campaign| {
+            campaign.claimable
+                && campaign.claim_grades.is_empty()
+                && campaign.promo_code.is_empty()
+                && !has_come(campaign.end_time)
+        })
+        .filter(|campaign| owned.coupons.iter().all(|coupon| coupon.campaign != campaign.name))
+        .map(|campaign| (&campaign.name, *campaign));
+    Ok(issued
+        .chain(open)
+        .map(|(name, campaign)| context! { name => name.as_str(), title => campaign.display_name.as_str() })
+        .collect())
+}
+
+/// Stripe differs from ISO 4217 in three currencies.
+fn count_stripe_decimals(currency: &str) -> u32 {
+    match currency {
+        "ISK" | "UGX" => 2,
+        "MGA" => 0,
+        _ => currency_decimals(currency).unwrap_or(2),
+    }
+}

@@ -1,0 +1,116 @@
+//! The list of events, with its search.
+
+use std::sync::Arc;
+
+use earlybird_proto::v1;
+use earlybird_templates::to_zoned;
+use earlybird_text::names::{Matching, comparison_key};
+use futures::future::join_all;
+use minijinja::{Value, context};
+
+use super::date_picker::arrange_months;
+use super::event::{describe_sale, find_description};
+use crate::answer::Answer;
+use crate::catalogue::{Event, find_show, id_of, list_coming_phases};
+use crate::node::Outcome;
+use crate::settings::SignInRule;
+use crate::values::{show, to_ms};
+use crate::visit::Visit;
+
+/// To count its seats, a node loads a performance, so only those that come next are counted.
+const COUNTED_MAX: usize = 50;
+/// A show with more dates lists them in a calendar.
+const DATE_ROWS_MAX: usize = 5;
+
+struct ListedDate {
+    event: Event,
+    show: Option<Arc<v1::Show>>,
+}
+
+pub(crate) async fn show_events(visit: &Visit) -> Outcome<Answer> {
+    match (visit.form.text("q"), visit.form.text("date")) {
+        ("", "") => visit.share(write_list(visit, "", "")).await,
+        (search, day) => write_list(visit, search, day).await,
+    }
+}
+
+/// The next date comes first, and those without a time last. The dates of a show stand together, where the first one is.
+async fn write_list(visit: &Visit, search: &str, day: &str) -> Outcome<Answer> {
+    let catalogue = &visit.shop.catalogue;
+    let (performances, shows, ballots) =
+        tokio::join!(catalogue.list_performances(), catalogue.list_shows(), catalogue.list_ballots(false));
+    let mut dates = Vec::new();
+    for performance in performances?.iter().filter(|performance| !list_coming_phases(performance).is_empty())
+    {
+        match catalogue.add_venue(Arc::new(performance.clone())).await {
+            Ok(event) => dates.push(ListedDate { event, show: find_show(&shows, &performance.name) }),
+            // One venue that cannot be read must not hide the other events.
+            Err(error) => tracing::warn!("{} is not listed: {error}", performance.name),
+        }
+    }
+    dates.retain(|date| date.matches(search, day));
+    dates.sort_by_key(|date| to_ms(date.event.performance.start_time).unwrap_or(u64::MAX));
+    let counted =
+        dates.iter().take(COUNTED_MAX).map(|date| catalogue.read_seat_map(&date.event.performance.name));
+    let mut seat_maps = join_all(counted).await.into_iter();
+    let mut groups: Vec<Vec<(&ListedDate, Value)>> = Vec::new();
+    for date in &dates {
+        let shown = (date, date.describe(visit, seat_maps.next().and_then(Result::ok).as_deref(), &ballots));
+        match groups.iter_mut().find(|group| date.show.is_some() && group[0].0.show == date.show) {
+            Some(group) => group.push(shown),
+            None => groups.push(vec![shown]),
+        }
+    }
+    let rows: Vec<Value> = groups.iter().map(|group| describe_row(visit, group)).collect();
+    visit.render("events.html", context! { rows, search, day })
+}
+
+fn describe_row(visit: &Visit, dates: &[(&ListedDate, Value)]) -> Value {
+    let start_of =
+        |date: &ListedDate| Some(to_zoned(to_ms(date.event.performance.start_time)?, &date.event.time_zone));
+    let dated: Vec<_> =
+        dates.iter().filter_map(|(date, value)| Some((start_of(date)?, value.clone()))).collect();
+    let has_calendar = dated.len() > DATE_ROWS_MAX;
+    let listed =
+        dates.iter().filter(|(date, _)| !has_calendar || date.event.performance.start_time.is_none());
+    let of_show = dates[0].0.show.as_deref();
+    let lowest = |(_, value): &&(&ListedDate, Value)| {
+        value.get_attr("lowest_minor").ok().and_then(|price| price.as_i64()).unwrap_or(i64::MAX)
+    };
+    context! {
+        show => of_show.map(|of_show| show("Show", of_show)),
+        poster => of_show.map(|of_show| visit.shop.allow_poster(&of_show.poster_url)),
+        venues => dates.iter().map(|(date, _)| date.event.venue.display_name.clone()).collect::<Vec<_>>(),
+        cheapest => dates.iter().min_by_key(lowest).map(|(_, value)| value.clone()),
+        months => if has_calendar { arrange_months(&visit.language, &dated) } else { Vec::new() },
+        dates => listed.map(|(_, value)| value.clone()).collect::<Vec<_>>(),
+    }
+}
+
+impl ListedDate {
+    /// `SearchShows` would miss performances that belong to no show.
+    fn matches(&self, search: &str, day: &str) -> bool {
+        let Event { performance, venue, time_zone, .. } = &self.event;
+        let of_show = self.show.iter().flat_map(|show| [&show.title, &show.artist, &show.genre]);
+        let texts: Vec<&str> = [&performance.display_name, &venue.display_name]
+            .into_iter()
+            .chain(of_show)
+            .map(String::as_str)
+            .collect();
+        let text = comparison_key(&texts.join(" "), Matching::Search);
+        (day.is_empty()
+            || to_ms(performance.start_time)
+                .is_some_and(|start| to_zoned(start, time_zone).date().to_string() == day))
+            && search.split_whitespace().all(|word| text.contains(&comparison_key(word, Matching::Search)))
+    }
+
+    fn describe(&self, visit: &Visit, seat_map: Option<&v1::SeatMap>, ballots: &[v1::Ballot]) -> Value {
+        let name = &self.event.performance.name;
+        let ballot = super::ballots::find_ballot(ballots, name);
+        let has_page = ballot.is_some()
+            || visit.shop.settings.sign_in == SignInRule::Required
+            || find_description(visit, name, self.show.as_deref()).is_some();
+        let link = if has_page { format!("/events/{}", id_of(name)) } else { format!("/{name}") };
+        context! { link, ballot, ..describe_sale(&self.event, seat_map) }
+    }
+}

@@ -1,0 +1,141 @@
+//! A buyer's tickets, holds and waitlists, and the page of one order.
+
+use earlybird_proto::time::duration_ms;
+use earlybird_proto::v1::{self, SalesChannel, order::State};
+use minijinja::{Value, context};
+
+use crate::answer::Answer;
+use crate::catalogue::{Event, list_coming_phases, performance_of};
+use crate::node::Outcome;
+use crate::ownership::{list_orders, list_received_elsewhere, read_order};
+use crate::values::{has_come, now_ms, show, to_ms};
+use crate::visit::Visit;
+
+/// An event stays among the coming ones this long after its start.
+const RUNNING_MS: u64 = 12 * 3_600_000;
+
+pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
+    let catalogue = &visit.shop.catalogue;
+    let mut orders = Vec::new();
+    for order in list_orders(visit).await? {
+        visit.shop.bank.iter().for_each(|bank| bank.watch(&order));
+        let event = catalogue.read_event(performance_of(&order.name)).await?;
+        // A buyer who was about to transfer money must learn that the event is cancelled.
+        let was_called_off = order.deposit_deadline.is_some() && event.performance.cancellation.is_some();
+        if order.state() == State::Declined && !was_called_off {
+            continue;
+        }
+        orders
+            .push((to_ms(event.performance.start_time).unwrap_or(u64::MAX), describe_order(&order, &event)));
+    }
+    orders.sort_by_key(|(start, _)| *start);
+    let coming =
+        orders.split_off(orders.partition_point(|(start, _)| start.saturating_add(RUNNING_MS) < now_ms()));
+    let (mut holds, mut waiting, mut given) = (Vec::new(), Vec::new(), list_received_elsewhere(visit).await?);
+    for buyer in visit.buyers() {
+        // A performance that cannot be read must not hide the orders.
+        let claims = visit
+            .shop
+            .node
+            .call(v1::ListBuyerClaimsRequest { buyer_id: buyer.into() })
+            .await
+            .unwrap_or_default();
+        // A hold that is being paid is listed as its order.
+        for hold in claims.holds.iter().filter(|hold| !hold.paying) {
+            let link = if buyer == visit.buyer() && hold.ballot.is_empty() {
+                format!("/{}", hold.performance)
+            } else {
+                format!("/pay/{}", hold.name)
+            };
+            holds.push(context! { link, hold => show("BuyerHold", hold), event => catalogue.read_event(&hold.performance).await?.show() });
+        }
+        given.extend(claims.received_tickets);
+        for entry in claims.waitlist_entries.iter().chain(&claims.group_entries) {
+            waiting.push(context! { entry => show("WaitlistEntry", entry), event => catalogue.read_event(&entry.performance).await?.show() });
+        }
+    }
+    let mut received = Vec::new();
+    for v1::ReceivedTickets { order, seats } in given {
+        received.push(
+            context! { event => catalogue.read_event(performance_of(&order)).await?.show(), order, seats },
+        );
+    }
+    let values = context! {
+        received,
+        applications => super::ballots::list_applications(visit).await,
+        coming => coming.into_iter().map(|(_, order)| order).collect::<Vec<_>>(),
+        past => orders.into_iter().rev().map(|(_, order)| order).collect::<Vec<_>>(),
+        account => minijinja::value::Serde(&visit.account),
+        holds,
+        waiting,
+    };
+    visit.render("orders.html", values)
+}
+
+pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
+    let (order, event) = read_order(visit).await?;
+    let mut offered_seats = Vec::new();
+    if event.performance.transfer_policy.is_some() && !order.seats_left.is_empty() {
+        let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?;
+        offered_seats.extend(open.transfers.into_iter().flat_map(|transfer| transfer.seats));
+    }
+    visit.render(
+        "order.html",
+        context! { offered_seats, failure => visit.form.text("failure"), ..describe_order(&order, &event) },
+    )
+}
+
+/// The values that all pages of an order have.
+pub(super) fn describe_order(order: &v1::Order, event: &Event) -> Value {
+    let performance = &event.performance;
+    let (is_paid, is_on) =
+        (matches!(order.state(), State::Paid | State::PartiallyRefunded), performance.cancellation.is_none());
+    let bought_for =
+        performance.former_starts.iter().find(|former| to_ms(former.change_time) >= to_ms(order.create_time));
+    let later = performance
+        .former_starts
+        .iter()
+        .filter(|former| to_ms(former.change_time) >= to_ms(order.create_time));
+    let full_refund_close =
+        later.filter_map(|former| former.full_refund_close_time).max_by_key(|time| to_ms(Some(*time)));
+    let has_full_refund =
+        full_refund_close.is_some() && !has_come(full_refund_close) && !has_come(performance.start_time);
+    // The simulators name hosts that do not exist.
+    let is_simulated = ["https://receipts.example/", "https://receipts.stripe-sim.invalid/"]
+        .iter()
+        .any(|host| order.receipt_url.starts_with(host));
+    let own_seats: Vec<u32> =
+        order.seats_left.iter().copied().filter(|seat| !order.transferred_seats.contains(seat)).collect();
+    let is_open = |before_start: Option<prost_types::Duration>| {
+        let before_ms = duration_ms(&before_start.unwrap_or_default()).unsigned_abs();
+        is_paid
+            && is_on
+            && !own_seats.is_empty()
+            && to_ms(performance.start_time).is_none_or(|start_ms| now_ms() + before_ms < start_ms)
+    };
+    context! {
+        can_transfer => performance.transfer_policy.is_some_and(|policy| is_open(policy.close_before_start)),
+        can_resell => performance.resale_policy.is_some_and(|policy| is_open(policy.close_before_start))
+            && order.channel() != SalesChannel::Complimentary && !list_coming_phases(performance).is_empty(),
+        own_seats => own_seats.clone(),
+        order => show("Order", order),
+        event => event.show(),
+        former_start => bought_for.filter(|former| former.start_time != performance.start_time).and_then(|former| to_ms(former.start_time)),
+        has_tickets => is_on && !own_seats.is_empty() && (is_paid || order.state() == State::Refunding),
+        full_refund_close => to_ms(full_refund_close).filter(|_| is_paid && has_full_refund),
+        can_refund => is_paid && is_on && (has_full_refund || event.is_refundable()) && order.channel() == SalesChannel::Online,
+        exchanges_left => if own_seats.is_empty() { 0 } else { count_exchanges_left(order, performance) },
+        receipt_url => (!is_simulated).then_some(order.receipt_url.as_str()),
+        is_paid,
+    }
+}
+
+pub(super) fn count_exchanges_left(order: &v1::Order, performance: &v1::Performance) -> usize {
+    if !matches!(order.state(), State::Paid | State::PartiallyRefunded)
+        || list_coming_phases(performance).is_empty()
+    {
+        return 0;
+    }
+    (performance.exchanges_max as usize)
+        .saturating_sub(order.exchanges.iter().filter(|exchange| !exchange.box_office).count())
+}

@@ -1,0 +1,154 @@
+//! Pays a hold, and takes the buyer back from the provider.
+
+use std::time::Duration;
+
+use earlybird_proto::Reason;
+use earlybird_proto::v1::{self, order::State};
+use earlybird_text::money::parse_amount;
+use http::StatusCode;
+use minijinja::context;
+
+use super::access_codes::find_access;
+use super::checkout::{choose, leave_hold, read_seal, return_to_checkout};
+use super::contact::save_contact;
+use crate::answer::Answer;
+use crate::catalogue::performance_of;
+use crate::cookies::derive_uuid;
+use crate::node::Outcome;
+use crate::ownership::{find_order_of_hold, read_order};
+use crate::settings::SignInRule;
+use crate::visit::Visit;
+
+/// Buyers wait no longer for their bank. The payment goes on, and its order tells the end.
+const PAYMENT_TIME_MAX: Duration = Duration::from_secs(3);
+
+/// Takes the form of the checkout, or the link by which Toss's window returns.
+pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
+    let Some(buyer) = read_seal(visit) else {
+        return visit.tell(StatusCode::FORBIDDEN, "foreign", context! {});
+    };
+    let coupon = visit.form.text("coupon");
+    // A coupon that was not applied yet changes the price, which the buyer has to see first.
+    if coupon.starts_with("campaigns/") || !visit.form.text("promo").is_empty() {
+        return choose(visit).await;
+    }
+    let performance = visit.shop.catalogue.read_performance(performance_of(visit.name())).await?;
+    if let Some(failure) = check_buyer(visit, &buyer).await? {
+        return Ok(return_to_checkout(visit, coupon, failure));
+    }
+    let Ok(amount_minor @ 0..) = parse_amount(visit.form.text("amount"), &performance.currency_code) else {
+        return Ok(return_to_checkout(visit, coupon, "AMOUNT_MISMATCH"));
+    };
+    let is_own_browser = visit.buyers().contains(&buyer.as_str());
+    match begin_payment(visit, buyer, &performance, amount_minor).await {
+        Ok(order) if !is_own_browser && order.state() == State::Paid => {
+            point_to_own_browser(visit, "states.PAID")
+        }
+        _ if !is_own_browser => point_to_own_browser(visit, "return_to_browser"),
+        Ok(order) if order.state() == State::Declined => {
+            Ok(return_to_checkout(visit, coupon, "PAYMENT_DECLINED"))
+        }
+        Ok(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
+        // Nobody knows yet whether it was paid. The list of orders will say so.
+        Err(error) if error.is_outcome_unknown() || error.reason == Reason::PaymentInProgress => {
+            Ok(Answer::go_to("/orders"))
+        }
+        Err(error) if error.reason == Reason::HoldNotFound => leave_hold(visit).await,
+        Err(error) => Ok(return_to_checkout(visit, coupon, &error.reason)),
+    }
+}
+
+/// The `return_url` of a Stripe payment. It names the hold, because the order has no name yet when it is sent.
+pub(crate) async fn return_from_bank(visit: &Visit) -> Outcome<Answer> {
+    match find_order_of_hold(visit).await? {
+        Some(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
+        None => point_to_own_browser(visit, "return_to_browser"),
+    }
+}
+
+pub(crate) async fn cancel_payment(visit: &Visit) -> Outcome<Answer> {
+    let name = read_order(visit).await?.0.name;
+    // The buyer may have completed the action in another tab.
+    let order = visit.shop.node.call(v1::CancelPaymentRequest { name }).await?;
+    Ok(Answer::go_to(&if order.state() == State::Declined {
+        format!("/pay/{}", order.hold)
+    } else {
+        format!("/{}", order.name)
+    }))
+}
+
+/// For a visitor who may not see the order: this is another browser, or the session has ended.
+fn point_to_own_browser(visit: &Visit, heading: &str) -> Outcome<Answer> {
+    let may_sign_in = visit.account.is_none() && visit.shop.settings.sign_in != SignInRule::Off;
+    visit.tell(
+        StatusCode::OK,
+        heading,
+        context! { note => "other_browser", sign_in => may_sign_in.then_some("/sign-in") },
+    )
+}
+
+/// Stores the buyer's contact. Returns the failure if that or the acceptance of the terms is missing.
+async fn check_buyer(visit: &Visit, buyer: &str) -> Outcome<Option<&'static str>> {
+    // The provider returns only to a checkout that has sent both.
+    if visit.path.starts_with("/paid/") {
+        return Ok(None);
+    }
+    let failure = if visit.shop.settings.sign_in == SignInRule::Off {
+        None
+    } else {
+        save_contact(visit, buyer).await?
+    };
+    Ok(failure.or((visit.form.find("terms").is_none() && visit.find_document("terms").is_some())
+        .then_some("TERMS_NOT_ACCEPTED")))
+}
+
+async fn begin_payment(
+    visit: &Visit,
+    buyer_id: String,
+    performance: &v1::Performance,
+    amount_minor: i64,
+) -> Outcome<v1::Order> {
+    let (shop, hold, tickets) = (&visit.shop, visit.name().to_owned(), visit.form.tickets());
+    let (payment_key, coupon) =
+        (visit.form.text("paymentKey").to_owned(), visit.form.text("coupon").to_owned());
+    let access_code = if tickets.is_empty() {
+        String::new()
+    } else {
+        find_access(visit, &buyer_id, performance).await.code
+    };
+    let request_id = derive_uuid(&format!("{buyer_id}{hold}{payment_key}"));
+    let order = if shop.takes_online(&performance.currency_code) {
+        let return_url =
+            if shop.uses_stripe { format!("{}/returned/{hold}", shop.settings.url) } else { String::new() };
+        let request = v1::PayHoldRequest {
+            hold,
+            buyer_id,
+            amount_minor,
+            payment_key,
+            request_id,
+            coupon,
+            tickets,
+            access_code,
+            return_url,
+            ..Default::default()
+        };
+        shop.node.call_within(request, PAYMENT_TIME_MAX).await?
+    } else {
+        let request = v1::BeginPaymentRequest {
+            hold,
+            buyer_id,
+            amount_minor,
+            payment_key,
+            request_id,
+            coupon,
+            tickets,
+            access_code,
+            ..Default::default()
+        };
+        shop.node.call_within(request, PAYMENT_TIME_MAX).await?
+    };
+    Ok(match &shop.bank {
+        Some(bank) => bank.settle(order).await,
+        None => order,
+    })
+}

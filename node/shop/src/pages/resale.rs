@@ -1,0 +1,58 @@
+//! Resale: the choice of tickets, the payout, and the withdrawal of a listing.
+
+use earlybird_proto::v1;
+use minijinja::context;
+
+use super::orders::describe_order;
+use super::refunds::{derive_request_id, read_account, return_to_order};
+use super::transfers::name_failure;
+use crate::answer::Answer;
+use crate::node::Outcome;
+use crate::ownership::read_order;
+use crate::values::show;
+use crate::visit::Visit;
+
+/// Asks for the tickets, and then once more with the payout.
+pub(crate) async fn show_resale(visit: &Visit) -> Outcome<Answer> {
+    let ((order, event), seats) = (read_order(visit).await?, visit.form.seats("seat"));
+    let request =
+        v1::QuoteResaleRequest { name: order.name.clone(), buyer_id: order.buyer_id.clone(), seats };
+    let (quote, failure) = if request.seats.is_empty() {
+        (None, visit.form.find("chosen").map(|_| "TICKETS_NONE".to_owned()))
+    } else {
+        match visit.shop.node.call(request).await {
+            Ok(quote) => (Some(show("QuoteResaleResponse", &quote)), None),
+            Err(error) => (None, Some(name_failure(&error))),
+        }
+    };
+    visit.render("resale.html", context! { quote, failure, ..describe_order(&order, &event) })
+}
+
+pub(crate) async fn list(visit: &Visit) -> Outcome<Answer> {
+    let v1::Order { name, buyer_id, .. } = read_order(visit).await?.0;
+    let (request_id, seats, refund_account) =
+        (derive_request_id(visit, &buyer_id), visit.form.seats("seat"), read_account(&visit.form));
+    Ok(finish(
+        visit,
+        visit
+            .shop
+            .node
+            .call(v1::ListForResaleRequest { name, buyer_id, seats, refund_account, request_id })
+            .await,
+    ))
+}
+
+pub(crate) async fn withdraw(visit: &Visit) -> Outcome<Answer> {
+    let v1::Order { name, buyer_id, .. } = read_order(visit).await?.0;
+    let request = v1::WithdrawFromResaleRequest {
+        name,
+        request_id: derive_request_id(visit, &buyer_id),
+        buyer_id,
+        seats: Vec::new(),
+    };
+    Ok(finish(visit, visit.shop.node.call(request).await))
+}
+
+fn finish(visit: &Visit, outcome: Outcome<v1::Order>) -> Answer {
+    return_to_order(visit, &outcome.err().map_or_else(String::new, |error| name_failure(&error)))
+}

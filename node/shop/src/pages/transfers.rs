@@ -1,0 +1,169 @@
+//! Transfers: the sender's page with the links, the page of a link, and the recipient's tickets.
+
+use earlybird_proto::v1;
+use minijinja::context;
+
+use super::contact::{read_contact, save_contact};
+use super::orders::describe_order;
+use super::refunds::derive_request_id;
+use super::tickets::{describe_tickets, list_tickets, print_tickets};
+use crate::answer::Answer;
+use crate::catalogue::{id_of, performance_of};
+use crate::form::add_query;
+use crate::node::{Outcome, ShopError};
+use crate::ownership::{list_buyers_of, read_order};
+use crate::values::{show, to_ms};
+use crate::visit::Visit;
+
+pub(crate) async fn show_transfers(visit: &Visit) -> Outcome<Answer> {
+    let (order, event) = read_order(visit).await?;
+    let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?.transfers;
+    let is_free = |seat: &&u32| {
+        !order.transferred_seats.contains(seat) && open.iter().all(|transfer| !transfer.seats.contains(seat))
+    };
+    let values = context! {
+        seats => order.seats_left.iter().filter(is_free).copied().collect::<Vec<_>>(),
+        transfers => open.iter().map(|transfer| show("TicketTransfer", transfer)).collect::<Vec<_>>(),
+        failure => visit.form.text("failure"),
+        ..describe_order(&order, &event)
+    };
+    visit.render("transfer.html", values)
+}
+
+/// Makes a link, or cancels the one in the field `cancel`.
+pub(crate) async fn change_transfers(visit: &Visit) -> Outcome<Answer> {
+    let (v1::Order { name, buyer_id, .. }, node, form) =
+        (read_order(visit).await?.0, &visit.shop.node, &visit.form);
+    let (request_id, seats) = (derive_request_id(visit, &buyer_id), form.seats("seat"));
+    let outcome = match form.find("cancel") {
+        Some(token) => {
+            node.call(v1::CancelTransferRequest {
+                performance: performance_of(&name).into(),
+                token: token.into(),
+                buyer_id,
+                request_id,
+            })
+            .await
+        }
+        None if seats.is_empty() => return Ok(try_again(visit, "TICKETS_NONE")),
+        None => {
+            node.call(v1::TransferTicketRequest {
+                order: name,
+                buyer_id,
+                seats,
+                request_id,
+                recipient_email: form.text("email").into(),
+            })
+            .await
+        }
+    };
+    Ok(try_again(visit, &outcome.err().map_or_else(String::new, |error| name_failure(&error))))
+}
+
+/// The link itself changes nothing, because mail programs open links.
+pub(crate) async fn show_offer(visit: &Visit) -> Outcome<Answer> {
+    let (performance, token) = (performance_of(visit.name()), id_of(&visit.path));
+    let event = visit.shop.catalogue.read_event(performance).await?;
+    let (transfer, failure) = match visit
+        .shop
+        .node
+        .call(v1::GetTransferRequest { performance: performance.into(), token: token.into() })
+        .await
+    {
+        Ok(transfer) => (Some(show("TicketTransfer", &transfer)), visit.form.text("failure").to_owned()),
+        Err(error) if error.is_outcome_unknown() => return Err(error),
+        Err(error) => (None, name_failure(&error)),
+    };
+    let contact = show("Contact", &read_contact(visit, visit.buyer()).await?);
+    visit.render("accept.html", context! { event => event.show(), transfer, failure, contact })
+}
+
+pub(crate) async fn accept(visit: &Visit) -> Outcome<Answer> {
+    let buyer_id = visit.buyer().to_owned();
+    if let Some(failure) = save_contact(visit, &buyer_id).await? {
+        return Ok(try_again(visit, failure));
+    }
+    let request = v1::AcceptTransferRequest {
+        performance: performance_of(visit.name()).into(),
+        token: id_of(&visit.path).into(),
+        request_id: derive_request_id(visit, &buyer_id),
+        buyer_id,
+    };
+    Ok(match visit.shop.node.call(request).await {
+        Ok(transfer) => Answer::go_to(&format!("/received/{}", transfer.order)),
+        Err(error) => try_again(visit, &name_failure(&error)),
+    })
+}
+
+/// A recipient sees nothing of the order but their own tickets.
+pub(crate) async fn show_received(visit: &Visit) -> Outcome<Answer> {
+    let event = visit.shop.catalogue.read_event(performance_of(visit.name())).await?;
+    if event.performance.cancellation.is_some() {
+        return visit.render(
+            "tickets.html",
+            context! { event => event.show(), tickets => Vec::<u32>::new(), is_received => true },
+        );
+    }
+    let (holder, tickets) = find_received(visit).await?;
+    if visit.form.find("pdf").is_some() && tickets.iter().any(|ticket| !ticket.code.is_empty()) {
+        return print_tickets(visit, holder).await;
+    }
+    let mut former_starts = event.performance.former_starts.iter();
+    let received_for = former_starts.find(|former| to_ms(former.change_time) >= to_ms(tickets[0].issue_time));
+    let values = context! {
+        event => event.show(),
+        former_start => received_for.filter(|former| former.start_time != event.performance.start_time).and_then(|former| to_ms(former.start_time)),
+        order => context! { name => visit.name(), booking_reference => tickets[0].booking_reference.as_str(), charges => Vec::<u32>::new() },
+        tickets => describe_tickets(&tickets),
+        is_received => true,
+        failure => visit.form.text("failure"),
+    };
+    visit.render("tickets.html", values)
+}
+
+pub(crate) async fn give_back(visit: &Visit) -> Outcome<Answer> {
+    // A second click finds no tickets.
+    let Ok((buyer_id, _)) = find_received(visit).await else { return Ok(Answer::go_to("/orders")) };
+    let request = v1::ReturnTicketRequest {
+        order: visit.name().into(),
+        request_id: derive_request_id(visit, &buyer_id),
+        buyer_id,
+        seats: Vec::new(),
+    };
+    Ok(match visit.shop.node.call(request).await {
+        Ok(_) => Answer::go_to("/orders"),
+        Err(error) => try_again(visit, &name_failure(&error)),
+    })
+}
+
+/// The visitor's buyer id that has received tickets of the order in the path, and at least one ticket.
+async fn find_received(visit: &Visit) -> Outcome<(String, Vec<v1::IssuedTicket>)> {
+    for buyer in list_buyers_of(visit, visit.name()).await? {
+        let tickets = list_tickets(visit, &buyer).await?;
+        if tickets.iter().any(|ticket| ticket.transferred) {
+            return Ok((buyer, tickets));
+        }
+    }
+    Err(ShopError::not_found())
+}
+
+fn try_again(visit: &Visit, failure: &str) -> Answer {
+    Answer::go_to(&add_query(&visit.path, &[("failure", failure)]))
+}
+
+/// Also names the failures of resale.
+pub(super) fn name_failure(error: &ShopError) -> String {
+    match (error.reason.strip_suffix("_NOT_ALLOWED"), error.detail("cause"), error.detail("field")) {
+        _ if error.is_outcome_unknown() => "OUTCOME_UNKNOWN".to_owned(),
+        (_, "REMAINING_SEATS", _) => "REMAINING_SEATS".to_owned(),
+        (Some(kind), cause, _) if !cause.is_empty() => format!("{kind}_{cause}"),
+        (_, _, "token") => "TRANSFER_NOT_FOUND".to_owned(),
+        (_, _, field) if field == "recipient_email" || error.reason == "MAIL_OFF" => {
+            "TRANSFER_NO_MAIL".to_owned()
+        }
+        (_, _, field) if field.starts_with("refund_account") => "REFUND_ACCOUNT_REQUIRED".to_owned(),
+        _ if error.reason == "SEAT_BLOCKED" => "TRANSFER_COMPANION".to_owned(),
+        _ if error.reason == "SEAT_TAKEN" => "RESALE_HELD".to_owned(),
+        _ => error.reason.clone(),
+    }
+}

@@ -1,0 +1,248 @@
+//! Serves the routes: checks the origin of forms, turns failures into pages, and adds the security headers.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context as _;
+use axum::Router;
+use axum::body::{Body, to_bytes};
+use axum::extract::{Request, State};
+use axum::response::Response;
+use axum::routing::{MethodFilter, on};
+use axum::serve::ListenerExt as _;
+use earlybird_proto::Reason;
+use http::header::{
+    CONTENT_SECURITY_POLICY, HOST, ORIGIN, REFERRER_POLICY, SET_COOKIE, X_CONTENT_TYPE_OPTIONS,
+};
+use http::request::Parts;
+use http::{HeaderValue, StatusCode};
+use minijinja::context;
+use tokio::net::TcpListener;
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::time::{Instant, timeout};
+use tonic::Code;
+
+use crate::answer::Answer;
+use crate::catalogue::performance_of;
+use crate::cookies::YEAR_S;
+use crate::form::{Form, add_query};
+use crate::node::{Outcome, ShopError};
+use crate::routes::{Audience, ROUTES, Route};
+use crate::settings::{Settings, SignInRule, Simulator};
+use crate::shop::Shop;
+use crate::status::route_status;
+use crate::visit::Visit;
+
+/// Without optimisation, as in `make shop`, nested templates need more than the usual 2 MiB.
+const STACK_BYTES: usize = 32 << 20;
+const FORM_BYTES_MAX: usize = 10_000;
+const FORM_TIME_MAX: Duration = Duration::from_secs(10);
+const STOP_TIME_MAX: Duration = Duration::from_secs(10);
+const TOSS_HOSTS: &str = "https://*.tosspayments.com";
+const STRIPE_PAGES: &str = "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
+const STRIPE_API: &str = "https://api.stripe.com";
+
+pub struct ShopServer(Arc<Shop>);
+
+impl ShopServer {
+    /// # Errors
+    /// A setting or one of the venue's files is wrong.
+    pub fn new(settings: Settings, simulator: Option<Simulator>) -> anyhow::Result<Self> {
+        Ok(Self(Arc::new(Shop::new(settings, simulator)?)))
+    }
+
+    /// Serves until `stop`, and then finishes the requests under way. `announce` gets the shop's address once it listens.
+    ///
+    /// # Errors
+    /// A port is not free.
+    pub async fn serve(
+        self,
+        announce: impl FnOnce(&str),
+        stop: impl Future<Output = ()>,
+    ) -> anyhow::Result<()> {
+        let Self(shop) = self;
+        let Settings { host, port, status_listen, url, .. } = &shop.settings;
+        let listener = TcpListener::bind((host.as_str(), *port))
+            .await
+            .with_context(|| format!("cannot listen on {host}:{port}"))?;
+        if !status_listen.is_empty() {
+            let status = TcpListener::bind(status_listen)
+                .await
+                .with_context(|| format!("cannot listen on {status_listen}"))?;
+            tokio::spawn(axum::serve(status, route_status(Arc::clone(&shop))?).into_future());
+        }
+        let polled = Arc::clone(&shop);
+        tokio::spawn(async move {
+            if let Some(bank) = &polled.bank {
+                bank.poll().await;
+            }
+        });
+        let (stopping, stopped) = tokio::sync::oneshot::channel::<()>();
+        let listener = listener.tap_io(|stream| drop(stream.set_nodelay(true)));
+        let serving = axum::serve(listener, build_router(Arc::clone(&shop)))
+            .with_graceful_shutdown(async { drop(stopped.await) });
+        let serving = tokio::spawn(serving.into_future());
+        announce(url);
+        stop.await;
+        drop(stopping);
+        drop(timeout(STOP_TIME_MAX, serving).await);
+        Ok(())
+    }
+}
+
+/// Runs a program that serves the shop.
+pub fn run_runtime<T>(program: impl Future<Output = T>) -> T {
+    let runtime =
+        tokio::runtime::Builder::new_multi_thread().thread_stack_size(STACK_BYTES).enable_all().build();
+    runtime.expect("threads can be started").block_on(program)
+}
+
+/// Ends at Ctrl-C or `SIGTERM`.
+pub async fn wait_for_stop() {
+    let mut terminate = signal(SignalKind::terminate()).expect("SIGTERM can be handled");
+    tokio::select! {
+        _ = terminate.recv() => {}
+        _ = tokio::signal::ctrl_c() => {}
+    }
+}
+
+fn build_router(shop: Arc<Shop>) -> Router {
+    let add_route = |router: Router<Arc<Shop>>, route: &'static Route| {
+        let method = if route.is_post { MethodFilter::POST } else { MethodFilter::GET };
+        router.route(route.path, on(method, move |State(shop), request| respond(shop, Some(route), request)))
+    };
+    let other = |State(shop), request| respond(shop, None, request);
+    ROUTES
+        .iter()
+        .fold(Router::new(), add_route)
+        .fallback(other)
+        .method_not_allowed_fallback(other)
+        .with_state(shop)
+}
+
+async fn respond(shop: Arc<Shop>, route: Option<&'static Route>, request: Request) -> Response {
+    let (started_at, (head, body)) = (Instant::now(), request.into_parts());
+    let policy = write_policy(&shop, head.uri.path());
+    let mut response = if route.is_some_and(|route| route.is_post) {
+        // The task goes on when the buyer leaves, so a payment is not abandoned halfway.
+        tokio::spawn(answer(shop, route, head, body)).await.expect("a handler does not panic")
+    } else {
+        answer(shop, route, head, body).await
+    };
+    let headers = response.headers_mut();
+    headers.extend(HeaderValue::try_from(policy).map(|policy| (CONTENT_SECURITY_POLICY, policy)));
+    headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    headers.insert(REFERRER_POLICY, HeaderValue::from_static("same-origin"));
+    let (route, status) = (route.map_or("other", |route| route.path), response.status().as_str().to_owned());
+    metrics::counter!("earlybird_shop_requests_total", "route" => route, "status" => status).increment(1);
+    metrics::histogram!("earlybird_shop_request_seconds", "route" => route).record(started_at.elapsed());
+    response
+}
+
+async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, body: Body) -> Response {
+    let (path, query) = (head.uri.path(), head.uri.query().unwrap_or_default());
+    let settings = &shop.settings;
+    // The node knows the pages of one origin.
+    let is_localhost = head.headers.get(HOST).is_some_and(|host| host.as_bytes().starts_with(b"localhost:"));
+    if is_localhost && settings.url.starts_with("http://127.0.0.1:") {
+        let target = head.uri.path_and_query().map_or("/", |target| target.as_str());
+        return Answer::go_to(&format!("{}{target}", settings.url)).into_response(&head.headers);
+    }
+    if route.is_none()
+        && let Some(file) = shop.files.get(&*percent_encoding::percent_decode_str(path).decode_utf8_lossy())
+    {
+        return file.clone().into_response(&head.headers);
+    }
+    let is_post = route.is_some_and(|route| route.is_post);
+    let is_foreign = is_post && head.headers.get(ORIGIN).is_none_or(|origin| *origin != settings.url);
+    let fields = if is_post {
+        timeout(FORM_TIME_MAX, to_bytes(body, FORM_BYTES_MAX)).await.ok().and_then(Result::ok)
+    } else {
+        Some(query.to_owned().into())
+    };
+    let mut visit = Visit::new(shop, path, &head.headers, Form::parse(fields.as_deref().unwrap_or_default()));
+    let outcome = match route {
+        None => Err(ShopError::not_found()),
+        // Another site's form comes without the buyer's cookie, which a new one must not replace.
+        Some(_) if is_foreign => visit.tell(StatusCode::FORBIDDEN, "foreign", context! {}),
+        Some(_) if fields.is_none() => {
+            visit.tell(StatusCode::PAYLOAD_TOO_LARGE, "form_too_large", context! {})
+        }
+        Some(route) => {
+            if route.audience != Audience::Public {
+                visit.cookies.set("guest", &visit.guest_secret, YEAR_S);
+                visit.query = if is_post { String::new() } else { visit.form.without_language() };
+            }
+            admit(&visit, route).await
+        }
+    };
+    let failed = |error| {
+        Answer::new("text/plain", format!("{error}\n")).with_status(StatusCode::INTERNAL_SERVER_ERROR)
+    };
+    let mut response = outcome
+        .or_else(|error| explain_failure(&visit, &error))
+        .unwrap_or_else(failed)
+        .into_response(&head.headers);
+    for cookie in visit.cookies.take_changes().into_iter().flat_map(HeaderValue::try_from) {
+        response.headers_mut().append(SET_COOKIE, cookie);
+    }
+    response
+}
+
+async fn admit(visit: &Visit, route: &Route) -> Outcome<Answer> {
+    match (route.audience, visit.shop.settings.sign_in, &visit.account) {
+        (Audience::SigningIn | Audience::SignedIn, SignInRule::Off, _) => Err(ShopError::not_found()),
+        (Audience::SignedIn, _, None) | (Audience::Booking, SignInRule::Required, None) => {
+            let next = match (route.is_post, route.audience) {
+                (false, _) => visit.path.clone(),
+                (true, Audience::SignedIn) => "/account".to_owned(),
+                (true, _) => format!("/{}", performance_of(visit.name())),
+            };
+            Ok(Answer::go_to(&add_query("/sign-in", &[("next", &next)])))
+        }
+        _ => (route.handle)(visit).await,
+    }
+}
+
+fn explain_failure(visit: &Visit, error: &ShopError) -> Outcome<Answer> {
+    if error.code == Code::NotFound
+        || error.reason == Reason::NotHolder
+        || error.reason == Reason::InvalidField
+    {
+        // The session of the owner may have expired.
+        let is_personal = visit.name() != performance_of(visit.name());
+        let may_sign_in =
+            is_personal && visit.account.is_none() && visit.shop.settings.sign_in != SignInRule::Off;
+        let sign_in = may_sign_in.then(|| add_query("/sign-in", &[("next", &visit.path)]));
+        return visit.tell(StatusCode::NOT_FOUND, "not_found", context! { sign_in });
+    }
+    tracing::error!("{}: {error}", visit.path);
+    let note = error.is_outcome_unknown().then_some("unreachable");
+    visit.tell(StatusCode::SERVICE_UNAVAILABLE, "failed", context! { note })
+}
+
+/// The provider's window needs its own hosts, and styles in its markup. Only the pages that open it allow them.
+fn write_policy(shop: &Shop, path: &str) -> String {
+    let Settings { browsers, pictures, stripe_key, toss_client_key, .. } = &shop.settings;
+    let (is_checkout, is_order) =
+        (path.starts_with("/pay/"), path.starts_with("/performances/") && path.contains("/orders/"));
+    let provider = match stripe_key.is_empty() {
+        false => (is_checkout || is_order).then_some((STRIPE_PAGES, STRIPE_API)),
+        true => (is_checkout && !toss_client_key.is_empty()).then_some((TOSS_HOSTS, TOSS_HOSTS)),
+    };
+    let images = format!("img-src 'self' {pictures}");
+    let (base, images) = (
+        "default-src 'none'; base-uri 'none'; frame-ancestors 'none'; form-action 'self'; font-src 'self'",
+        images.trim_end(),
+    );
+    match provider {
+        None => {
+            format!("{base}; script-src 'self'; style-src 'self'; {images}; connect-src 'self' {browsers}")
+        }
+        Some((pages, api)) => {
+            format!(
+                "{base}; script-src 'self' {pages}; style-src 'self' 'unsafe-inline'; {images} {pages}; connect-src 'self' {api}; frame-src {pages}"
+            )
+        }
+    }
+}

@@ -1,0 +1,246 @@
+//! The settings file and the variables. `shop.example.toml` explains each key.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, bail, ensure};
+use earlybird_text::file::read_text_file;
+use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
+use url::Url;
+
+pub const VARIABLES: [&str; 11] = [
+    "NODE",
+    "BROWSERS",
+    "TOKEN",
+    "TOSS_CLIENT_KEY",
+    "STRIPE_KEY",
+    "STRIPE_METHODS",
+    "PICTURES",
+    "TIME_ZONE",
+    "SHOP_URL",
+    "HOST",
+    "PORT",
+];
+const FILE_BYTES_MAX: u64 = 64 * 1024;
+
+#[derive(Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Settings {
+    pub node: String,
+    pub browsers: String,
+    #[serde(skip)]
+    pub token: String,
+    pub token_file: Option<PathBuf>,
+    pub url: String,
+    pub host: String,
+    pub port: u16,
+    pub status_listen: String,
+    pub cache_ms: u32,
+    pub toss_client_key: String,
+    pub stripe_key: String,
+    pub stripe_methods: String,
+    pub sign_in: SignInRule,
+    pub mailed_codes: bool,
+    pub secret_file: Option<PathBuf>,
+    pub openid: Option<OpenIdSettings>,
+    pub name: String,
+    pub logo: String,
+    pub accent: String,
+    pub address: String,
+    pub contact: String,
+    pub language: String,
+    pub time_zone: String,
+    pub pictures: String,
+    pub files_dir: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SignInRule {
+    Off,
+    Optional,
+    Required,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct OpenIdSettings {
+    pub name: String,
+    pub issuer: String,
+    pub client_id: String,
+    pub client_secret_file: Option<PathBuf>,
+}
+
+/// The provider whose simulator the node pays through.
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub enum Simulator {
+    Toss,
+    Stripe,
+}
+
+impl Default for Settings {
+    fn default() -> Self {
+        Self {
+            node: "http://127.0.0.1:50051".into(),
+            browsers: "http://127.0.0.1:8080".into(),
+            token: String::new(),
+            token_file: None,
+            url: String::new(),
+            host: "127.0.0.1".into(),
+            port: 8000,
+            status_listen: String::new(),
+            cache_ms: 1_000,
+            toss_client_key: String::new(),
+            stripe_key: String::new(),
+            stripe_methods: "card".into(),
+            sign_in: SignInRule::Off,
+            mailed_codes: true,
+            secret_file: None,
+            openid: None,
+            name: "earlybird".into(),
+            logo: "/icon.svg".into(),
+            accent: String::new(),
+            address: String::new(),
+            contact: String::new(),
+            language: "en".into(),
+            time_zone: String::new(),
+            pictures: String::new(),
+            files_dir: None,
+        }
+    }
+}
+
+impl Settings {
+    /// Reads the file, and then the variables that are not empty. Paths in the file are relative to its folder.
+    ///
+    /// # Errors
+    /// The file cannot be read, or a value has the wrong type.
+    pub fn load(file: Option<&Path>, read_variable: impl Fn(&str) -> Option<String>) -> anyhow::Result<Self> {
+        let mut settings = file.map_or_else(|| Ok(Self::default()), Self::read_file)?;
+        if let Some(path) = &settings.token_file {
+            settings.token = read_secret("token_file", path)?;
+        }
+        let mut port = settings.port.to_string();
+        let fields = [
+            &mut settings.node,
+            &mut settings.browsers,
+            &mut settings.token,
+            &mut settings.toss_client_key,
+            &mut settings.stripe_key,
+            &mut settings.stripe_methods,
+            &mut settings.pictures,
+            &mut settings.time_zone,
+            &mut settings.url,
+            &mut settings.host,
+            &mut port,
+        ];
+        for (name, field) in VARIABLES.into_iter().zip(fields) {
+            if let Some(value) = read_variable(name).filter(|value| !value.is_empty()) {
+                *field = value;
+            }
+        }
+        settings.port = port.parse().with_context(|| format!("PORT: {port:?} is not a port number"))?;
+        Ok(settings)
+    }
+
+    fn read_file(path: &Path) -> anyhow::Result<Self> {
+        let text = read_text_file(path, FILE_BYTES_MAX)
+            .with_context(|| format!("cannot read {}", path.display()))?;
+        let mut settings: Self = toml::from_str(&text).with_context(|| path.display().to_string())?;
+        let client_secret = settings.openid.as_mut().and_then(|openid| openid.client_secret_file.as_mut());
+        let paths = [
+            settings.token_file.as_mut(),
+            settings.secret_file.as_mut(),
+            settings.files_dir.as_mut(),
+            client_secret,
+        ];
+        for relative in paths.into_iter().flatten() {
+            *relative = path.with_file_name(&*relative);
+        }
+        Ok(settings)
+    }
+
+    /// Fills in the values that depend on others, and checks all.
+    pub(crate) fn complete(mut self, simulator: Option<Simulator>) -> anyhow::Result<Self> {
+        if self.url.is_empty() {
+            self.url = format!("http://127.0.0.1:{}", self.port);
+        }
+        let url = parse_address("url (SHOP_URL)", &self.url)?;
+        ensure!(url.path() == "/", "url (SHOP_URL): the shop needs a host of its own, without a path");
+        self.url = url.origin().ascii_serialization();
+        parse_address("node (NODE)", &self.node)?;
+        self.browsers =
+            parse_address("browsers (BROWSERS)", &self.browsers)?.as_str().trim_end_matches('/').to_owned();
+        if self.time_zone.is_empty() {
+            self.time_zone = find_system_time_zone();
+        }
+        ensure!(
+            TimeZone::get(&self.time_zone).is_ok(),
+            "time_zone (TIME_ZONE): {:?} is not a time zone, such as Asia/Seoul",
+            self.time_zone
+        );
+        let is_host_sign = |sign: char| sign == ' ' || sign.is_ascii_graphic() && !";,".contains(sign);
+        ensure!(
+            self.pictures.chars().all(is_host_sign),
+            "pictures (PICTURES): must be hosts with spaces between them"
+        );
+        ensure!(
+            self.accent.is_empty() || parse_colour(&self.accent).is_some(),
+            "accent: must be a colour such as \"#7a1f3d\""
+        );
+        if self.sign_in != SignInRule::Off {
+            ensure!(
+                self.secret_file.is_some(),
+                "secret_file: is needed for sign-in. Create it with: openssl rand -hex 32"
+            );
+            ensure!(self.mailed_codes || self.openid.is_some(), "sign_in: needs mailed_codes or [openid]");
+        }
+        self.check_payments(simulator)?;
+        Ok(self)
+    }
+
+    fn check_payments(&self, simulator: Option<Simulator>) -> anyhow::Result<()> {
+        // Both keys are written into every payment page.
+        ensure!(
+            self.stripe_key.is_empty() || self.stripe_key.starts_with("pk_"),
+            "STRIPE_KEY must be a publishable key, which begins with pk_. The secret key belongs to the node."
+        );
+        ensure!(
+            !["_sk_", "_gsk_"].iter().any(|mark| self.toss_client_key.contains(mark)),
+            "TOSS_CLIENT_KEY must be a client key. The secret key belongs to the node."
+        );
+        match (self.toss_client_key.is_empty() && self.stripe_key.is_empty(), simulator) {
+            (true, None) => bail!(
+                "set toss_client_key or stripe_key. To try the shop without real money, pass --simulate-payments"
+            ),
+            (false, Some(_)) => {
+                bail!("--simulate-payments cannot be combined with toss_client_key or stripe_key")
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+pub(crate) fn read_secret(key: &str, path: &Path) -> anyhow::Result<String> {
+    let text = read_text_file(path, FILE_BYTES_MAX)
+        .with_context(|| format!("{key}: cannot read {}", path.display()))?;
+    Ok(text.trim().to_owned())
+}
+
+pub(crate) fn parse_address(key: &str, text: &str) -> anyhow::Result<Url> {
+    let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+    url.with_context(|| format!("{key}: must begin with https:// or http://"))
+}
+
+/// The red, green and blue of `#rrggbb`.
+pub(crate) fn parse_colour(text: &str) -> Option<[u8; 3]> {
+    data_encoding::HEXLOWER_PERMISSIVE.decode(text.strip_prefix('#')?.as_bytes()).ok()?.try_into().ok()
+}
+
+/// The seat map needs the zone's name, and not only its rules.
+fn find_system_time_zone() -> String {
+    let link = std::fs::read_link("/etc/localtime").ok();
+    let linked = link.and_then(|path| Some(path.to_str()?.split_once("zoneinfo/")?.1.to_owned()));
+    let mut names = std::env::var("TZ").ok().into_iter().chain(linked);
+    names.find(|name| TimeZone::get(name).is_ok()).unwrap_or_else(|| "UTC".into())
+}

@@ -1,0 +1,89 @@
+//! The state that all visits share.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use anyhow::ensure;
+use earlybird_templates::Texts;
+
+use crate::answer::Answer;
+use crate::assets::load_files;
+use crate::bank::SimulatedBank;
+use crate::cache::Cache;
+use crate::catalogue::Catalogue;
+use crate::cookies::Signer;
+use crate::node::NodeClient;
+use crate::openid::IdentityProvider;
+use crate::settings::{Settings, Simulator, read_secret};
+use crate::texts::BUILT_IN_TEXTS;
+
+const SECRET_BYTES_MIN: usize = 32;
+/// Without Stripe, other currencies are paid by `BeginPayment` and `SettlePayment`.
+const TOSS_CURRENCIES: [&str; 3] = ["KRW", "USD", "JPY"];
+
+pub(crate) struct Shop {
+    pub(crate) settings: Settings,
+    pub(crate) uses_stripe: bool,
+    pub(crate) is_simulated: bool,
+    pub(crate) node: NodeClient,
+    pub(crate) catalogue: Catalogue,
+    pub(crate) bank: Option<SimulatedBank>,
+    pub(crate) signer: Option<Signer>,
+    pub(crate) identity_provider: Option<IdentityProvider>,
+    /// With the venue's files.
+    pub(crate) texts: Texts,
+    pub(crate) built_in_texts: Texts,
+    pub(crate) files: HashMap<String, Answer>,
+    pub(crate) public_pages: Cache<Answer>,
+    pub(crate) cache_age_max: Duration,
+}
+
+impl Shop {
+    pub(crate) fn new(settings: Settings, simulator: Option<Simulator>) -> anyhow::Result<Self> {
+        let settings = settings.complete(simulator)?;
+        let node = NodeClient::new(&settings.node, &settings.token)?;
+        let secret =
+            settings.secret_file.as_deref().map(|path| read_secret("secret_file", path)).transpose()?;
+        ensure!(
+            secret.as_ref().is_none_or(|secret| secret.len() >= SECRET_BYTES_MIN),
+            "secret_file: must have at least {SECRET_BYTES_MIN} characters"
+        );
+        let mut faults = Vec::new();
+        let texts = match &settings.files_dir {
+            Some(folder) => Texts::read(&BUILT_IN_TEXTS, folder, &mut faults),
+            None => Texts::built_in(&BUILT_IN_TEXTS),
+        };
+        ensure!(faults.is_empty(), "files_dir: {}", faults.join("\n"));
+        let cache_age_max = Duration::from_millis(settings.cache_ms.into());
+        Ok(Self {
+            uses_stripe: !settings.stripe_key.is_empty() || simulator == Some(Simulator::Stripe),
+            is_simulated: simulator.is_some(),
+            catalogue: Catalogue::new(node.clone(), cache_age_max, settings.time_zone.clone()),
+            bank: (simulator == Some(Simulator::Toss)).then(|| SimulatedBank::new(node.clone())),
+            signer: secret.as_deref().map(Signer::new),
+            identity_provider: settings
+                .openid
+                .as_ref()
+                .map(|openid| IdentityProvider::new(openid, &settings.url))
+                .transpose()?,
+            texts,
+            built_in_texts: Texts::built_in(&BUILT_IN_TEXTS),
+            files: load_files(&settings)?,
+            public_pages: Cache::default(),
+            cache_age_max,
+            node,
+            settings,
+        })
+    }
+
+    /// Whether the node's payment provider takes this currency.
+    pub(crate) fn takes_online(&self, currency: &str) -> bool {
+        self.uses_stripe || TOSS_CURRENCIES.contains(&currency)
+    }
+
+    /// The address of a poster, if the pages may load it.
+    pub(crate) fn allow_poster<'u>(&self, url: &'u str) -> &'u str {
+        let is_own = url.strip_prefix(&self.settings.url).is_some_and(|path| path.starts_with('/'));
+        if is_own || !self.settings.pictures.is_empty() { url } else { "" }
+    }
+}

@@ -1,0 +1,266 @@
+//! The `Ballots` service.
+
+use earlybird_core::ballots::RecordCursor;
+use earlybird_persistence::BuyerId;
+use earlybird_proto::v1::{self, ballots_server::Ballots};
+use tonic::{Request, Response, Status};
+
+use super::ballot_fields::{BALLOT_FIELDS, check_ballot, merge_ballot};
+use super::contact_fields::check_buyer;
+use crate::api::auth::Caller;
+use crate::api::errors::Problem;
+use crate::api::wire::page::Listing;
+use crate::api::wire::{names, validate};
+use crate::api::{Api, Services};
+
+const BALLOTS: Listing = Listing { name: "ballots", size_default: 100, size_max: 100 };
+const APPLICATIONS: Listing = Listing { name: "applications", size_default: 100, size_max: 1_000 };
+const RECORD: Listing = Listing { name: "ballot record", ..BALLOTS };
+
+fn open_request<T>(request: Request<T>) -> (Caller, T) {
+    (Caller::of_request(&request), request.into_inner())
+}
+
+/// Checks a field with a ballot's name, and that the caller may see the ballot. Returns its id.
+fn see_ballot<'n>(caller: &Caller, field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
+    let id = name
+        .strip_prefix("ballots/")
+        .ok_or_else(|| Problem::invalid_field(field, "must have the form ballots/{ballot}"))?;
+    names::chosen_id(field, id)?;
+    caller.may_see(id)?;
+    Ok(id)
+}
+
+fn id_of(ballot: &str) -> String {
+    ballot.trim_start_matches("ballots/").to_owned()
+}
+
+/// The start of the ids that the caller may see.
+pub(super) fn find_visible_prefix(caller: &Caller) -> String {
+    caller.organiser().map(names::organiser_prefix).unwrap_or_default()
+}
+
+fn hide_obstacle(caller: &Caller, ballot: &mut v1::Ballot) {
+    if caller.require_admin().is_err() {
+        ballot.status.get_or_insert_default().obstacle.clear();
+    }
+}
+
+fn reply<T>(result: Result<T, impl Into<Problem>>) -> Result<Response<T>, Status> {
+    Ok(Response::new(result.map_err(Into::<Problem>::into)?))
+}
+
+impl Ballots for Services {
+    async fn create_ballot(
+        &self,
+        request: Request<v1::CreateBallotRequest>,
+    ) -> Result<Response<v1::Ballot>, Status> {
+        let (caller, v1::CreateBallotRequest { name, ballot, validate_only }) = open_request(request);
+        let id = see_ballot(&caller, "name", &name)?;
+        let settings = check_ballot(id, ballot.unwrap_or_default()).map_err(Problem::from)?;
+        self.0.require_format_10("a ballot")?;
+        reply(self.0.node.ballots.create(id, settings, validate_only).await)
+    }
+
+    async fn update_ballot(
+        &self,
+        request: Request<v1::UpdateBallotRequest>,
+    ) -> Result<Response<v1::Ballot>, Status> {
+        let (caller, v1::UpdateBallotRequest { name, ballot, update_mask, validate_only }) =
+            open_request(request);
+        let (id, sent) = (see_ballot(&caller, "name", &name)?, ballot.unwrap_or_default());
+        let paths = validate::update_mask(update_mask, &BALLOT_FIELDS)?;
+        let change = |present: &v1::Ballot| check_ballot(id, merge_ballot(present, &sent, &paths));
+        reply(self.0.node.ballots.update(id, change, validate_only).await)
+    }
+
+    async fn cancel_ballot(
+        &self,
+        request: Request<v1::CancelBallotRequest>,
+    ) -> Result<Response<v1::Ballot>, Status> {
+        let (caller, request) = open_request(request);
+        reply(self.0.node.ballots.cancel(see_ballot(&caller, "name", &request.name)?).await)
+    }
+
+    async fn get_ballot(
+        &self,
+        request: Request<v1::GetBallotRequest>,
+    ) -> Result<Response<v1::Ballot>, Status> {
+        let (caller, request) = open_request(request);
+        let mut ballot = self
+            .0
+            .node
+            .ballots
+            .get(see_ballot(&caller, "name", &request.name)?)
+            .await
+            .map_err(Problem::from)?;
+        hide_obstacle(&caller, &mut ballot);
+        if request.with_payments {
+            caller.require_admin()?;
+            self.0.count_paid_seats(&caller, &mut ballot).await?;
+        }
+        Ok(Response::new(ballot))
+    }
+
+    async fn list_ballots(
+        &self,
+        request: Request<v1::ListBallotsRequest>,
+    ) -> Result<Response<v1::ListBallotsResponse>, Status> {
+        let (caller, request) = open_request(request);
+        let (size, first) = BALLOTS.check_page("", request.page_size, &request.page_token)?;
+        let (prefix, first) = (find_visible_prefix(&caller), first.unwrap_or_default());
+        let mut ballots = self
+            .0
+            .node
+            .ballots
+            .list((&prefix, &first), request.unfinished_only, size + 1)
+            .await
+            .map_err(Problem::from)?;
+        let next_page_token =
+            ballots.get(size).map(|next| BALLOTS.page_token("", &id_of(&next.name))).unwrap_or_default();
+        ballots.truncate(size);
+        ballots.iter_mut().for_each(|ballot| hide_obstacle(&caller, ballot));
+        Ok(Response::new(v1::ListBallotsResponse { ballots, next_page_token }))
+    }
+
+    async fn apply(&self, request: Request<v1::ApplyRequest>) -> Result<Response<v1::Application>, Status> {
+        let (caller, v1::ApplyRequest { ballot, buyer_id, seats, choices, grade }) = open_request(request);
+        caller.may_act_for(&buyer_id)?;
+        let (id, buyer, ballots) =
+            (see_ballot(&caller, "ballot", &ballot)?, validate::buyer(buyer_id)?, &self.0.node.ballots);
+        let grade = match ballots.asks_for_grade(id).await.map_err(Problem::from)? {
+            true => self.0.resolve_grade(&caller, "", &buyer, grade, "", None).await?,
+            false => None,
+        };
+        reply(ballots.apply(id, (BuyerId::from(&*buyer.0), grade), seats, &choices).await)
+    }
+
+    async fn withdraw_application(
+        &self,
+        request: Request<v1::WithdrawApplicationRequest>,
+    ) -> Result<Response<v1::Application>, Status> {
+        let (caller, request) = open_request(request);
+        caller.may_act_for(&request.buyer_id)?;
+        reply(
+            self.0
+                .node
+                .ballots
+                .withdraw(see_ballot(&caller, "ballot", &request.ballot)?, &check_buyer(request.buyer_id)?)
+                .await,
+        )
+    }
+
+    async fn get_application(
+        &self,
+        request: Request<v1::GetApplicationRequest>,
+    ) -> Result<Response<v1::Application>, Status> {
+        let (caller, request) = open_request(request);
+        caller.may_read_orders(&request.buyer_id)?;
+        reply(
+            self.0
+                .node
+                .ballots
+                .get_application(
+                    see_ballot(&caller, "ballot", &request.ballot)?,
+                    &check_buyer(request.buyer_id)?,
+                )
+                .await,
+        )
+    }
+
+    async fn list_applications(
+        &self,
+        request: Request<v1::ListApplicationsRequest>,
+    ) -> Result<Response<v1::ListApplicationsResponse>, Status> {
+        let (caller, request) = open_request(request);
+        match request.buyer_id.as_str() {
+            "" => caller.require_admin()?,
+            buyer => caller.may_read_orders(buyer)?,
+        }
+        reply(self.0.list_applications(&caller, request).await)
+    }
+
+    async fn get_ballot_record(
+        &self,
+        request: Request<v1::GetBallotRecordRequest>,
+    ) -> Result<Response<v1::GetBallotRecordResponse>, Status> {
+        let (caller, v1::GetBallotRecordRequest { name, page_token }) = open_request(request);
+        let id = see_ballot(&caller, "name", &name)?;
+        let parse = |key: String| -> Option<RecordCursor> {
+            key.split_once(' ').and_then(|(part, after)| part.parse().ok().zip(after.parse().ok()))
+        };
+        let cursor = RECORD.check_page(id, 0, &page_token)?.1.and_then(parse).unwrap_or_default();
+        let (text, next) = self.0.node.ballots.read_record(id, cursor).await.map_err(Problem::from)?;
+        let next_page_token =
+            next.map(|(part, after)| RECORD.page_token(id, &format!("{part} {after}"))).unwrap_or_default();
+        Ok(Response::new(v1::GetBallotRecordResponse { text, next_page_token }))
+    }
+}
+
+impl Api {
+    async fn list_applications(
+        &self,
+        caller: &Caller,
+        request: v1::ListApplicationsRequest,
+    ) -> Result<v1::ListApplicationsResponse, Problem> {
+        let (v1::ListApplicationsRequest { ballot, buyer_id, page_size, page_token }, ballots) =
+            (request, &self.node.ballots);
+        if ballot.is_empty() == buyer_id.is_empty() {
+            return Err(Problem::invalid_field("ballot", "exactly one of ballot and buyer_id is needed"));
+        }
+        let list = format!("{ballot} {buyer_id}");
+        let (size, key) = APPLICATIONS.check_page(&list, page_size, &page_token)?;
+        let (key, mut applications) = (key.unwrap_or_default(), Vec::new());
+        let next_page_token = if ballot.is_empty() {
+            applications.extend(
+                ballots
+                    .list_applications_of(
+                        &check_buyer(buyer_id)?,
+                        (&find_visible_prefix(caller), &key),
+                        size + 1,
+                    )
+                    .await?,
+            );
+            applications
+                .get(size)
+                .map(|next| APPLICATIONS.page_token(&list, &id_of(&next.ballot)))
+                .unwrap_or_default()
+        } else {
+            applications.extend(
+                ballots
+                    .list_applications(
+                        see_ballot(caller, "ballot", &ballot)?,
+                        key.parse().unwrap_or(0),
+                        size + 1,
+                    )
+                    .await?,
+            );
+            APPLICATIONS.cut_page(&list, &mut applications, size, |last| last.receipt.to_string())
+        };
+        applications.truncate(size);
+        Ok(v1::ListApplicationsResponse { applications, next_page_token })
+    }
+
+    async fn count_paid_seats(&self, caller: &Caller, ballot: &mut v1::Ballot) -> Result<(), Problem> {
+        let options = &mut ballot.status.get_or_insert_default().options;
+        for options in options
+            .chunk_by_mut(|one, next| one.performance == next.performance)
+            .filter(|options| !options[0].cancelled)
+        {
+            let request =
+                v1::GetReportRequest { performance: options[0].performance.clone(), ..Default::default() };
+            for line in self
+                .get_report(caller, request)
+                .await?
+                .lines
+                .iter()
+                .filter(|line| line.allotment == ballot.allotment)
+            {
+                if let Some(option) = options.iter_mut().find(|option| option.category == line.category) {
+                    option.paid_seats += line.seats_sold.saturating_sub(line.seats_returned) as u32;
+                }
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,151 @@
+//! Collects the data of one buyer from all performances.
+
+use std::collections::BTreeSet;
+
+use earlybird_core::changes::HistorySubject;
+use earlybird_core::runtime::time::from_store;
+use earlybird_persistence::{BuyerId, MailFilter, PAGE_ROWS_MAX, UnixMillis};
+use earlybird_proto::cluster::ReadClaimsRequest;
+use earlybird_proto::v1;
+
+use super::contact_fields::wire_contact;
+use super::coupons::wire_coupon;
+use super::mail::{END_OF_TIME, wire_mail};
+use super::members::wire_member;
+use crate::api::Api;
+use crate::api::auth::Caller;
+use crate::api::errors::Problem;
+use crate::api::wire::names;
+use crate::api::wire::time::wire_time;
+
+impl Api {
+    pub(super) async fn list_claims(
+        &self,
+        caller: &Caller,
+        buyer: &BuyerId,
+    ) -> Result<v1::BuyerClaims, Problem> {
+        let request = ReadClaimsRequest {
+            buyer: buyer.to_string(),
+            organiser: caller.organiser().unwrap_or_default().to_owned(),
+            waitlisted: self
+                .node
+                .store
+                .waitlisted_performances(buyer)
+                .await?
+                .iter()
+                .map(ToString::to_string)
+                .collect(),
+        };
+        Ok(self.node.cluster.collect_claims(&self.node.directory, &request).await?)
+    }
+
+    pub(super) async fn export_buyer(
+        &self,
+        caller: &Caller,
+        buyer: &BuyerId,
+    ) -> Result<v1::BuyerExport, Problem> {
+        let (store, organiser, now) = (&self.node.store, caller.organiser(), self.node.clock.now());
+        let (orders, claims) =
+            (self.list_all_orders(caller, buyer).await?, self.list_claims(caller, buyer).await?);
+        let contacts = store.contacts_of(std::slice::from_ref(buyer)).await?.into_iter();
+        let coupons = store.list_coupons(buyer, None, PAGE_ROWS_MAX).await?;
+        let mail = MailFilter {
+            buyer: buyer.to_string(),
+            organiser: organiser.unwrap_or_default().to_owned(),
+            ..MailFilter::default()
+        };
+        let erasure_request =
+            store.erasure_requests(buyer.as_str(), 1).await?.into_iter().find(|(other, _)| other == buyer);
+        Ok(v1::BuyerExport {
+            buyer_id: buyer.to_string(),
+            contacts: contacts
+                .filter(|row| organiser.is_none_or(|own| own == row.organiser))
+                .map(wire_contact)
+                .collect(),
+            sign_in_emails: if organiser.is_none() { store.addresses_of(buyer).await? } else { Vec::new() },
+            member: self.node.members.get(buyer).await?.as_ref().map(wire_member),
+            coupons: coupons
+                .iter()
+                .filter(|row| caller.sees(row.campaign.as_str()))
+                .map(|row| wire_coupon(row, now))
+                .collect(),
+            history: self.read_histories(buyer, &orders, &claims).await?,
+            mail: store
+                .list_mail(&mail, (END_OF_TIME, ""), PAGE_ROWS_MAX)
+                .await?
+                .into_iter()
+                .map(wire_mail)
+                .collect(),
+            erasure_request: erasure_request.map(wire_erasure_request),
+            orders,
+            claims: Some(claims),
+            applications: self
+                .node
+                .ballots
+                .list_applications_of(
+                    buyer,
+                    (&super::ballots::find_visible_prefix(caller), ""),
+                    PAGE_ROWS_MAX,
+                )
+                .await?,
+        })
+    }
+
+    async fn list_all_orders(&self, caller: &Caller, buyer: &BuyerId) -> Result<Vec<v1::Order>, Problem> {
+        let parent = names::of_performance(names::ANY);
+        let mut request = v1::ListOrdersRequest {
+            parent,
+            buyer_id: buyer.to_string(),
+            page_size: i32::MAX,
+            ..Default::default()
+        };
+        let mut orders = Vec::new();
+        loop {
+            let page = self.list_orders(caller, request.clone()).await?;
+            orders.extend(page.orders);
+            if page.next_page_token.is_empty() {
+                return Ok(orders);
+            }
+            request.page_token = page.next_page_token;
+        }
+    }
+
+    async fn read_histories(
+        &self,
+        buyer: &BuyerId,
+        orders: &[v1::Order],
+        claims: &v1::BuyerClaims,
+    ) -> Result<Vec<v1::Change>, Problem> {
+        let held = claims
+            .holds
+            .iter()
+            .map(|hold| &hold.name)
+            .chain(
+                claims.waitlist_entries.iter().chain(&claims.group_entries).map(|entry| &entry.performance),
+            )
+            .chain(claims.received_tickets.iter().map(|tickets| &tickets.order));
+        let performances: BTreeSet<&str> = orders
+            .iter()
+            .map(|order| &order.name)
+            .chain(held)
+            .filter_map(|name| names::performance_in(name))
+            .collect();
+        let mut history = Vec::new();
+        for performance in performances {
+            let subject = HistorySubject::Buyer(buyer.as_str().into());
+            let changes =
+                self.node.changes.history(&performance.into(), subject, None, PAGE_ROWS_MAX).await?;
+            // The names of staff and of recipients are not the buyer's data.
+            history.extend(changes.into_iter().map(|change| v1::Change {
+                caused_by: String::new(),
+                buyer_id: Some(change.buyer_id).filter(|id| id == buyer.as_str()).unwrap_or_default(),
+                ..change
+            }));
+        }
+        Ok(history)
+    }
+}
+
+pub(super) fn wire_erasure_request((buyer, at): (BuyerId, UnixMillis)) -> v1::ErasureRequest {
+    v1::ErasureRequest { buyer_id: buyer.to_string(), create_time: Some(wire_time(from_store(at))) }
+}

@@ -1,0 +1,57 @@
+//! Checks the fields of a contact, and writes its message.
+
+use earlybird_core::runtime::time::from_store;
+use earlybird_persistence::{BuyerId, ContactRow};
+use earlybird_proto::v1;
+use earlybird_text::contacts::{parse_email, parse_language, parse_name, parse_phone};
+
+use crate::api::errors::Problem;
+use crate::api::wire::time::wire_time;
+use crate::api::wire::validate;
+
+pub(super) const CONTACT_FIELDS: [&str; 4] = ["name", "email", "phone", "language"];
+
+/// Sets the valid fields, which are in the order of [`CONTACT_FIELDS`]. None leaves a field as it is. Returns the faults of the others.
+pub(super) fn set_fields(
+    row: &mut ContactRow,
+    typed: [Option<&String>; 4],
+) -> Vec<(&'static str, &'static str)> {
+    let parsers = [parse_name, parse_email, parse_phone, parse_language];
+    let (fields, mut faults) =
+        ([&mut row.name, &mut row.email, &mut row.phone, &mut row.language], Vec::new());
+    for (index, field) in fields.into_iter().enumerate() {
+        match typed[index].map(|text| parsers[index](text)) {
+            Some(Ok(value)) => *field = value,
+            Some(Err(what)) => faults.push((CONTACT_FIELDS[index], what)),
+            None => {}
+        }
+    }
+    faults
+}
+
+pub(super) fn check_buyer(buyer_id: String) -> Result<BuyerId, Problem> {
+    Ok(BuyerId::from(&*validate::buyer(buyer_id)?.0))
+}
+
+pub(super) fn require_email(typed: &str) -> Result<String, Problem> {
+    let email =
+        parse_email(typed).and_then(|email| if email.is_empty() { Err("required") } else { Ok(email) });
+    email.map_err(|what| Problem::invalid_field("email", what))
+}
+
+pub(super) fn check_language(typed: &str) -> Result<String, Problem> {
+    parse_language(typed).map_err(|what| Problem::invalid_field("language", what))
+}
+
+pub(super) fn wire_contact(row: ContactRow) -> v1::Contact {
+    let ContactRow { buyer, organiser, name, email, phone, language, updated_at } = row;
+    v1::Contact {
+        buyer_id: buyer.to_string(),
+        organiser,
+        name,
+        email,
+        phone,
+        language,
+        update_time: Some(wire_time(from_store(updated_at))),
+    }
+}

@@ -1,0 +1,201 @@
+//! The `Contacts` service.
+
+use earlybird_core::contacts::{ContactFilter, ContactPage};
+use earlybird_core::runtime::time::to_store;
+use earlybird_persistence::{BuyerId, ContactRow};
+use earlybird_proto::v1::{self, contacts_server::Contacts};
+use earlybird_text::contacts::email_key;
+use earlybird_text::search::BuyerSearch;
+use tonic::{Request, Response, Status};
+
+use super::buyer_export::wire_erasure_request;
+use super::contact_fields::{CONTACT_FIELDS, check_buyer, require_email, set_fields, wire_contact};
+use crate::api::auth::Caller;
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::page::Listing;
+use crate::api::wire::validate;
+use crate::api::{Api, Services};
+
+const CONTACTS: Listing = Listing { name: "contacts", size_default: 50, size_max: 1_000 };
+const ERASURE_REQUESTS: Listing = Listing { name: "erasure requests", ..CONTACTS };
+
+impl Contacts for Services {
+    async fn update_contact(
+        &self,
+        request: Request<v1::UpdateContactRequest>,
+    ) -> Result<Response<v1::Contact>, Status> {
+        let (caller, request) = (Caller::of_request(&request), request.into_inner());
+        caller.may_read_orders(request.contact.as_ref().map_or("", |contact| &contact.buyer_id))?;
+        Ok(Response::new(self.0.update_contact(&caller, request).await?))
+    }
+
+    async fn get_contact(
+        &self,
+        request: Request<v1::GetContactRequest>,
+    ) -> Result<Response<v1::Contact>, Status> {
+        let (caller, request) = (Caller::of_request(&request), request.into_inner());
+        caller.may_read_orders(&request.buyer_id)?;
+        let (buyer, organiser) =
+            (check_buyer(request.buyer_id)?, caller.choose_organiser("organiser", request.organiser)?);
+        let found = self.0.node.contacts.get(&buyer, &organiser).await.map_err(Problem::from)?;
+        Ok(Response::new(
+            found
+                .map(wire_contact)
+                .ok_or_else(|| Problem::new(Reason::ContactNotFound, "the buyer has no contact"))?,
+        ))
+    }
+
+    async fn search_contacts(
+        &self,
+        request: Request<v1::SearchContactsRequest>,
+    ) -> Result<Response<v1::SearchContactsResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.may_read_orders("")?;
+        Ok(Response::new(self.0.search_contacts(&caller, request.into_inner()).await?))
+    }
+
+    async fn list_buyer_claims(
+        &self,
+        request: Request<v1::ListBuyerClaimsRequest>,
+    ) -> Result<Response<v1::BuyerClaims>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.may_read_orders(&request.get_ref().buyer_id)?;
+        Ok(Response::new(self.0.list_claims(&caller, &check_buyer(request.into_inner().buyer_id)?).await?))
+    }
+
+    async fn export_buyer(
+        &self,
+        request: Request<v1::ExportBuyerRequest>,
+    ) -> Result<Response<v1::BuyerExport>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.may_act_for(&request.get_ref().buyer_id)?;
+        Ok(Response::new(self.0.export_buyer(&caller, &check_buyer(request.into_inner().buyer_id)?).await?))
+    }
+
+    async fn request_erasure(
+        &self,
+        request: Request<v1::RequestErasureRequest>,
+    ) -> Result<Response<v1::ErasureRequest>, Status> {
+        Caller::of_request(&request).require_bff()?;
+        let (buyer, node) = (check_buyer(request.into_inner().buyer_id)?, &self.0.node);
+        self.0.require_format_10("a request for erasure")?;
+        let at =
+            node.store.request_erasure(&buyer, to_store(node.clock.now())).await.map_err(Problem::from)?;
+        Ok(Response::new(wire_erasure_request((buyer, at))))
+    }
+
+    async fn list_erasure_requests(
+        &self,
+        request: Request<v1::ListErasureRequestsRequest>,
+    ) -> Result<Response<v1::ListErasureRequestsResponse>, Status> {
+        Caller::of_request(&request).require_admin()?;
+        let (size, first) =
+            ERASURE_REQUESTS.check_page("", request.get_ref().page_size, &request.get_ref().page_token)?;
+        let mut rows = self
+            .0
+            .node
+            .store
+            .erasure_requests(&first.unwrap_or_default(), size + 1)
+            .await
+            .map_err(Problem::from)?;
+        let next_page_token = rows
+            .get(size)
+            .map(|(next, _)| ERASURE_REQUESTS.page_token("", next.as_str()))
+            .unwrap_or_default();
+        rows.truncate(size);
+        Ok(Response::new(v1::ListErasureRequestsResponse {
+            erasure_requests: rows.into_iter().map(wire_erasure_request).collect(),
+            next_page_token,
+        }))
+    }
+
+    async fn dismiss_erasure_request(
+        &self,
+        request: Request<v1::DismissErasureRequestRequest>,
+    ) -> Result<Response<v1::DismissErasureRequestResponse>, Status> {
+        Caller::of_request(&request).require_admin()?;
+        let buyer = check_buyer(request.into_inner().buyer_id)?;
+        self.0.node.store.dismiss_erasure_request(&buyer).await.map_err(Problem::from)?;
+        Ok(Response::new(v1::DismissErasureRequestResponse {}))
+    }
+}
+
+impl Api {
+    /// The names of buyers, each as its performance has it.
+    pub(super) async fn find_names(&self, buyers: &[(&str, &str)]) -> Result<Vec<String>, Problem> {
+        let ids: Vec<BuyerId> = buyers.iter().map(|&(buyer, _)| buyer.into()).collect();
+        let contacts = self.node.contacts.of_buyers(&ids).await?;
+        Ok(ids
+            .iter()
+            .zip(buyers)
+            .map(|(buyer, (_, performance))| contacts.for_performance(buyer, performance).name)
+            .collect())
+    }
+
+    async fn update_contact(
+        &self,
+        caller: &Caller,
+        request: v1::UpdateContactRequest,
+    ) -> Result<v1::Contact, Problem> {
+        let v1::Contact { buyer_id, organiser, name, email, phone, language, .. } =
+            request.contact.unwrap_or_default();
+        let buyer = check_buyer(buyer_id).map_err(|problem| problem.inside_message("contact"))?;
+        let organiser = caller.choose_organiser("contact.organiser", organiser)?;
+        let mask = request.update_mask.filter(|mask| !mask.paths.is_empty());
+        let mask = mask.map(|mask| validate::update_mask(Some(mask), &CONTACT_FIELDS)).transpose()?;
+        let stored = if mask.is_some() { self.node.contacts.get(&buyer, &organiser).await? } else { None };
+        let mut row = stored.unwrap_or_else(|| ContactRow::blank(buyer, &organiser));
+        row.updated_at = to_store(self.node.clock.now());
+        let is_named = |index: usize| {
+            mask.as_ref().is_none_or(|paths| paths.iter().any(|path| path == CONTACT_FIELDS[index]))
+        };
+        let typed = [&name, &email, &phone, &language];
+        if let Some(&(field, what)) =
+            set_fields(&mut row, std::array::from_fn(|index| is_named(index).then_some(typed[index]))).first()
+        {
+            return Err(Problem::invalid_field(field, what).inside_message("contact"));
+        }
+        self.require_format_10("a contact")?;
+        self.node.contacts.put(&row).await?;
+        Ok(wire_contact(row))
+    }
+
+    async fn search_contacts(
+        &self,
+        caller: &Caller,
+        request: v1::SearchContactsRequest,
+    ) -> Result<v1::SearchContactsResponse, Problem> {
+        let v1::SearchContactsRequest { text, email, organiser, page_size, page_token } = request;
+        validate::optional_text("text", &text)?;
+        let filter = ContactFilter {
+            search: BuyerSearch::new(&text),
+            email_key: (!email.is_empty())
+                .then(|| require_email(&email))
+                .transpose()?
+                .as_deref()
+                .map(email_key),
+            organiser: Some(caller.choose_organiser("organiser", organiser)?)
+                .filter(|organiser| !organiser.is_empty()),
+        };
+        let list = format!("{text} {email} {:?}", filter.organiser);
+        let (size, last) = CONTACTS.check_page(&list, page_size, &page_token)?;
+        let (organiser, buyer) = last.as_deref().and_then(|last| last.split_once(' ')).unwrap_or_default();
+        let page = match self.find_referenced_order(caller, &text).await? {
+            Some(order) => {
+                let mut contacts = self.node.store.contacts_of(&[order.buyer]).await?;
+                contacts.retain(|row| filter.allows(row));
+                ContactPage { contacts, next: None }
+            }
+            None => {
+                self.node.contacts.search(&filter, (buyer.to_owned(), organiser.to_owned()), size).await?
+            }
+        };
+        Ok(v1::SearchContactsResponse {
+            contacts: page.contacts.into_iter().map(wire_contact).collect(),
+            next_page_token: page
+                .next
+                .map(|(buyer, organiser)| CONTACTS.page_token(&list, &format!("{organiser} {buyer}")))
+                .unwrap_or_default(),
+        })
+    }
+}

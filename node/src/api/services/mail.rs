@@ -1,0 +1,183 @@
+//! The `Mail` service.
+
+use earlybird_core::mail::{MailError, SmtpOutcome};
+use earlybird_core::runtime::time::from_store;
+use earlybird_core::sale::directory::ActivateError;
+use earlybird_persistence::{MailFilter, MailRow, MailState, PerformanceId, UnixMillis};
+use earlybird_proto::v1::mail_message::{Kind, State};
+use earlybird_proto::v1::{self, mail_server::Mail};
+use tonic::{Request, Response, Status};
+
+use super::contact_fields::{check_buyer, check_language, require_email};
+use crate::api::auth::Caller;
+use crate::api::errors::Problem;
+use crate::api::wire::page::Listing;
+use crate::api::wire::time::wire_time;
+use crate::api::wire::{names, validate};
+use crate::api::{Api, Services};
+
+const MAIL: Listing = Listing { name: "mail", size_default: 50, size_max: 1_000 };
+const TEXT_CHARS_MAX: usize = 2_000;
+/// The place before the newest message.
+pub(super) const END_OF_TIME: UnixMillis = UnixMillis(u64::MAX);
+
+impl Mail for Services {
+    async fn list_mail(
+        &self,
+        request: Request<v1::ListMailRequest>,
+    ) -> Result<Response<v1::ListMailResponse>, Status> {
+        Ok(Response::new(self.0.list_mail(&admit_admin(&request)?, request.into_inner()).await?))
+    }
+
+    async fn preview_mail(
+        &self,
+        request: Request<v1::PreviewMailRequest>,
+    ) -> Result<Response<v1::MailPreview>, Status> {
+        let row = self.0.find_mail(&admit_admin(&request)?, &request.get_ref().name).await?;
+        Ok(Response::new(self.0.node.mail.preview(&row).await.map_err(Problem::from)?))
+    }
+
+    async fn resend_mail(
+        &self,
+        request: Request<v1::ResendMailRequest>,
+    ) -> Result<Response<v1::MailMessage>, Status> {
+        let row = self.0.find_mail(&admit_admin(&request)?, &request.get_ref().name).await?;
+        let request_id = validate::stored_request_id(&request.get_ref().request_id)?;
+        Ok(Response::new(wire_mail(self.0.node.mail.resend(row, request_id).await.map_err(Problem::from)?)))
+    }
+
+    async fn send_announcement(
+        &self,
+        request: Request<v1::SendAnnouncementRequest>,
+    ) -> Result<Response<v1::MailMessage>, Status> {
+        Ok(Response::new(self.0.announce(&admit_admin(&request)?, request.into_inner()).await?))
+    }
+
+    async fn send_test_mail(
+        &self,
+        request: Request<v1::SendTestMailRequest>,
+    ) -> Result<Response<v1::SendTestMailResponse>, Status> {
+        let (caller, v1::SendTestMailRequest { email, language, organiser }) =
+            (admit_admin(&request)?, request.into_inner());
+        let organiser = caller.choose_organiser("organiser", organiser)?;
+        let answer = self
+            .0
+            .node
+            .mail
+            .send_test(require_email(&email)?, check_language(&language)?, organiser)
+            .await
+            .map_err(Problem::from)?;
+        Ok(Response::new(v1::SendTestMailResponse {
+            accepted: answer.outcome == SmtpOutcome::Accepted,
+            answer: answer.text,
+        }))
+    }
+}
+
+fn admit_admin<T>(request: &Request<T>) -> Result<Caller, Status> {
+    let caller = Caller::of_request(request);
+    caller.require_admin().map(|()| caller)
+}
+
+impl Api {
+    async fn list_mail(
+        &self,
+        caller: &Caller,
+        request: v1::ListMailRequest,
+    ) -> Result<v1::ListMailResponse, Problem> {
+        let state = State::try_from(request.state)
+            .map_err(|_| Problem::invalid_field("state", "must be a state of a message, such as FAILED"))?;
+        let mut filter = MailFilter {
+            state: MailState::parse(state.as_str_name()),
+            organiser: caller.organiser().unwrap_or_default().to_owned(),
+            ..MailFilter::default()
+        };
+        if !request.performance.is_empty() {
+            filter.performance = names::performance("performance", &request.performance)?.to_owned();
+            caller.may_see(&filter.performance)?;
+        }
+        if !request.buyer_id.is_empty() {
+            filter.buyer = check_buyer(request.buyer_id)?.to_string();
+        }
+        let list = format!("{filter:?}");
+        let (size, last) = MAIL.check_page(&list, request.page_size, &request.page_token)?;
+        let before = last
+            .as_deref()
+            .and_then(|last| last.split_once(' '))
+            .and_then(|(at, id)| Some((UnixMillis(at.parse().ok()?), id)));
+        let mut rows =
+            self.node.store.list_mail(&filter, before.unwrap_or((END_OF_TIME, "")), size + 1).await?;
+        let next_page_token =
+            MAIL.cut_page(&list, &mut rows, size, |row| format!("{} {}", row.created_at, row.id));
+        Ok(v1::ListMailResponse { messages: rows.into_iter().map(wire_mail).collect(), next_page_token })
+    }
+
+    async fn find_mail(&self, caller: &Caller, name: &str) -> Result<MailRow, Problem> {
+        let id = name
+            .rsplit_once("mail/")
+            .map(|(_, id)| id)
+            .filter(|id| id.len() == 32 && id.bytes().all(|byte| byte.is_ascii_hexdigit()));
+        let id = id.ok_or_else(|| {
+            Problem::invalid_field("name", "must have the form performances/{performance}/mail/{message}")
+        })?;
+        if let Some(performance) = names::performance_in(name) {
+            caller.may_see(performance)?;
+        }
+        let is_meant = |row: &MailRow| {
+            name_mail(row) == name && caller.organiser().is_none_or(|own| own == row.organiser)
+        };
+        Ok(self.node.store.mail(id).await?.filter(is_meant).ok_or(MailError::NotFound)?)
+    }
+
+    async fn announce(
+        &self,
+        caller: &Caller,
+        request: v1::SendAnnouncementRequest,
+    ) -> Result<v1::MailMessage, Problem> {
+        let id = PerformanceId::from(names::performance("performance", &request.performance)?);
+        caller.may_see(id.as_str())?;
+        validate::display_name("subject", &request.subject)?;
+        let text = request.text.replace("\r\n", "\n").trim().to_owned();
+        if !(1..=TEXT_CHARS_MAX).contains(&text.chars().count())
+            || text.contains(|sign: char| sign.is_control() && !matches!(sign, '\n' | '\t'))
+        {
+            let what = format!(
+                "must have 1 to {TEXT_CHARS_MAX} characters, and no control characters but line breaks and tabs"
+            );
+            return Err(Problem::invalid_field("text", what));
+        }
+        let request_id = validate::stored_request_id(&request.request_id)?;
+        self.node
+            .catalog
+            .performance(&id)
+            .await?
+            .ok_or_else(|| Problem::from_activation(ActivateError::NotFound))?;
+        Ok(wire_mail(self.node.mail.announce(&id, request.subject, text, request_id).await?))
+    }
+}
+
+fn name_mail(row: &MailRow) -> String {
+    match row.performance.as_str() {
+        "" => format!("mail/{}", row.id),
+        performance => format!("{}/mail/{}", names::of_performance(performance), row.id),
+    }
+}
+
+pub(super) fn wire_mail(row: MailRow) -> v1::MailMessage {
+    let progress = &row.progress;
+    v1::MailMessage {
+        name: name_mail(&row),
+        kind: Kind::from_str_name(&row.kind).unwrap_or_default().into(),
+        state: State::from_str_name(progress.state.as_str()).unwrap_or_default().into(),
+        order: if row.order == 0 {
+            String::new()
+        } else {
+            names::of_order(&names::of_performance(&row.performance), row.order)
+        },
+        tries: u32::try_from(progress.tries).unwrap_or(u32::MAX),
+        create_time: Some(wire_time(from_store(row.created_at))),
+        next_try_time: (progress.state == MailState::Waiting).then(|| wire_time(from_store(progress.due_at))),
+        answer: row.progress.answer,
+        buyer_id: row.buyer,
+    }
+}

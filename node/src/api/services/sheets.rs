@@ -1,0 +1,123 @@
+//! The cash-up and the settlement sheet.
+
+use std::collections::BTreeMap;
+
+use earlybird_core::payments::reconciliation::report::{
+    CategorySums, TaxLine, TaxSums, cash_up, write_settlement_sheet,
+};
+use earlybird_engine::{Millis, OrderId};
+use earlybird_persistence::PerformanceId;
+use earlybird_proto::v1::{self, SalesChannel};
+
+use super::order::channel_number;
+use crate::api::Api;
+use crate::api::auth::{Caller, STAFF_PREFIX};
+use crate::api::errors::Problem;
+use crate::api::wire::names;
+use crate::api::wire::time::{parse_time_zone, required_time};
+
+const CASH_UP_PERIOD_MAX: Millis = Millis(366 * 86_400_000);
+
+impl Api {
+    pub(super) async fn get_cash_up(
+        &self,
+        caller: &Caller,
+        request: &v1::GetCashUpRequest,
+    ) -> Result<v1::CashUp, Problem> {
+        let (from, to) =
+            (required_time("from_time", request.from_time)?, required_time("to_time", request.to_time)?);
+        if from >= to || to.since(from) > CASH_UP_PERIOD_MAX {
+            return Err(Problem::invalid_field("to_time", "must be after from_time, by at most 366 days"));
+        }
+        let zone =
+            parse_time_zone(&request.time_zone).map_err(|what| Problem::invalid_field("time_zone", what))?;
+        let sheet = cash_up(&*self.node.store, from.0..to.0, &zone, |id| caller.sees(id.as_str())).await?;
+        let staff = self.node.store.staff(true).await?;
+        let mut lines = Vec::new();
+        for (line, sums) in &sheet.lines {
+            let account =
+                staff.iter().find(|account| line.cashier.strip_prefix(STAFF_PREFIX) == Some(&account.id));
+            lines.push(v1::CashUpLine {
+                day: line.day.to_string(),
+                cashier: line.cashier.to_string(),
+                cashier_name: account.map(|account| account.display_name.clone()).unwrap_or_default(),
+                channel: channel_number(line.channel.as_deref()),
+                currency_code: line.currency.to_string(),
+                sums: Some(wire_sums(sums)),
+            });
+        }
+        if caller.require_admin().is_err() {
+            lines.retain(|line| {
+                matches!(line.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard)
+            });
+        }
+        Ok(v1::CashUp { lines, damaged_orders: name_orders(&sheet.damaged) })
+    }
+
+    pub(super) async fn get_settlement(
+        &self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<v1::Settlement, Problem> {
+        let id = names::performance("performance", name)?;
+        caller.may_see(id)?;
+        let shard = self.find_shard(id).await?;
+        let (info, door) =
+            (shard.performance(), self.read_durably(&shard, |state| state.door_counts()).await?);
+        let sheet = write_settlement_sheet(&*self.node.store, &info.id).await?;
+        let lines = sheet.lines.into_iter().map(|(group, sums)| v1::SettlementLine {
+            category: group.category.into(),
+            ticket_type: group.ticket_type.into(),
+            unit_price_minor: group.price_minor,
+            complimentary: group.is_complimentary,
+            sums: Some(wire_sums(&sums)),
+        });
+        Ok(v1::Settlement {
+            performance: name.to_owned(),
+            currency_code: info.settings.currency.to_string(),
+            capacity: info.spec.capacity,
+            attendance: door.inside + door.exited,
+            lines: lines.collect(),
+            taxes: wire_taxes(sheet.taxes),
+            damaged_orders: name_orders(&sheet.damaged),
+        })
+    }
+}
+
+/// A sum in the range of the API.
+pub(super) fn minor(sum: i128) -> i64 {
+    sum.clamp(i64::MIN.into(), i64::MAX.into()) as i64
+}
+
+fn wire_sums(sums: &CategorySums) -> v1::SalesSums {
+    v1::SalesSums {
+        seats_sold: sums.seats_sold,
+        seats_returned: sums.seats_returned,
+        price_minor: minor(sums.prices_minor),
+        fee_minor: minor(sums.fees_minor),
+        discount_minor: minor(sums.discounts_minor),
+        refunded_minor: minor(sums.refunded_minor),
+        kept_minor: minor(sums.kept_minor()),
+        refund_fee_minor: minor(sums.refund_fees_minor),
+    }
+}
+
+pub(super) fn wire_taxes(taxes: BTreeMap<TaxLine, TaxSums>) -> Vec<v1::ReportTax> {
+    let lines = taxes.into_iter().map(|(line, sums)| v1::ReportTax {
+        performance: names::of_performance(&line.performance),
+        currency_code: line.currency.into(),
+        basis_points: line.rate.as_ref().map(|(basis_points, _)| *basis_points),
+        sold_minor: minor(sums.sold_minor),
+        sold_tax_minor: line.rate.as_ref().map(|_| minor(sums.sold_tax_minor)),
+        refunded_minor: minor(sums.refunded_minor),
+        refunded_tax_minor: line.rate.as_ref().map(|_| minor(sums.refunded_tax_minor)),
+        rate: line.rate.map(|(_, name)| name.into()).unwrap_or_default(),
+    });
+    lines.collect()
+}
+
+pub(super) fn name_orders(orders: &[(PerformanceId, OrderId)]) -> Vec<String> {
+    let name =
+        |(performance, order): &(_, OrderId)| names::of_order(&names::of_performance(performance), *order);
+    orders.iter().map(name).collect()
+}

@@ -1,0 +1,238 @@
+//! The `Staff` service.
+
+use earlybird_core::mail::{MailError, SignInScope};
+use earlybird_core::runtime::time::{from_store, to_store};
+use earlybird_persistence::{ApiKeyRow, PAGE_ROWS_MAX, StaffRow};
+use earlybird_proto::names::{organiser_of, organiser_prefix};
+use earlybird_proto::v1::{self, SignInPurpose, staff_server::Staff};
+use earlybird_text::contacts::{email_key, parse_name};
+use tonic::{Request, Response, Status};
+
+use super::contact_fields::{check_language, require_email};
+use crate::api::auth::{Caller, Role, STAFF_PREFIX, StaffTokens};
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::time::wire_time;
+use crate::api::wire::{names, validate};
+use crate::api::{Api, Services};
+
+/// Accounts that are not removed. Each node reads all of them every second.
+const LIVE_ACCOUNTS_MAX: usize = 1_000;
+/// Leaves room in an id for the organiser and a number.
+const STEM_CHARS_MAX: usize = 30;
+const URL_BYTES_MAX: usize = 1_000;
+
+impl Staff for Services {
+    async fn invite_staff(
+        &self,
+        request: Request<v1::InviteStaffRequest>,
+    ) -> Result<Response<v1::StaffAccount>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        Ok(Response::new(self.0.invite_staff(&caller, request.into_inner()).await?))
+    }
+
+    async fn list_staff(
+        &self,
+        request: Request<v1::ListStaffRequest>,
+    ) -> Result<Response<v1::ListStaffResponse>, Status> {
+        let (caller, store) = (Caller::of_request(&request), &self.0.node.store);
+        caller.require_admin()?;
+        let (rows, keys) =
+            futures::try_join!(store.staff(true), store.api_keys(true)).map_err(Problem::from)?;
+        let accounts =
+            rows.into_iter().filter(|row| caller.sees(&row.id)).map(|row| wire_account(row, &keys));
+        Ok(Response::new(v1::ListStaffResponse { accounts: accounts.collect() }))
+    }
+
+    async fn remove_staff(
+        &self,
+        request: Request<v1::RemoveStaffRequest>,
+    ) -> Result<Response<v1::StaffAccount>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        Ok(Response::new(self.0.remove_staff(&caller, &request.get_ref().name).await?))
+    }
+
+    async fn begin_staff_sign_in(
+        &self,
+        request: Request<v1::BeginStaffSignInRequest>,
+    ) -> Result<Response<v1::BeginSignInResponse>, Status> {
+        let (scope, language) =
+            (read_scope(&request.get_ref().email)?, check_language(&request.get_ref().language)?);
+        self.0.require_format_10("sign-in")?;
+        let is_known = self.0.find_staff(&scope.email).await?.is_some();
+        let expires_at =
+            self.0.node.mail.begin_sign_in(scope, language, is_known).await.map_err(Problem::from)?;
+        Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)) }))
+    }
+
+    async fn complete_staff_sign_in(
+        &self,
+        request: Request<v1::CompleteStaffSignInRequest>,
+    ) -> Result<Response<v1::StaffSession>, Status> {
+        let (node, scope) = (&self.0.node, read_scope(&request.get_ref().email)?);
+        let code = validate::optional_text("code", request.get_ref().code.trim())?;
+        let code = code.ok_or_else(|| Problem::invalid_field("code", "required"))?;
+        node.mail.complete_sign_in(&scope, code).await.map_err(Problem::from)?;
+        let account =
+            self.0.find_staff(&scope.email).await?.ok_or_else(|| Problem::from(MailError::WrongCode))?;
+        let (token, expires_at) = StaffTokens::new(&node.ticket_keys).issue(&account.id, node.clock.now());
+        Ok(Response::new(v1::StaffSession { token, expire_time: Some(wire_time(expires_at)) }))
+    }
+
+    async fn get_caller(
+        &self,
+        request: Request<v1::GetCallerRequest>,
+    ) -> Result<Response<v1::GetCallerResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        let roles = [("bff", Role::Bff), ("cashier", Role::Cashier), ("admin", Role::Admin)].into_iter();
+        Ok(Response::new(v1::GetCallerResponse {
+            subject: caller.subject().unwrap_or_default().to_owned(),
+            roles: roles
+                .filter(|(_, role)| caller.require_role(*role).is_ok())
+                .map(|(name, _)| name.to_owned())
+                .collect(),
+            organiser: caller.organiser().unwrap_or_default().to_owned(),
+        }))
+    }
+}
+
+impl Api {
+    async fn find_staff(&self, email: &str) -> Result<Option<StaffRow>, Problem> {
+        let email = email_key(email);
+        Ok(self.node.store.staff(false).await?.into_iter().find(|account| account.email == email))
+    }
+
+    async fn invite_staff(
+        &self,
+        caller: &Caller,
+        request: v1::InviteStaffRequest,
+    ) -> Result<v1::StaffAccount, Problem> {
+        let v1::InviteStaffRequest { email, display_name, role, organiser, console_url, language } = request;
+        let (organiser, language) =
+            (caller.choose_organiser("organiser", organiser)?, check_language(&language)?);
+        if !matches!(role.as_str(), "admin" | "cashier") {
+            return Err(Problem::invalid_field("role", "must be admin or cashier"));
+        }
+        let wanted = StaffRow {
+            id: String::new(),
+            email: email_key(&require_email(&email)?),
+            display_name: parse_name(&display_name)
+                .map_err(|what| Problem::invalid_field("display_name", what))?,
+            role,
+            created_by: caller.subject().unwrap_or_default().to_owned(),
+            created_at: to_store(self.node.clock.now()),
+            removed_at: None,
+        };
+        let console_url = check_console_url(&console_url)?;
+        self.require_format_10("a staff account")?;
+        self.node.mail.require_on()?;
+        let account = self.add_staff(wanted, &organiser).await?;
+        self.node.mail.invite(&account.id, console_url, language).await?;
+        Ok(wire_account(account, &self.node.store.api_keys(true).await?))
+    }
+
+    /// Returns the address's account, which may have existed. Each further round follows an account that another call has added.
+    async fn add_staff(&self, wanted: StaffRow, organiser: &str) -> Result<StaffRow, Problem> {
+        loop {
+            let accounts = self.node.store.staff(true).await?;
+            if let Some(known) = accounts.iter().find(|account| account.email == wanted.email) {
+                let is_same =
+                    known.role == wanted.role && organiser_of(&known.id).unwrap_or_default() == organiser;
+                let taken = || {
+                    Problem::new(
+                        Reason::StaffExists,
+                        "the address has an account with another role or organiser; remove that first",
+                    )
+                };
+                return is_same.then(|| known.clone()).ok_or_else(taken);
+            }
+            let live = accounts.iter().filter(|account| account.removed_at.is_none()).count();
+            if accounts.len() >= PAGE_ROWS_MAX || live >= LIVE_ACCOUNTS_MAX {
+                let what = format!(
+                    "there can be {LIVE_ACCOUNTS_MAX} staff accounts that are not removed, and {PAGE_ROWS_MAX} in all"
+                );
+                return Err(Problem::limit_reached("staff", what));
+            }
+            let account = StaffRow { id: choose_id(&wanted.email, organiser, &accounts), ..wanted.clone() };
+            if self.node.store.add_staff(&account).await? {
+                return Ok(account);
+            }
+        }
+    }
+
+    async fn remove_staff(&self, caller: &Caller, name: &str) -> Result<v1::StaffAccount, Problem> {
+        let id = name.strip_prefix(STAFF_PREFIX).filter(|id| names::is_id(id));
+        let id = id.ok_or_else(|| Problem::invalid_field("name", "must have the form staff/{staff}"))?;
+        caller.may_see(id)?;
+        let (store, now) = (&self.node.store, to_store(self.node.clock.now()));
+        store.remove_staff(id, now).await?;
+        let account = store.staff(true).await?.into_iter().find(|account| account.id == id);
+        let account = account.ok_or_else(|| {
+            Problem::new(Reason::StaffNotFound, format!("there is no staff account named {id}"))
+        })?;
+        let keys = store.api_keys(true).await?;
+        for key in find_keys(id, &keys) {
+            store.revoke_api_key(key, now).await?;
+        }
+        Ok(wire_account(account, &keys))
+    }
+}
+
+fn read_scope(email: &str) -> Result<SignInScope, Problem> {
+    Ok(SignInScope {
+        email: require_email(email)?,
+        purpose: SignInPurpose::SignInStaff,
+        organiser: String::new(),
+    })
+}
+
+fn check_console_url(typed: &str) -> Result<String, Problem> {
+    match url::Url::parse(typed) {
+        _ if typed.is_empty() => Ok(String::new()),
+        Ok(url) if matches!(url.scheme(), "http" | "https") && typed.len() <= URL_BYTES_MAX => Ok(url.into()),
+        _ => Err(Problem::invalid_field(
+            "console_url",
+            "must begin with https:// or http://, and have at most 1,000 bytes",
+        )),
+    }
+}
+
+/// An id that a reader of the journal recognises: `ann-lee` for `ann.lee@example.com`, and then `ann-lee-2`.
+fn choose_id(email: &str, organiser: &str, accounts: &[StaffRow]) -> String {
+    let mailbox: String = email.chars().take_while(|sign| *sign != '@').take(STEM_CHARS_MAX).collect();
+    let words: Vec<&str> =
+        mailbox.split(|sign: char| !sign.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    let stem = Some(words.join("-")).filter(|stem| names::is_id(stem)).unwrap_or_else(|| "staff".to_owned());
+    let stem = if organiser.is_empty() { stem } else { organiser_prefix(organiser) + &stem };
+    let numbered = (2..).map(|number| format!("{stem}-{number}"));
+    let mut ids = std::iter::once(stem.clone()).chain(numbered);
+    ids.find(|id| accounts.iter().all(|account| account.id != *id)).unwrap_or_default()
+}
+
+/// The ids of the live keys that an account has created, directly or through other keys.
+fn find_keys<'k>(account: &str, keys: &'k [ApiKeyRow]) -> Vec<&'k str> {
+    let (mut creators, mut found) = (vec![format!("{STAFF_PREFIX}{account}")], Vec::new());
+    // A key is younger than its creator, so the search ends.
+    while let Some(creator) = creators.pop() {
+        for key in keys.iter().filter(|key| key.created_by == creator) {
+            creators.push(format!("key/{}", key.id));
+            found.extend(key.revoked_at.is_none().then_some(key.id.as_str()));
+        }
+    }
+    found
+}
+
+fn wire_account(row: StaffRow, keys: &[ApiKeyRow]) -> v1::StaffAccount {
+    v1::StaffAccount {
+        name: format!("{STAFF_PREFIX}{}", row.id),
+        organiser: organiser_of(&row.id).unwrap_or_default().to_owned(),
+        api_keys: find_keys(&row.id, keys).into_iter().map(|key| format!("apiKeys/{key}")).collect(),
+        display_name: row.display_name,
+        email: row.email,
+        role: row.role,
+        created_by: row.created_by,
+        create_time: Some(wire_time(from_store(row.created_at))),
+        remove_time: row.removed_at.map(|at| wire_time(from_store(at))),
+    }
+}

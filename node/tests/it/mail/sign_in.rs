@@ -1,0 +1,122 @@
+//! Sign-in by a mailed code.
+
+use serde_json::{Value, json};
+
+use super::{ANN, Theatre, text_of};
+
+const INVALID: &str = "SIGN_IN_CODE_INVALID";
+
+impl Theatre {
+    /// Returns the request that completes the sign-in.
+    async fn begin_sign_in(&self, email: &str, purpose: &str) -> Value {
+        self.call("SignIn/BeginSignIn", json!({"email": email, "purpose": purpose})).await;
+        let code: String =
+            self.inbox.take(email, "sign-in code").await.text.chars().filter(char::is_ascii_digit).collect();
+        assert_eq!(code.len(), 6);
+        json!({"email": email, "purpose": purpose, "code": code})
+    }
+
+    async fn sign_in(&self, email: &str) -> Value {
+        self.call("SignIn/CompleteSignIn", self.begin_sign_in(email, "SIGN_IN_BUYER").await).await["buyer_id"]
+            .clone()
+    }
+}
+
+#[tokio::test]
+async fn code_works_once_for_its_purpose_and_is_shown_nowhere() {
+    let Some(mut theatre) = Theatre::open().await else { return };
+    let request = theatre.begin_sign_in(ANN, "SIGN_IN_BUYER").await;
+    let message = theatre.wait_for_state("", "SIGN_IN", "SENT").await;
+    let preview = theatre.call("Mail/PreviewMail", json!({"name": message["name"]})).await;
+    assert!(
+        text_of(&preview["text"]).contains("******")
+            && !preview.to_string().contains(text_of(&request["code"]))
+    );
+    assert_eq!(
+        theatre.refusal_of("Mail/ResendMail", json!({"name": message["name"]})).await,
+        "MAIL_NOT_SENDABLE"
+    );
+    let as_staff = json!({"email": ANN, "purpose": "SIGN_IN_STAFF", "code": request["code"]});
+    assert_eq!(theatre.refusal_of("SignIn/CompleteSignIn", as_staff).await, INVALID);
+
+    theatre.server.kill9().await;
+    theatre.server.restart().await;
+    let buyer = theatre.call("SignIn/CompleteSignIn", request.clone()).await["buyer_id"].clone();
+    assert_eq!(theatre.refusal_of("SignIn/CompleteSignIn", request).await, INVALID);
+    assert_eq!(theatre.call("Contacts/GetContact", json!({"buyer_id": buyer})).await["email"], ANN);
+    assert_eq!(theatre.sign_in("Ann@example.com").await, buyer);
+    let staff =
+        theatre.call("SignIn/CompleteSignIn", theatre.begin_sign_in(ANN, "SIGN_IN_STAFF").await).await;
+    assert_eq!(staff, json!({"buyer_id": "", "email": ANN}));
+}
+
+#[tokio::test]
+async fn attempts_codes_and_minutes_are_limited() {
+    let Some(mut theatre) = Theatre::open_unreachable(&[("SIGN_INS_PER_MINUTE_MAX", "6")]).await else {
+        return;
+    };
+    theatre.inbox.start(&[]).await;
+    for (wrong_attempts, is_open) in [(4, true), (5, false)] {
+        let request = theatre.begin_sign_in(ANN, "SIGN_IN_BUYER").await;
+        for _ in 0..wrong_attempts {
+            assert_eq!(
+                theatre.refusal_of("SignIn/CompleteSignIn", json!({"email": ANN, "code": "1"})).await,
+                INVALID
+            );
+        }
+        assert_eq!(
+            crate::released::calls::try_call(&theatre.server, "SignIn/CompleteSignIn", request).await.is_ok(),
+            is_open
+        );
+    }
+    for _ in 2..5 {
+        theatre.begin_sign_in(ANN, "SIGN_IN_BUYER").await;
+    }
+    assert_eq!(theatre.refusal_of("SignIn/BeginSignIn", json!({"email": ANN})).await, "LIMIT_REACHED");
+    let request = theatre.begin_sign_in("bob@example.com", "SIGN_IN_BUYER").await;
+    assert_eq!(
+        theatre.refusal_of("SignIn/BeginSignIn", json!({"email": "cat@example.com"})).await,
+        "LIMIT_REACHED"
+    );
+
+    let Some(library) = crate::faketime::library() else { return };
+    theatre.server.kill9().await;
+    for (name, value) in
+        [("LD_PRELOAD", library), ("FAKETIME", "+10m"), ("FAKETIME_DONT_FAKE_MONOTONIC", "1")]
+    {
+        theatre.server.set_variable(name, value);
+    }
+    theatre.server.restart().await;
+    assert_eq!(theatre.refusal_of("SignIn/CompleteSignIn", request).await, INVALID);
+}
+
+#[tokio::test]
+async fn imported_address_signs_in_as_its_member_and_an_edited_one_does_not() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let member = json!({"member_id": "ann", "grade": "vip", "contact": {"email": "ANN@example.com"}});
+    theatre.call("Members/ImportMembers", json!({"members": [member]})).await;
+    theatre.update_contact(json!({"buyer_id": "ann", "email": "eve@example.com"})).await;
+    assert_eq!(theatre.sign_in(ANN).await, "ann");
+    assert_ne!(theatre.sign_in("eve@example.com").await, "ann");
+}
+
+#[tokio::test]
+async fn identity_joins_the_buyer_of_a_verified_address_and_keeps_that_buyer() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let identify = async |issuer: &str, subject: &str, email: &str| {
+        let request = json!({"issuer": issuer, "subject": subject, "verified_email": email});
+        theatre.call("SignIn/SignInWithIdentity", request).await["buyer_id"].clone()
+    };
+    let ann = theatre.sign_in(ANN).await;
+    assert_eq!(identify("a", "1", "Ann@example.com").await, ann);
+    assert_eq!(identify("a", "1", "new@example.com").await, ann);
+    assert_eq!(identify("a", "1", "").await, ann);
+    assert_ne!(identify("b", "1", "").await, ann);
+    assert_ne!(identify("a", "2", "").await, ann);
+    let export = theatre.call("Contacts/ExportBuyer", json!({"buyer_id": ann})).await;
+    assert_eq!(export["sign_in_emails"], json!([ANN]));
+    assert_eq!(
+        theatre.refusal_of("SignIn/SignInWithIdentity", json!({"issuer": "a"})).await,
+        "INVALID_FIELD"
+    );
+}

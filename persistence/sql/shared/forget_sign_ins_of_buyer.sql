@@ -1,0 +1,3 @@
+DELETE FROM sign_in WHERE email_key IN (
+    SELECT email_key FROM sign_in_address WHERE buyer_id = $1 UNION SELECT email_key FROM contact WHERE buyer_id = $1
+)

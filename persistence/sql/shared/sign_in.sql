@@ -1,0 +1,2 @@
+SELECT revision, email, language, mail_id, issued_at_ms, attempts_left, counted_since_ms, codes_counted
+FROM sign_in WHERE sign_in_id = $1

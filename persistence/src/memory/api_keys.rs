@@ -1,0 +1,39 @@
+//! API keys.
+
+use async_trait::async_trait;
+
+use crate::api_keys::{ApiKeyRow, ApiKeyStore};
+use crate::base::columns::PAGE_ROWS_MAX;
+use crate::base::error::StoreError;
+use crate::base::ids::UnixMillis;
+
+use super::MemoryStore;
+use super::pages::take_page;
+
+#[async_trait]
+impl ApiKeyStore for MemoryStore {
+    async fn api_keys(&self, with_revoked: bool) -> Result<Vec<ApiKeyRow>, StoreError> {
+        self.read("api_keys", |tables, _| {
+            let keys = tables.api_keys.values().filter(|key| with_revoked || key.revoked_at.is_none());
+            Ok(take_page(keys.cloned(), PAGE_ROWS_MAX))
+        })
+        .await
+    }
+
+    async fn add_api_key(&self, key: &ApiKeyRow) -> Result<bool, StoreError> {
+        self.change("add_api_key", |tables| {
+            !tables.api_keys.contains_key(&key.id)
+                && tables.api_keys.insert(key.id.clone(), key.clone()).is_none()
+        })
+        .await
+    }
+
+    async fn revoke_api_key(&self, id: &str, at: UnixMillis) -> Result<(), StoreError> {
+        self.change("revoke_api_key", |tables| {
+            if let Some(key) = tables.api_keys.get_mut(id) {
+                key.revoked_at.get_or_insert(at);
+            }
+        })
+        .await
+    }
+}

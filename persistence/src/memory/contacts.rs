@@ -1,0 +1,212 @@
+//! The tables by which buyers are named and found: contacts, sign-ins and the prefixes of booking references.
+
+use std::collections::BTreeMap;
+
+use async_trait::async_trait;
+use earlybird_text::contacts::email_key;
+use earlybird_text::search::BuyerSearch;
+
+use crate::base::error::StoreError;
+use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
+use crate::booking_prefixes::BookingPrefixStore;
+use crate::contacts::{ContactRow, ContactStore};
+use crate::orders::OrderRow;
+use crate::sign_ins::{SignInRow, SignInStore};
+
+use super::MemoryStore;
+use super::pages::{rows_after, take_page};
+
+#[derive(Clone, Default)]
+pub(super) struct ContactTables {
+    contacts: BTreeMap<(BuyerId, String), ContactRow>,
+    erasure_requests: BTreeMap<BuyerId, UnixMillis>,
+    prefixes: BTreeMap<PerformanceId, String>,
+    addresses: BTreeMap<String, BuyerId>,
+    sign_ins: BTreeMap<String, SignInRow>,
+}
+
+impl ContactTables {
+    fn of_buyer<'t>(&'t self, buyer: &'t BuyerId) -> impl Iterator<Item = &'t ContactRow> {
+        self.contacts
+            .range((buyer.clone(), String::new())..)
+            .map(|(_, row)| row)
+            .take_while(move |row| row.buyer == *buyer)
+    }
+
+    /// Whether the text is in a contact or in the booking reference of the order.
+    pub(super) fn finds_order(&self, search: &BuyerSearch, order: &OrderRow) -> bool {
+        let applies = |row: &&ContactRow| {
+            row.organiser.is_empty()
+                || order.performance.as_str().starts_with(&format!("{}--", row.organiser))
+        };
+        let reference = self
+            .prefixes
+            .get(&order.performance)
+            .map(|prefix| format!("{prefix}-{}", order.order).to_lowercase());
+        self.of_buyer(&order.buyer).filter(applies).any(|row| search.finds_contact(&row.search_text()))
+            || reference
+                .zip(search.reference_part())
+                .is_some_and(|(reference, part)| reference.contains(part))
+    }
+
+    pub(super) fn forget_buyer(&mut self, buyer: &BuyerId) {
+        let mut emails: Vec<String> =
+            self.addresses.extract_if(.., |_, owner| owner == buyer).map(|(email, _)| email).collect();
+        emails.extend(
+            self.contacts.extract_if(.., |_, row| row.buyer == *buyer).map(|(_, row)| email_key(&row.email)),
+        );
+        self.sign_ins.retain(|_, row| !emails.contains(&email_key(&row.email)));
+        self.erasure_requests.remove(buyer);
+    }
+}
+
+#[async_trait]
+impl ContactStore for MemoryStore {
+    async fn put_contacts(&self, contacts: &[ContactRow]) -> Result<(), StoreError> {
+        let rows = contacts.iter().map(|row| ((row.buyer.clone(), row.organiser.clone()), row.clone()));
+        self.change("put_contacts", |tables| tables.contacts.contacts.extend(rows)).await
+    }
+
+    async fn delete_contact(&self, buyer: &BuyerId, organiser: &str) -> Result<(), StoreError> {
+        let key = (buyer.clone(), organiser.to_owned());
+        self.change("delete_contact", |tables| drop(tables.contacts.contacts.remove(&key))).await
+    }
+
+    async fn contacts_of(&self, buyers: &[BuyerId]) -> Result<Vec<ContactRow>, StoreError> {
+        let buyers = std::collections::BTreeSet::from_iter(buyers);
+        self.read("contacts_of", |tables, _| {
+            Ok(buyers.into_iter().flat_map(|buyer| tables.contacts.of_buyer(buyer)).cloned().collect())
+        })
+        .await
+    }
+
+    async fn list_contacts(
+        &self,
+        key: Option<&str>,
+        (buyer, organiser): (&str, &str),
+        limit: usize,
+    ) -> Result<Vec<ContactRow>, StoreError> {
+        self.read("list_contacts", |tables, _| {
+            let after = (buyer.into(), organiser.to_owned());
+            let rows = rows_after(&tables.contacts.contacts, Some(&after));
+            Ok(take_page(
+                rows.filter(|row| key.is_none_or(|key| email_key(&row.email) == key)).cloned(),
+                limit,
+            ))
+        })
+        .await
+    }
+
+    async fn request_erasure(&self, buyer: &BuyerId, at: UnixMillis) -> Result<UnixMillis, StoreError> {
+        self.change("request_erasure", |tables| {
+            *tables.contacts.erasure_requests.entry(buyer.clone()).or_insert(at)
+        })
+        .await
+    }
+
+    async fn erasure_requests(
+        &self,
+        first: &str,
+        limit: usize,
+    ) -> Result<Vec<(BuyerId, UnixMillis)>, StoreError> {
+        self.read("erasure_requests", |tables, _| {
+            let rows = tables.contacts.erasure_requests.range(BuyerId::from(first)..);
+            Ok(take_page(rows.map(|(buyer, at)| (buyer.clone(), *at)), limit))
+        })
+        .await
+    }
+
+    async fn dismiss_erasure_request(&self, buyer: &BuyerId) -> Result<(), StoreError> {
+        self.change("dismiss_erasure_request", |tables| {
+            tables.contacts.erasure_requests.retain(|other, _| other != buyer)
+        })
+        .await
+    }
+}
+
+#[async_trait]
+impl SignInStore for MemoryStore {
+    async fn sign_in(&self, id: &str) -> Result<Option<SignInRow>, StoreError> {
+        self.read("sign_in", |tables, _| Ok(tables.contacts.sign_ins.get(id).cloned())).await
+    }
+
+    async fn put_sign_in(&self, id: &str, row: &SignInRow) -> Result<bool, StoreError> {
+        self.change("put_sign_in", |tables| {
+            let rows = &mut tables.contacts.sign_ins;
+            let is_current = rows.get(id).is_none_or(|stored| stored.revision == row.revision);
+            if is_current {
+                rows.insert(id.to_owned(), SignInRow { revision: row.revision + 1, ..row.clone() });
+            }
+            is_current
+        })
+        .await
+    }
+
+    async fn prune_sign_ins(&self, before: UnixMillis) -> Result<(), StoreError> {
+        self.change("prune_sign_ins", |tables| {
+            tables.contacts.sign_ins.retain(|_, row| row.issued_at >= before)
+        })
+        .await
+    }
+
+    async fn claim_address(&self, email_key: &str, new: &BuyerId) -> Result<BuyerId, StoreError> {
+        self.change("claim_address", |tables| {
+            tables.contacts.addresses.entry(email_key.to_owned()).or_insert_with(|| new.clone()).clone()
+        })
+        .await
+    }
+
+    async fn put_addresses(&self, addresses: &[(String, BuyerId)]) -> Result<(), StoreError> {
+        self.change("put_addresses", |tables| {
+            tables
+                .contacts
+                .addresses
+                .retain(|key, owner| !key.contains('@') || addresses.iter().all(|(_, buyer)| buyer != owner));
+            tables.contacts.addresses.extend(addresses.iter().cloned());
+        })
+        .await
+    }
+
+    async fn addresses_of(&self, buyer: &BuyerId) -> Result<Vec<String>, StoreError> {
+        self.read("addresses_of", |tables, _| {
+            Ok(tables
+                .contacts
+                .addresses
+                .iter()
+                .filter(|(key, owner)| *owner == buyer && key.contains('@'))
+                .map(|(email, _)| email.clone())
+                .collect())
+        })
+        .await
+    }
+}
+
+#[async_trait]
+impl BookingPrefixStore for MemoryStore {
+    async fn claim_booking_prefix(
+        &self,
+        performance: &PerformanceId,
+        wanted: &str,
+    ) -> Result<Option<String>, StoreError> {
+        self.change("claim_booking_prefix", |tables| {
+            let prefixes = &mut tables.contacts.prefixes;
+            if prefixes.values().all(|prefix| prefix != wanted) {
+                prefixes.entry(performance.clone()).or_insert_with(|| wanted.to_owned());
+            }
+            prefixes.get(performance).cloned()
+        })
+        .await
+    }
+
+    async fn performance_of_booking_prefix(&self, wanted: &str) -> Result<Option<PerformanceId>, StoreError> {
+        self.read("performance_of_booking_prefix", |tables, _| {
+            Ok(tables
+                .contacts
+                .prefixes
+                .iter()
+                .find(|(_, prefix)| *prefix == wanted)
+                .map(|(id, _)| id.clone()))
+        })
+        .await
+    }
+}

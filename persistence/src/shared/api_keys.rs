@@ -1,0 +1,46 @@
+//! API keys.
+
+use async_trait::async_trait;
+
+use crate::api_keys::{ApiKeyRow, ApiKeyStore};
+use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, store_error, unsigned};
+use crate::base::error::StoreError;
+use crate::base::ids::UnixMillis;
+
+type ApiKeyColumns = (String, Vec<u8>, String, String, i64, Option<i64>, Option<i64>);
+
+fn read_key(columns: ApiKeyColumns) -> Result<ApiKeyRow, StoreError> {
+    let (id, hash, roles, created_by, created_at, expires_at, revoked_at) = columns;
+    let time = |ms: i64| unsigned(ms, "a row of api_key").map(UnixMillis);
+    let (expires_at, revoked_at) = (expires_at.map(time).transpose()?, revoked_at.map(time).transpose()?);
+    Ok(ApiKeyRow { id, hash, roles, created_by, created_at: time(created_at)?, expires_at, revoked_at })
+}
+
+with_own_statements!(
+    #[async_trait]
+    impl ApiKeyStore for SqlStore {
+        async fn api_keys(&self, with_revoked: bool) -> Result<Vec<ApiKeyRow>, StoreError> {
+            let query = sqlx::query_as(include_str!("../../sql/shared/api_keys.sql"))
+                .bind(with_revoked)
+                .bind(page_limit(PAGE_ROWS_MAX));
+            run!(self.readers, query.fetch_all)?.into_iter().map(read_key).collect()
+        }
+
+        async fn add_api_key(&self, key: &ApiKeyRow) -> Result<bool, StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/add_api_key.sql"))
+                .bind(&key.id)
+                .bind(&key.hash)
+                .bind(&key.roles)
+                .bind(&key.created_by)
+                .bind(saturating(key.created_at.0))
+                .bind(key.expires_at.map(|at| saturating(at.0)));
+            Ok(run!(self.workers, query.execute)?.rows_affected() == 1)
+        }
+
+        async fn revoke_api_key(&self, id: &str, at: UnixMillis) -> Result<(), StoreError> {
+            let sql = "UPDATE api_key SET revoked_at_ms = $2 WHERE api_key_id = $1 AND revoked_at_ms IS NULL";
+            let query = sqlx::query(sql).bind(id).bind(saturating(at.0));
+            run!(self.workers, query.execute).map(drop)
+        }
+    }
+);

@@ -1,0 +1,191 @@
+//! The queue of mail.
+
+use async_trait::async_trait;
+use sqlx::Connection as _;
+
+use crate::base::columns::{PAGE_ROWS_MAX, corrupt, page_limit, readable, saturating, store_error, unsigned};
+use crate::base::error::StoreError;
+use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
+use crate::base::json_rows::encode_rows;
+use crate::mail::{MailBatch, MailFilter, MailProgress, MailRow, MailState, MailStore};
+
+const SUBJECT: &str = "a row of mail";
+
+type MailColumns =
+    (String, String, String, String, String, i64, String, i64, i64, String, i64, String, i64, i64);
+
+fn read_time(ms: i64) -> Result<UnixMillis, StoreError> {
+    unsigned(ms, SUBJECT).map(UnixMillis)
+}
+
+fn read_mail(columns: MailColumns) -> Result<MailRow, StoreError> {
+    let (
+        id,
+        kind,
+        organiser,
+        performance,
+        buyer,
+        order,
+        details,
+        queue,
+        created_at,
+        state,
+        tries,
+        answer,
+        ready_at,
+        due_at,
+    ) = columns;
+    let progress = MailProgress {
+        state: MailState::parse(&state)
+            .ok_or_else(|| corrupt(SUBJECT, format_args!("has the state {state:?}")))?,
+        tries: unsigned(tries, SUBJECT)?,
+        answer,
+        ready_at: read_time(ready_at)?,
+        due_at: read_time(due_at)?,
+    };
+    let (order, queue, created_at) =
+        (unsigned(order, SUBJECT)?, unsigned(queue, SUBJECT)?, read_time(created_at)?);
+    Ok(MailRow { id, kind, organiser, performance, buyer, order, details, queue, created_at, progress })
+}
+
+fn encode_mail(rows: &[MailRow]) -> String {
+    encode_rows(rows.iter().map(|row| {
+        let MailRow { id, kind, organiser, performance, buyer, order, details, queue, created_at, progress } =
+            row;
+        (id, kind, organiser, performance, buyer, order, details, queue, created_at.0, progress.ready_at.0)
+    }))
+}
+
+with_own_statements!(
+    #[async_trait]
+    impl MailStore for SqlStore {
+        async fn mail_cursor(&self) -> Result<Option<String>, StoreError> {
+            let query = sqlx::query_scalar("SELECT cursor_at FROM mail_cursor");
+            run!(self.readers, query.fetch_optional)
+        }
+
+        async fn delete_mail_cursor(&self) -> Result<(), StoreError> {
+            let query = sqlx::query("DELETE FROM mail_cursor");
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn queue_mail(&self, batch: &MailBatch) -> Result<bool, StoreError> {
+            let waiters =
+                batch.waiters.iter().map(|(buyer, performance)| (buyer.as_str(), performance.as_str()));
+            let inserts = [
+                (with_rows(include_str!("../../sql/shared/add_mail.sql")), encode_mail(&batch.rows)),
+                (with_rows(include_str!("../../sql/shared/add_waitlist_buyers.sql")), encode_rows(waiters)),
+            ];
+            on!(self.workers, |connection| async {
+                let mut transaction = connection.begin().await.map_err(store_error)?;
+                if let Some((old, new)) = &batch.cursor {
+                    let query = sqlx::query(include_str!("../../sql/shared/move_mail_cursor.sql"))
+                        .bind(old)
+                        .bind(new);
+                    if query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected() == 0 {
+                        return transaction.rollback().await.map(|()| false).map_err(store_error);
+                    }
+                }
+                for (sql, rows) in inserts.iter().filter(|(_, rows)| rows != "[]") {
+                    sqlx::query(sql).bind(rows).execute(&mut *transaction).await.map_err(store_error)?;
+                }
+                transaction.commit().await.map(|()| true).map_err(store_error)
+            })
+        }
+
+        async fn mail_queues(&self) -> Result<Vec<(u64, UnixMillis)>, StoreError> {
+            let query = sqlx::query_as(include_str!("../../sql/shared/mail_queues.sql"));
+            let read = |(queue, due_at): (i64, i64)| Ok((unsigned(queue, SUBJECT)?, read_time(due_at)?));
+            Ok(readable(run!(self.readers, query.fetch_all)?.into_iter().map(read)))
+        }
+
+        async fn lease_mail(
+            &self,
+            queue: u64,
+            now: UnixMillis,
+            until: UnixMillis,
+            limit: usize,
+        ) -> Result<Vec<MailRow>, StoreError> {
+            let query = sqlx::query_as(include_str!("../../sql/shared/lease_mail.sql"))
+                .bind(saturating(queue))
+                .bind(saturating(now.0))
+                .bind(saturating(until.0))
+                .bind(page_limit(limit));
+            Ok(readable(run!(self.workers, query.fetch_all)?.into_iter().map(read_mail)))
+        }
+
+        async fn settle_mail(
+            &self,
+            until: UnixMillis,
+            rows: &[(String, MailProgress)],
+        ) -> Result<(), StoreError> {
+            let rows = rows.iter().map(|(id, new)| {
+                (id, new.state.as_str(), new.tries, &new.answer, new.ready_at.0, new.due_at.0)
+            });
+            let sql = with_rows(include_str!("../../sql/shared/settle_mail.sql"));
+            let query = sqlx::query(&sql).bind(encode_rows(rows)).bind(saturating(until.0));
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn wake_mail(
+            &self,
+            queue: u64,
+            performance: &str,
+            kind: &str,
+            now: UnixMillis,
+        ) -> Result<(), StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/wake_mail.sql"))
+                .bind(saturating(queue))
+                .bind(performance)
+                .bind(kind)
+                .bind(saturating(now.0));
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn mail(&self, id: &str) -> Result<Option<MailRow>, StoreError> {
+            let query = sqlx::query_as(include_str!("../../sql/shared/mail.sql")).bind(id);
+            run!(self.readers, query.fetch_optional)?.map(read_mail).transpose()
+        }
+
+        async fn list_mail(
+            &self,
+            filter: &MailFilter,
+            (created_at, id): (UnixMillis, &str),
+            limit: usize,
+        ) -> Result<Vec<MailRow>, StoreError> {
+            // Two statements, so that each has the plan of its own index.
+            let condition = if filter.buyer.is_empty() { "$1 = ''" } else { "buyer_id = $1" };
+            let sql = include_str!("../../sql/shared/list_mail.sql").replace("{buyer}", condition);
+            let query = sqlx::query_as(&sql)
+                .bind(&filter.buyer)
+                .bind(&filter.performance)
+                .bind(&filter.organiser)
+                .bind(filter.state.map_or("", MailState::as_str))
+                .bind(saturating(created_at.0))
+                .bind(id)
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)?.into_iter().map(read_mail).collect()
+        }
+
+        async fn mail_backlog(&self, now: UnixMillis) -> Result<(u64, Option<UnixMillis>), StoreError> {
+            let sql =
+                "SELECT count(*), min(ready_at_ms) FROM mail WHERE state = 'WAITING' AND ready_at_ms <= $1";
+            let query = sqlx::query_as(sql).bind(saturating(now.0));
+            let (count, oldest): (i64, Option<i64>) = run!(self.readers, query.fetch_one)?;
+            Ok((unsigned(count, SUBJECT)?, oldest.map(read_time).transpose()?))
+        }
+
+        async fn prune_mail(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/prune_mail.sql"))
+                .bind(saturating(before.0))
+                .bind(page_limit(limit));
+            Ok(run!(self.workers, query.execute)?.rows_affected())
+        }
+
+        async fn waitlisted_performances(&self, buyer: &BuyerId) -> Result<Vec<PerformanceId>, StoreError> {
+            let sql = "SELECT performance_id FROM waitlist_buyer WHERE buyer_id = $1 ORDER BY performance_id LIMIT $2";
+            let query = sqlx::query_scalar(sql).bind(buyer.as_str()).bind(page_limit(PAGE_ROWS_MAX));
+            Ok(run!(self.readers, query.fetch_all)?.into_iter().map(|id: String| id.into()).collect())
+        }
+    }
+);

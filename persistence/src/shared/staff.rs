@@ -1,0 +1,54 @@
+//! Staff accounts.
+
+use async_trait::async_trait;
+
+use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, store_error, unsigned};
+use crate::base::error::StoreError;
+use crate::base::ids::UnixMillis;
+use crate::staff::{StaffRow, StaffStore};
+
+type StaffColumns = (String, Option<String>, String, String, String, i64, Option<i64>);
+
+fn read_account(columns: StaffColumns) -> Result<StaffRow, StoreError> {
+    let (id, email, display_name, role, created_by, created_at, removed_at) = columns;
+    let time = |ms: i64| unsigned(ms, "a row of staff").map(UnixMillis);
+    let (created_at, removed_at) = (time(created_at)?, removed_at.map(time).transpose()?);
+    Ok(StaffRow {
+        id,
+        email: email.unwrap_or_default(),
+        display_name,
+        role,
+        created_by,
+        created_at,
+        removed_at,
+    })
+}
+
+with_own_statements!(
+    #[async_trait]
+    impl StaffStore for SqlStore {
+        async fn staff(&self, with_removed: bool) -> Result<Vec<StaffRow>, StoreError> {
+            let query = sqlx::query_as(include_str!("../../sql/shared/staff.sql"))
+                .bind(with_removed)
+                .bind(page_limit(PAGE_ROWS_MAX));
+            run!(self.readers, query.fetch_all)?.into_iter().map(read_account).collect()
+        }
+
+        async fn add_staff(&self, account: &StaffRow) -> Result<bool, StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/add_staff.sql"))
+                .bind(&account.id)
+                .bind(&account.email)
+                .bind(&account.display_name)
+                .bind(&account.role)
+                .bind(&account.created_by)
+                .bind(saturating(account.created_at.0));
+            Ok(run!(self.workers, query.execute)?.rows_affected() == 1)
+        }
+
+        async fn remove_staff(&self, id: &str, at: UnixMillis) -> Result<(), StoreError> {
+            let sql = "UPDATE staff SET removed_at_ms = $2, email = NULL WHERE staff_id = $1 AND removed_at_ms IS NULL";
+            let query = sqlx::query(sql).bind(id).bind(saturating(at.0));
+            run!(self.workers, query.execute).map(drop)
+        }
+    }
+);

@@ -1,0 +1,33 @@
+//! Staff accounts.
+
+use std::fmt::Debug;
+
+use async_trait::async_trait;
+
+use crate::base::error::StoreError;
+use crate::base::ids::UnixMillis;
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StaffRow {
+    pub id: String,
+    /// In its comparison form; empty once the account is removed.
+    pub email: String,
+    pub display_name: String,
+    pub role: String,
+    pub created_by: String,
+    pub created_at: UnixMillis,
+    pub removed_at: Option<UnixMillis>,
+}
+
+/// Every method may fail with [`StoreError::Unavailable`], and may then be repeated.
+#[async_trait]
+pub trait StaffStore: Debug + Send + Sync {
+    /// The accounts by id, at most [`PAGE_ROWS_MAX`](crate::PAGE_ROWS_MAX).
+    async fn staff(&self, with_removed: bool) -> Result<Vec<StaffRow>, StoreError>;
+
+    /// Adds an account that is not removed. Returns false if its id or its address is taken.
+    async fn add_staff(&self, account: &StaffRow) -> Result<bool, StoreError>;
+
+    /// Removes an account, if there is one of that id, and forgets its address. The first time of removal stays.
+    async fn remove_staff(&self, id: &str, at: UnixMillis) -> Result<(), StoreError>;
+}

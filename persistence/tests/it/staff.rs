@@ -1,0 +1,28 @@
+//! Staff accounts.
+
+use earlybird_persistence::{StaffRow, UnixMillis};
+
+use crate::support::Fixture;
+
+pub(crate) async fn address_has_one_account_and_is_free_after_its_removal(fixture: &Fixture) {
+    let account = |id: &str, email: &str| StaffRow {
+        id: id.into(),
+        email: email.into(),
+        display_name: "김민지".into(),
+        role: "cashier".into(),
+        created_by: "key/first".into(),
+        created_at: UnixMillis(1),
+        removed_at: None,
+    };
+    let (kim, again) = (account("kim", "kim@example.com"), account("kim-2", "kim@example.com"));
+    for (account, is_added) in [(&kim, true), (&again, false), (&account("kim", "ann@example.com"), false)] {
+        assert_eq!(fixture.store.add_staff(account).await.unwrap(), is_added);
+    }
+    for at in [5, 6] {
+        fixture.store.remove_staff("kim", UnixMillis(at)).await.unwrap();
+    }
+    assert!(fixture.store.add_staff(&again).await.unwrap());
+    assert_eq!(fixture.store.staff(false).await.unwrap(), std::slice::from_ref(&again));
+    let removed = StaffRow { removed_at: Some(UnixMillis(5)), ..account("kim", "") };
+    assert_eq!(fixture.store.staff(true).await.unwrap(), [removed, again]);
+}
