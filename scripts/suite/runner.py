@@ -9,6 +9,8 @@ from pathlib import Path
 
 from suite.stages import Stage
 
+REPEATED_LINES = 60
+
 
 @dataclass(frozen=True)
 class Result:
@@ -37,6 +39,7 @@ class Runner:
                 # The terminal sends the signal to the running stages too.
                 self.is_interrupted = True
         self.print_times()
+        self.print_failures()
         return all(map(self.has_passed, self.ended))
 
     def has_passed(self, name: str) -> bool:
@@ -62,7 +65,7 @@ class Runner:
         began = time.monotonic()
         with log.open("wb") as file:
             code = subprocess.call(command, cwd=self.checkout, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
-        output = log.read_text(encoding="utf-8", errors="replace")
+        output = self.read_log(stage.name)
         print(f"{output}== {stage.name} has {'FAILED' if code else 'passed'}\n", end="", flush=True)
         return Result(code == 0, began - self.began, time.monotonic() - began)
 
@@ -75,6 +78,16 @@ class Runner:
             if name not in self.results:
                 print(f"{name:<38}  not run")
         print(f"{'total':<30}{format_time(time.monotonic() - self.began):>8}")
+
+    def print_failures(self) -> None:
+        """Later stages print thousands of lines, and a CI service may keep only the end of the output."""
+        for name, result in self.results.items():
+            if not result.has_passed:
+                lines = self.read_log(name).splitlines()
+                print(f"\n== The last output of {name}", *lines[-REPEATED_LINES:], sep="\n")
+
+    def read_log(self, name: str) -> str:
+        return (self.logs / f"{name}.log").read_text(encoding="utf-8", errors="replace")
 
 
 def format_time(duration_s: float) -> str:

@@ -68,6 +68,15 @@ class CheckoutTest(unittest.TestCase):
         for line in ("the cause", r"broken +\d+:\d\d +\d+:\d\d  FAILED", "uses-broken +not run", "total"):
             self.assertRegex(output.getvalue(), line)
 
+    def test_run_ends_with_the_last_output_of_a_failed_stage(self):
+        (self.folder / "Makefile").write_text("broken: ; @seq 9000; echo the cause; false\nlast: ; @echo noise\n")
+        with contextlib.redirect_stdout(io.StringIO()) as output:
+            Runner([[Stage("broken", needs=()), Stage("last", needs=())]], self.folder, self.folder).run()
+        ending = output.getvalue().split("\ntotal")[1]
+        self.assertIn("\n9000\nthe cause\n", ending)
+        self.assertNotIn("\n1000\n", ending)
+        self.assertNotIn("noise", ending)
+
     def test_uncommitted_files_count_and_otherwise_the_last_commit(self):
         def git(*arguments):
             identity = ["-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
