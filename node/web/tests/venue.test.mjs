@@ -322,6 +322,7 @@ test("a theatre is set up, sells, postpones, cancels, admits and cashes up witho
   await manager.goto(`${url}/#/staff`);
   await press(manager, "Remove: =Cashier");
   await press(manager, "Remove account");
+  await manager.getByRole("cell", { name: "till@example.com" }).waitFor({ state: "detached" });
   await follow(cashier, "Performances");
   await cashier.getByText(/The sign-in has ended/).waitFor();
   await press(manager, "Sign out");
@@ -372,4 +373,21 @@ test("an organiser's manager sets up a standing concert with a presale, and meet
   await page.goto(`${house.url}/#/nodes`);
   await page.getByText("Your role cannot open this page.").waitFor();
   assert.deepEqual(page.faults, []);
+});
+
+test("a removal cannot be confirmed until the account's keys are read, and then takes effect", async () => {
+  const house = await openEmptyNode();
+  const page = await openConsole(house);
+  await page.getByLabel("Access token").fill(house.firstKey);
+  await press(page, "Sign in");
+  await (await inviteAndSignIn(house, page, "Cashier", "till@example.com", "Cashier")).context().close();
+  await page.getByRole("cell", { name: "till@example.com" }).waitFor();
+  const reads = [];
+  await page.route("**/ListStaff", route => reads.push(route), { times: 1 });
+  await press(page, "Remove: Cashier");
+  await eventually("read of the accounts", () => reads.length);
+  assert.ok(await page.getByRole("button", { name: "Remove account" }).isDisabled());
+  await reads[0].continue();
+  await press(page, "Remove account");
+  await page.getByRole("cell", { name: "till@example.com" }).waitFor({ state: "detached" });
 });

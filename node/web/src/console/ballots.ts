@@ -26,7 +26,7 @@ export function openBallots(api: ConsoleApi, { head, main }: Page): void {
     h("h2", {}, text.ballots), sender.describe(),
     ballots.length ? describeTable(text.ballots, [text.name, text.state, text.closes, text.next, ""], ballots.map(describeBallot)) : hint(text.none),
     ...(shown ? describeFigures(shown, dates) : []),
-    ...(shown && isAsking ? [describeQuestion(text.askCancel(shown.displayName), text.cancelNow)] : []),
+    ...(shown && isAsking ? [describeQuestion(sender, text.askCancel(shown.displayName), text.cancelNow)] : []),
   ]);
   const sender = new Sender(render);
   const listDates = (): Promise<Performance[]> => readPages(pageToken => api.catalog.listPerformances({ pageSize: 200, pageToken }, CALL), page => page.performances);

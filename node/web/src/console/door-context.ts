@@ -7,6 +7,7 @@ import type { ConsoleApi } from "./api";
 import { button } from "./controls";
 import { words } from "./format";
 import type { SeatNames } from "./seat-names";
+import type { Sender } from "./sender";
 
 export interface DoorContext {
   api: ConsoleApi;
@@ -18,7 +19,7 @@ export interface DoorContext {
   refresh(): Promise<void>;
 }
 
-/** A question with the buttons `confirm` and `keep`, and any others between them. */
-export const describeQuestion = (question: string, yes: string, ...others: HTMLElement[]): HTMLElement =>
+/** A question with the buttons `confirm` and `keep`, and any others between them. A locked sender would drop the confirmation. */
+export const describeQuestion = ({ isLocked }: Sender, question: string, yes: string, ...others: HTMLElement[]): HTMLElement =>
   h("div", { class: "asked", "data-key": "asked" },
-    h("p", { role: "alert" }, question), h("div", { class: "acts" }, button("confirm", yes, { class: "bad" }), others, button("keep", words.keep)));
+    h("p", { role: "alert" }, question), h("div", { class: "acts" }, button("confirm", yes, { class: "bad", disabled: isLocked }), others, button("keep", words.keep)));

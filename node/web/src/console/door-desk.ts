@@ -164,7 +164,7 @@ export class DoorDesk {
       seat === this.sent && this.sender.describe(),
       seat === this.result?.seat && this.describeResult()[0],
       seat === this.asked
-        ? describeQuestion(`${text.askReissue(name)} ${isInside ? text.reissueInside : ""}`, text.reissueNow)
+        ? describeQuestion(this.sender, `${text.askReissue(name)} ${isInside ? text.reissueInside : ""}`, text.reissueNow)
         : h("div", { class: "acts quiet", "data-key": "acts" },
           act("show", text.showTicket), act("reissue", text.reissue), act("scans", text.scansOfSeat, { "aria-expanded": String(seat === this.scans?.seat) }), isInside && act("check-out", text.checkOut)));
   }

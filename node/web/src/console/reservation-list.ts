@@ -78,6 +78,6 @@ export class ReservationList {
     const act = (does: string, label: string): HTMLElement => button(does, label, { "data-id": name, "aria-label": `${label}: ${customer}` });
     return h("li", { "data-key": name },
       h("p", {}, h("b", { dir: "auto" }, customer), h("span", {}, seats.map(seat => this.names.name(seat)).join(", ")), h("span", {}, [buyerPhone, words.until(clock(expireTime))].filter(Boolean).join(" · "))),
-      name === this.asked ? describeQuestion(text.askEndReservation(customer), text.endReservation) : h("div", { class: "acts", "data-key": "acts" }, act("pay", text.takePayment), act("ask", text.endReservation)));
+      name === this.asked ? describeQuestion(this.sender, text.askEndReservation(customer), text.endReservation) : h("div", { class: "acts", "data-key": "acts" }, act("pay", text.takePayment), act("ask", text.endReservation)));
   }
 }

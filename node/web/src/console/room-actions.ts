@@ -109,10 +109,10 @@ export function createAdmission(context: RoomContext): Part {
 }
 
 /** A section with an action that cannot be undone. `describe` gets whether the operator is being asked to confirm it. */
-function createConfirmed(key: string, describe: (isAsked: boolean) => HTMLElement[], act: () => Promise<void>): Part {
+function createConfirmed(key: string, describe: (isAsked: boolean, sender: Sender) => HTMLElement[], act: () => Promise<void>): Part {
   const element = h("section", { class: "part", "data-key": key, tabindex: -1 });
   let isAsked = false;
-  const render = (): void => update(element, [...describe(isAsked), sender.describe()]);
+  const render = (): void => update(element, [...describe(isAsked, sender), sender.describe()]);
   const sender = new Sender(render);
   onPress(element, does => {
     isAsked = does === "ask";
@@ -125,10 +125,10 @@ function createConfirmed(key: string, describe: (isAsked: boolean) => HTMLElemen
 }
 
 export function createDraw(context: RoomContext): Part {
-  const describe = (isAsked: boolean): HTMLElement[] => {
+  const describe = (isAsked: boolean, sender: Sender): HTMLElement[] => {
     const { status } = context;
     if (!status) return [];
-    const action = isAsked ? describeQuestion(text.askDraw, text.drawNow) : button("ask", text.drawLocally);
+    const action = isAsked ? describeQuestion(sender, text.askDraw, text.drawNow) : button("ask", text.drawLocally);
     return [h("h2", {}, text.draw), h("p", { role: "status" }, explainDraw(status)), ...(status.state === State.DRAWING ? [action] : [])];
   };
   return createConfirmed("draw", describe, async () => {
@@ -156,8 +156,8 @@ export function createSettings(context: RoomContext): Part {
 }
 
 export function createDeletion(context: RoomContext, onDeleted: () => void): Part {
-  const describe = (isAsked: boolean): HTMLElement[] =>
-    [isAsked ? describeQuestion(text.askRemove(nameForPeople(context.room.name, context.room.displayName)), text.removeNow) : button("ask", text.remove, { class: "bad" })];
+  const describe = (isAsked: boolean, sender: Sender): HTMLElement[] =>
+    [isAsked ? describeQuestion(sender, text.askRemove(nameForPeople(context.room.name, context.room.displayName)), text.removeNow) : button("ask", text.remove, { class: "bad" })];
   return createConfirmed("delete", describe, async () => {
     await context.api.waitingRooms.deleteWaitingRoom({ name: context.room.name }, CALL).catch(error => {
       // A retry after a lost reply finds no room.

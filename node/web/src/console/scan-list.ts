@@ -81,7 +81,7 @@ export class ScanList {
         h("span", { class: "plain" }, explainScan(scan, scanners)),
         h("span", {}, [clock(recordTime), nameSource(scan, scanners)].filter(Boolean).join(" · "))),
       id === this.asked
-        ? describeQuestion(ask(name), text.undoNow)
+        ? describeQuestion(this.sender, ask(name), text.undoNow)
         : isUndoable && button("undo", text.undo, { "data-id": id, "aria-label": `${text.undo}: ${outcome}`, disabled: this.sender.isLocked }));
   }
 }

@@ -68,7 +68,7 @@ export class ScannerList {
     return h("li", { "data-key": number },
       h("p", {}, h("b", {}, displayName), h("span", { class: "plain dot", "--color": `var(--${color})` }, contact), h("span", {}, facts.filter(Boolean).join(" · "))),
       number === this.asked
-        ? describeQuestion(text.askRevoke(displayName), text.revokeNow, button("everywhere", text.revokeEverywhere, { class: "bad" }))
+        ? describeQuestion(this.sender, text.askRevoke(displayName), text.revokeNow, button("everywhere", text.revokeEverywhere, { class: "bad", disabled: this.sender.isLocked }))
         : isActive && caller.isAdmin && button("revoke", text.revoke, { "data-id": number, "aria-label": `${text.revoke}: ${displayName}`, disabled: this.sender.isLocked }));
   }
 

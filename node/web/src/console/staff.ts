@@ -26,12 +26,12 @@ export function openStaff(api: ConsoleApi, { head, main }: Page): void {
     update(people, [
       h("h2", {}, text.staff), sender.describe(),
       accounts.length ? describeTable(text.staff, [text.name, text.email, text.role, text.organiser, ""], accounts.map(describeAccount)) : hint(text.noStaff),
-      ...(account ? [describeQuestion(text.askRemove(nameAccount(account), account.apiKeys.map(shorten).join(", ")), text.removeNow)] : []),
+      ...(account ? [describeQuestion(sender, text.askRemove(nameAccount(account), account.apiKeys.map(shorten).join(", ")), text.removeNow)] : []),
     ]);
     update(programs, [
       h("h2", {}, text.keys), hint(text.keysHint),
       ...(keys.length ? [describeTable(text.keys, [text.name, text.role, text.organiser, text.createdBy, ""], keys.map(describeKey))] : []),
-      ...(key ? [describeQuestion(text.askRevoke(shorten(key.name)), text.revokeNow)] : []),
+      ...(key ? [describeQuestion(sender, text.askRevoke(shorten(key.name)), text.revokeNow)] : []),
     ]);
   };
   const sender = new Sender(render);
