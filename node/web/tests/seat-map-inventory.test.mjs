@@ -21,6 +21,12 @@ async function revisit(attributes, browser) {
   await findMap();
 }
 
+/** The map ignores a press on a seat until the node has answered. */
+async function release() {
+  await press("Release seats");
+  await eventually("release", () => element().evaluate(map => !map.state.buyer.isBusy));
+}
+
 const click = async seat => page.mouse.click(...(await locate(seat)));
 const hold = (buyerId, seats) => house.seating.holdSeats({ performance: PERFORMANCE, buyerId, seats, requestId: randomUUID() });
 const held = async () => (await house.seating.listHolds({ parent: PERFORMANCE, buyerId: "ann" })).holds.flatMap(({ seats }) => seats);
@@ -110,7 +116,7 @@ test("a companion seat is chosen with its wheelchair place, and refused without 
   await press("Add companion seat C 2");
   await press("Reserve 2 seats");
   await shows("Pay ₩60,000");
-  await press("Release seats");
+  await release();
   await shows("Find the best 2 seats");
 
   await hold("bob", [WHEELCHAIR]);
@@ -144,16 +150,17 @@ test("an access code opens an allotment, whose seats return to it until it is re
   await shows("must be reserved separately");
   await press("Reserve 1 seat");
   await shows("Pay ₩50,000");
-  await press("Release seats");
+  await release();
   await seesFree(0);
 
   await click(FLOOR);
   await press("Reserve 2 standing places");
   await shows("Pay ₩80,000");
   assert.deepEqual(await entryNumbers(), ["1", "2"]);
-  await press("Release seats");
+  await release();
   await house.client(Allotments).releaseAllotment({ performance: PERFORMANCE, allotment: "fan-club", requestId: randomUUID() });
   await panel().locator(".allotments").waitFor({ state: "detached" });
+  await seesFree(1);
   await click(1);
   await click(5);
   await press("Reserve 2 seats");
@@ -190,4 +197,13 @@ test("picking tells the selection, keeps to its limit and holds nothing", async 
   await photograph(page, "pick");
   assert.deepEqual(await held(), []);
   assert.deepEqual(page.faults, []);
+});
+
+test("a standing area of another price cannot be picked, and is not called sold out", async () => {
+  await openInventory({}, { mode: "pick", "pick-prices": "50000" });
+  await click(FLOOR);
+  await shows("No places are available in this area.");
+  assert.doesNotMatch(await panel().innerText(), /Sold out/);
+  const painted = await element().evaluate(({ map, state }, seat) => map.skin.styleStanding(state.sale.hall.block[seat]), FLOOR);
+  assert.doesNotMatch(JSON.stringify(painted), /Sold out/);
 });

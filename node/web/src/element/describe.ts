@@ -101,3 +101,6 @@ export const describeSum = (state: PanelState, amount: number): HTMLElement =>
 export function nameAllLeft({ sale: { hall, prices }, words }: PanelState): string {
   return (hall.standing.length ? words.placesLeftOf : words.leftOf)(prices.reduce((sum, price) => sum + price.free, 0), hall.count);
 }
+
+/** While picking, the places of another price count as blocked, so an area without free places need not be sold out. */
+export const namePlacesLeft = ({ buyer, words }: PanelState, free: number): string => (free || !buyer?.isPicking ? words.placesLeft(free) : "");

@@ -13,7 +13,7 @@ import { describeBar, describeZoom } from "./bar";
 import { Buyer, type Notice } from "./buyer";
 import { namePartner } from "./companions";
 import type { SeatMapAttributes, SeatMapElement, SeatMapEventMap } from "./contract";
-import { colorOf, money, nameSeat, nameState, partyOf, seatsMaxOf, type PanelState } from "./describe";
+import { colorOf, money, namePlacesLeft, nameSeat, nameState, partyOf, seatsMaxOf, type PanelState } from "./describe";
 import { h, update } from "./dom";
 import { describeList } from "./list";
 import { createSkin, lookOf, setLooks, styleStanding } from "./looks";
@@ -305,7 +305,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       const { first } = sale.hall.blocks[block];
       const [free, category] = [sale.freeOfBlock[block], sale.hall.category[first]];
       const isLit = free > 0 && (state.category < 0 || state.category === category);
-      return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, [free || !state.buyer?.isPicking ? words.placesLeft(free) : "", money(state, sale.amountOf(first))]);
+      return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, [namePlacesLeft(state, free), money(state, sale.amountOf(first))]);
     };
     return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: words.left, styleStanding: styleArea };
   }
@@ -436,7 +436,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     const { sale, words } = state;
     const { name, first, corners } = sale.hall.blocks[block];
     const free = sale.freeOfBlock[block];
-    return (corners ? [name, words.standing, money(state, sale.amountOf(first)), words.placesLeft(free)] : [name, words.left(free)]).join(", ");
+    return (corners ? [name, words.standing, money(state, sale.amountOf(first)), namePlacesLeft(state, free)] : [name, words.left(free)]).join(", ");
   }
 
   private describeSeat(seat: number): string {

@@ -1,7 +1,7 @@
 // The panel's picker for standing places: an area and a quantity, or the area's waitlist.
 
 import type { Hall } from "../hall/types";
-import { button, colorOf, describeParty, describeSum, mainButton, money, partyOf, type PanelState } from "./describe";
+import { button, colorOf, describeParty, describeSum, mainButton, money, namePlacesLeft, partyOf, type PanelState } from "./describe";
 import { h } from "./dom";
 import { offerGroup } from "./groups";
 import { isClosed } from "./notices";
@@ -18,7 +18,7 @@ export function describeStanding(state: PanelState): HTMLElement {
   const rows = hall.standing.map(({ name, first, end }) => {
     const block = hall.block[first];
     return h("button", { type: "button", class: "price", "data-do": "area", "data-block": block, "aria-pressed": String(block === area), "--color": colorOf(state, hall.category[first]), "--part": `${(100 * freeOfBlock[block]) / (end - first)}%` },
-      h("i", { class: "chip" }), h("b", {}, name), h("span", {}, words.placesLeft(freeOfBlock[block])), h("strong", {}, money(state, sale.amountOf(first))), h("i", { class: "gauge" }));
+      h("i", { class: "chip" }), h("b", {}, name), h("span", {}, namePlacesLeft(state, freeOfBlock[block])), h("strong", {}, money(state, sale.amountOf(first))), h("i", { class: "gauge" }));
   });
   return h("section", { class: "standing", "data-key": "standing" },
     h("div", { class: "head" }, h("h3", {}, words.standing), hall.seated > 0 && button("area", words.allPrices, { class: "link", "data-block": -1 })),
