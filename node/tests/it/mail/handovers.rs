@@ -269,3 +269,26 @@ async fn erasure_waits_for_both_sides_of_a_transfer_and_for_a_listing() {
     );
     theatre.assert_clean().await;
 }
+
+#[tokio::test]
+async fn late_recipient_finds_the_ticket_of_a_performance_that_is_not_in_memory() {
+    let Some(mut theatre) = Theatre::open_market().await else { return };
+    let order = theatre.buy_with("ann", 0, "key").await;
+    theatre.give_to_bob(&order, 0).await;
+    let start = jiff::Timestamp::now() - std::time::Duration::from_secs(600);
+    theatre.update_performance("startTime", json!({"start_time": start.to_string()})).await;
+    theatre.server.kill9().await;
+    // Waiting mail would load the performance.
+    theatre.server.set_variable("EARLYBIRD_MAIL__SMTP_URL", "");
+    theatre.server.set_variable("EARLYBIRD_SHARD__PASSIVATE_AFTER", "2s");
+    theatre.server.restart().await;
+    let count_active = async || theatre.server.metric("earlybird_performances_active").await;
+    eventually("the gauge shows the performance", async || {
+        theatre.read_codes("bob").await;
+        (count_active().await > 0.5).then_some(())
+    })
+    .await;
+    eventually("it is passivated", async || (count_active().await < 0.5).then_some(())).await;
+    let claims = theatre.call("Contacts/ListBuyerClaims", json!({"buyer_id": "bob"})).await;
+    assert_eq!(claims["received_tickets"], json!([{"order": order, "seats": [0]}]));
+}

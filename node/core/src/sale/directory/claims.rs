@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use earlybird_engine::{BuyerId, State};
+use earlybird_engine::{BuyerId, Millis, State};
 use earlybird_persistence::{PerformanceId, StoreError};
 use earlybird_proto::cluster::ReadClaimsRequest;
 use earlybird_proto::names::{of_ballot, of_hold, of_order, organiser_of};
@@ -13,6 +13,8 @@ use crate::sale::reply::Unavailable;
 use crate::sale::shard::Shard;
 
 const DURABLE_WITHIN: Duration = Duration::from_secs(2);
+/// A recipient who arrives after the start still needs to find the ticket.
+const OVER_AFTER: Millis = Millis(24 * 3_600_000);
 
 impl Directory {
     pub(crate) async fn read_claims(
@@ -25,7 +27,7 @@ impl Directory {
             request.waitlisted.iter().filter(|id| is_wanted(id)).map(|id| PerformanceId::from(id.as_str()))
         {
             if self.is_at_rest(&id)
-                && !self.has_started(&id).await.map_err(|_| Unavailable::Store)?
+                && !self.is_over(&id).await.map_err(|_| Unavailable::Store)?
                 && let Err(ActivateError::Unavailable(unavailable)) = self.get_shard(&id).await
             {
                 return Err(unavailable);
@@ -47,12 +49,12 @@ impl Directory {
     }
 
     /// Without this check, an account page would load every performance that its buyer has ever waited for.
-    async fn has_started(&self, id: &PerformanceId) -> Result<bool, StoreError> {
+    async fn is_over(&self, id: &PerformanceId) -> Result<bool, StoreError> {
         let Some(info) = self.parts.catalog.performance(id).await? else { return Ok(true) };
         let terms = self.parts.catalog.changes(id, id).await?.pop().and_then(|(_, changes)| changes.terms);
         Ok(terms
             .map_or(info.spec.start_time, |terms| terms.start_time)
-            .is_some_and(|start| start <= self.parts.clock.now()))
+            .is_some_and(|start| start.plus(OVER_AFTER) <= self.parts.clock.now()))
     }
 }
 
