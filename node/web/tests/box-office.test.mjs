@@ -104,6 +104,7 @@ test("a group above the public limit buys standing places by card, on a phone an
   await page.getByLabel("영수증 번호").fill("T-77");
   await checkPage(page);
   await press("카드 단말기 결제 완료");
+  await page.locator("[data-do=next]").waitFor();
   await shows("Floor 12");
   const [{ seats, channel, reference }] = await listOrders();
   assert.deepEqual([seats, channel, reference], [range(FLOOR, 12), CARD, "T-77"]);

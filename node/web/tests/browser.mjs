@@ -6,6 +6,7 @@ import { createRequire } from "node:module";
 const { chromium } = createRequire(import.meta.url)("playwright-core");
 
 const PROGRAM = process.env.CHROMIUM ?? "/usr/bin/chromium";
+const DELAY_MS_MAX = Number(process.env.WEB_TEST_DELAY_MS ?? 0);
 
 const DISABLED_FEATURES = [
   // The full browser loads its address bar as web pages in each context, which costs more than most tests.
@@ -24,9 +25,17 @@ export const ANIMATED = { reducedMotion: "no-preference" };
 /** Opens a browser for as long as a test file runs. */
 export const openBrowser = (args = []) => chromium.launch({ executablePath: PROGRAM, args: [`--disable-features=${DISABLED_FEATURES}`, ...args] });
 
+/** Runs in the page. It keeps the real timer, because a test may stop the page's clock. */
+function delayRequests(delayMsMax) {
+  const { fetch, setTimeout } = window;
+  const pause = () => new Promise(resolve => setTimeout(resolve, Math.random() * delayMsMax));
+  window.fetch = (...request) => pause().then(() => fetch(...request)).finally(pause);
+}
+
 /** Opens a page, and fails the test on what the browser finds wrong with it, such as a violation of its policy. */
 export async function openPage(browser, url, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce", ...options });
+  if (DELAY_MS_MAX) await context.addInitScript(delayRequests, DELAY_MS_MAX);
   const page = await context.newPage();
   page.faults = [];
   page.on("pageerror", error => page.faults.push(error.message));

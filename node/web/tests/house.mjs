@@ -1,6 +1,7 @@
 // A real node with a performance, and a shop beside it: a page that shows the element, and a backend that knows who buys.
 
 import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { createServer as listen } from "node:net";
@@ -60,14 +61,11 @@ export async function checkPage(page, what = page.url()) {
   assert.deepEqual(violations, [], what);
 }
 
-/** A port for what has to be known before it listens. */
-export async function findFreePort() {
-  const taken = listen();
-  await new Promise(resolve => taken.listen(0, "127.0.0.1", resolve));
-  const { port } = taken.address();
-  await new Promise(resolve => taken.close(resolve));
-  return port;
-}
+/** A port for what has to be known before it listens. It is below the ephemeral ports, which the system may give to another test meanwhile. */
+export const findFreePort = () => eventually("free port", () => new Promise(resolve => {
+  const [probe, port] = [listen(), randomInt(12_000, 32_000)];
+  probe.once("error", () => resolve(0)).listen(port, "127.0.0.1", () => probe.close(() => resolve(port)));
+}));
 
 /** Opens the shop that people copy, with a concert in the club, a payment provider and the console. */
 export async function openShopHouse(settings = {}) {
