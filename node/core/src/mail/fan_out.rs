@@ -20,23 +20,11 @@ impl Mail {
         if kind_of(row) == earlybird_proto::v1::mail_message::Kind::Cancelled {
             self.tell_winners_of_cancellation(&row.performance).await?;
         }
-        let last = shard.read_state(State::last_order).0;
-        for first in (1..=last).step_by(ORDERS_PER_LOCK) {
-            let buyers: BTreeSet<String> = shard.read_state(|state| {
-                let orders = state
-                    .orders_from(OrderId(first))
-                    .take_while(|order| order.order.0 < first + ORDERS_PER_LOCK as u64);
-                orders
-                    .filter(|order| is_concerned(state, order, from_store(row.created_at)))
-                    .flat_map(|order| {
-                        // The recipients of a cancelled performance have paid nothing, and get a message of their own.
-                        let recipients =
-                            state.recipients_of(order.order).filter(|_| state.cancelled_at().is_none());
-                        recipients.map(|(_, holder)| holder).chain([order.buyer])
-                    })
-                    .map(|buyer| buyer.0.to_string())
-                    .collect()
-            });
+        // Order numbers have gaps of up to billions after a restore or a promotion, so each batch starts at an order that exists.
+        let (mut next, last) = (Some(OrderId(1)), shard.read_state(State::last_order));
+        while let Some(first) = next.filter(|first| *first <= last) {
+            let buyers;
+            (buyers, next) = shard.read_state(|state| list_holders(state, first, from_store(row.created_at)));
             self.queue_copies(row, buyers).await?;
         }
         let keeps_seats = |state: &State| {
@@ -54,6 +42,23 @@ impl Mail {
         };
         Ok(self.queue(buyers.into_iter().map(copy).collect()).await?)
     }
+}
+
+/// The ticket holders of one batch of orders, and the first order of the next batch.
+fn list_holders(state: &State, first: OrderId, at: Timestamp) -> (BTreeSet<String>, Option<OrderId>) {
+    let mut orders = state.orders_from(first);
+    let buyers = orders
+        .by_ref()
+        .take(ORDERS_PER_LOCK)
+        .filter(|order| is_concerned(state, order, at))
+        .flat_map(|order| {
+            // The recipients of a cancelled performance have paid nothing, and get a message of their own.
+            let recipients = state.recipients_of(order.order).filter(|_| state.cancelled_at().is_none());
+            recipients.map(|(_, holder)| holder).chain([order.buyer])
+        })
+        .map(|buyer| buyer.0.to_string())
+        .collect();
+    (buyers, orders.next().map(|order| order.order))
 }
 
 /// Whether an order from before `at` has seats or is being paid. After a cancellation, its state at that moment counts, because its refund

@@ -102,6 +102,30 @@ async fn each_ticket_holder_is_told_once_of_a_new_date_an_announcement_and_a_can
 }
 
 #[tokio::test]
+async fn buyers_from_before_and_after_a_restore_are_told_of_a_cancellation() {
+    let Some(mut theatre) = Theatre::open().await else { return };
+    theatre.buy_as(ANN, 0).await;
+    theatre.inbox.take(ANN, "Your booking").await;
+    theatre.wait_until_idle().await;
+    theatre.server.kill9().await;
+    theatre.server.set_variable("EARLYBIRD_SHARD__FIRST_NUMBER", "4000000000");
+    theatre.server.restart().await;
+    // With these orders, the next one is the first of the second batch.
+    for number in 0..499 {
+        let gift = json!({"performance": CARMEN, "buyer_id": format!("guest-{number}"), "seats": [1]});
+        let order = theatre.call("BoxOffice/IssueComplimentary", gift).await;
+        theatre.call("Orders/RefundOrder", json!({"name": order["name"]})).await;
+    }
+    assert_eq!(theatre.buy_as(BOB, 2).await["name"], "performances/carmen/orders/4000000499");
+
+    theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
+    for email in [ANN, BOB] {
+        theatre.inbox.take(email, "Cancelled").await.assert_says(&["The tenor is ill."]);
+    }
+    theatre.wait_until_idle().await;
+}
+
+#[tokio::test]
 async fn offer_has_seat_price_deadline_and_link() {
     let settings = [("PERFORMANCE_URL", "https://tickets.example/events/{performance}")];
     let Some(mut theatre) = Theatre::open_unreachable(&settings).await else { return };
