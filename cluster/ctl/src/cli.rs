@@ -274,6 +274,9 @@ pub(crate) enum Command {
     Find {
         /// Order, such as swan-lake/7, a buyer id, or a part of a name, an address, a phone number or a booking reference
         what: String,
+        /// With --output json, searches for the text if no buyer with this id has an order. A table always does
+        #[arg(long)]
+        search: bool,
         /// Maximum number of orders, newest first
         #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
         limit: u32,

@@ -12,8 +12,16 @@ use crate::rows::Orders;
 /// The limit of `ListOrdersRequest.text`. A buyer id may be longer.
 const TEXT_CHARS_MAX: usize = 200;
 
-/// Finds an order by its name, or the latest orders of a buyer id. If no buyer has that id, the text is searched for.
-pub(crate) async fn find(on: &Node, output: Output, what: &str, limit: u32) -> Result<(), Failure> {
+/// Finds an order by its name, or the latest orders of a buyer id. If that id has none, the text is searched for.
+///
+/// JSON has the results of a search only with `search`, because a script would take them for the orders of that buyer.
+pub(crate) async fn find(
+    on: &Node,
+    output: Output,
+    what: &str,
+    search: bool,
+    limit: u32,
+) -> Result<(), Failure> {
     let all =
         ListOrdersRequest { parent: "performances/-".to_owned(), with_names: true, ..Default::default() };
     let mut orders = match names::order(what) {
@@ -22,8 +30,11 @@ pub(crate) async fn find(on: &Node, output: Output, what: &str, limit: u32) -> R
             list_orders(on, ListOrdersRequest { buyer_id: what.to_owned(), ..all.clone() }, limit).await?
         }
     };
-    if orders.is_empty() && what.chars().count() <= TEXT_CHARS_MAX {
+    if orders.is_empty() && (search || output == Output::Table) && what.chars().count() <= TEXT_CHARS_MAX {
         orders = list_orders(on, ListOrdersRequest { text: what.to_owned(), ..all }, limit).await?;
+        if !orders.is_empty() {
+            eprintln!("No order has the buyer id {what:?}. These orders contain the text.");
+        }
     }
     output.print(&orders.into_iter().collect::<Orders>())
 }

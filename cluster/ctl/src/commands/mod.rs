@@ -165,7 +165,7 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Cancel { target, reason, waiting } => {
             sale::cancel(on, manner, &target, reason, waiting).await
         }
-        Command::Find { what, limit } => find::find(on, manner.output, &what, limit).await,
+        Command::Find { what, search, limit } => find::find(on, manner.output, &what, search, limit).await,
         Command::History { what, subject } => history::history(on, manner.output, &what, &subject).await,
         Command::Changes { targets, types, cursor, follow } => {
             let performances = target::expand(on, &targets).await?;

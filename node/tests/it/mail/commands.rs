@@ -26,6 +26,16 @@ impl Theatre {
 }
 
 #[tokio::test]
+async fn find_gives_a_script_no_order_of_another_buyer() {
+    let Some(theatre) = Theatre::open().await else { return };
+    theatre.buy_as("user-12@example.com", 0).await;
+    assert_eq!(theatre.run_ctl("find|user-1|--output|json").await.trim(), "[]");
+    for arguments in ["find|user-12|--output|json", "find|user-1|--output|json|--search", "find|user-1"] {
+        theatre.assert_prints(arguments, &["user-12"]).await;
+    }
+}
+
+#[tokio::test]
 async fn counter_sale_has_a_name_that_every_list_shows() {
     let Some(theatre) = Theatre::open().await else { return };
     theatre.run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|ann|--name|=Ann Müller|--email|ann@example.com|--phone|010 1234 5678").await;
