@@ -40,5 +40,6 @@ pub use notes::Notes;
 pub use numbers::parse_count;
 pub use odd_rows::{has_digit, value_pattern};
 pub use options::ListOptions;
+pub use row_filter::SKIPPED_KEYS_MAX;
 pub use seat_list::{ListedArea, ListedSeat, SeatList, read_seat_list};
 pub use table::{TableReport, read_list, read_table};

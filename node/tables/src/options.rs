@@ -1,5 +1,7 @@
 //! Options that settle how a doubtful list is read.
 
+use std::collections::BTreeSet;
+
 use crate::code_page::TextEncoding;
 
 /// Each default means that the reader decides from the content.
@@ -15,4 +17,6 @@ pub struct ListOptions {
     pub encoding: Option<TextEncoding>,
     /// Whether rows that look like totals or notes are read too.
     pub reads_all_rows: bool,
+    /// Ids whose rows are read even if they look like totals or notes.
+    pub known_keys: BTreeSet<String>,
 }

@@ -10,6 +10,9 @@ use crate::notes::Notes;
 use crate::odd_rows::{OddRows, has_digit};
 use crate::summary_rows::{is_note, is_ruled_line, is_total};
 
+/// The most ids of skipped rows that a report has.
+pub const SKIPPED_KEYS_MAX: usize = 10_000;
+
 pub(crate) struct RowFilter<'a, const N: usize> {
     query: &'a TableQuery<'a, N>,
     is_csv: bool,
@@ -19,6 +22,7 @@ pub(crate) struct RowFilter<'a, const N: usize> {
     unnamed_columns: BTreeSet<usize>,
     pub(crate) first_note_line: Option<u64>,
     pub(crate) has_summary_rows: bool,
+    pub(crate) skipped_keys: Vec<String>,
 }
 
 impl<'a, const N: usize> RowFilter<'a, N> {
@@ -31,6 +35,7 @@ impl<'a, const N: usize> RowFilter<'a, N> {
             unnamed_columns: BTreeSet::new(),
             first_note_line: None,
             has_summary_rows: false,
+            skipped_keys: Vec::new(),
         }
     }
 
@@ -46,8 +51,13 @@ impl<'a, const N: usize> RowFilter<'a, N> {
         if row.line == header.row.line {
             return Ok(None);
         }
-        if let Some(description) = self.find_reason_to_skip(header, &row)? {
+        let key = row.label_at(header.positions[self.query.kind.key]);
+        if let Some(description) = self.find_reason_to_skip(header, &row, key)? {
             self.notes.add(description, || row.quote());
+            let may_be_data = row.line > header.row.line && row.cells != header.row.cells && !key.is_empty();
+            if may_be_data && self.skipped_keys.len() < SKIPPED_KEYS_MAX {
+                self.skipped_keys.push(key.to_owned());
+            }
             return Ok(None);
         }
         if row.is_struck {
@@ -69,7 +79,6 @@ impl<'a, const N: usize> RowFilter<'a, N> {
                     && header.row.cells.get(*at).is_none_or(|cell| *cell == Cell::Empty)
             };
             self.unnamed_columns.extend((0..count).filter(is_unnamed));
-            let key = row.label_at(header.positions[self.query.kind.key]);
             self.odd_rows.add(&row, key, self.is_csv && count < width);
             Ok(header
                 .positions
@@ -82,15 +91,16 @@ impl<'a, const N: usize> RowFilter<'a, N> {
         &mut self,
         header: &Header<N>,
         row: &RawRow,
+        key: &str,
     ) -> Result<Option<&'static str>, TableError> {
         if row.line < header.row.line {
             return Ok(Some("lines above the header, which are not read"));
         }
-        let reads_all_rows = self.query.options.reads_all_rows;
-        if row.cells == header.row.cells || (!reads_all_rows && self.repeats_header(header, row)?) {
+        let is_data = self.query.options.reads_all_rows || self.query.options.known_keys.contains(key);
+        if row.cells == header.row.cells || (!is_data && self.repeats_header(header, row)?) {
             return Ok(Some("lines that repeat the header, and are not read"));
         }
-        if reads_all_rows {
+        if is_data {
             return Ok(None);
         }
         let columns = self.query.kind.columns.iter().zip(header.positions);

@@ -19,6 +19,8 @@ pub struct TableReport<const N: usize> {
     pub notes: Vec<String>,
     /// Whether totals or notes were left out, which [`ListOptions::reads_all_rows`] would read.
     pub has_summary_rows: bool,
+    /// The id of each row that was taken for a total, a note or a heading, up to [`crate::SKIPPED_KEYS_MAX`].
+    pub skipped_keys: Vec<String>,
     pub(crate) header_line: u64,
     pub(crate) first_note_line: Option<u64>,
     /// A comma if semicolons separate the cells, as spreadsheets save them. Otherwise a point.
@@ -69,6 +71,7 @@ fn read_rows<const N: usize, E: From<TableError>>(
     Ok(TableReport {
         has_columns: header.positions.map(|position| position.is_some()),
         has_summary_rows: filter.has_summary_rows,
+        skipped_keys: std::mem::take(&mut filter.skipped_keys),
         header_line: header.row.line,
         first_note_line: filter.first_note_line,
         decimal_mark,

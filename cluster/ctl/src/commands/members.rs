@@ -1,8 +1,10 @@
 //! `members import`.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use earlybird_proto::v1::{ImportMembersRequest, Member};
+use earlybird_proto::Reason;
+use earlybird_proto::v1::{GetMemberRequest, ImportMembersRequest, Member};
 use earlybird_tables::RowFault;
 use indicatif::ProgressBar;
 use tokio::sync::mpsc::{self, Receiver, Sender};
@@ -12,7 +14,7 @@ use crate::cli::Connection;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::list_flags::print_notes;
-use crate::member_list::MemberList;
+use crate::member_list::{MemberList, MemberListReport};
 use crate::output::{Output, progress};
 use crate::rows::MemberImport;
 
@@ -36,19 +38,30 @@ pub(crate) async fn import(
     output: Output,
     list: &MemberList,
 ) -> Result<(), Failure> {
-    let rows = check_list(list)?;
+    let mut list = list.clone();
+    let (mut rows, mut report) = check_list(&list)?;
+    if !report.skipped_ids.is_empty() {
+        list.known_ids = find_stored_members(connection, &report.skipped_ids).await?;
+    }
+    if !list.known_ids.is_empty() {
+        (rows, report) = check_list(&list)?;
+    }
+    print_notes(&report.notes);
+    if rows == 0 {
+        return Err(Failure::usage("the file has a header, but no members"));
+    }
     let on = Node::connect(connection).await?;
     let bar = progress(rows, "importing {wide_bar} {human_pos}/{human_len} rows, {eta} left");
     let (requests, request_stream) = mpsc::channel(BATCHES_AHEAD);
     let (batches, sent) = mpsc::channel(BATCHES_AHEAD);
-    let list = list.clone();
     let reader = tokio::task::spawn_blocking(move || send_list(&list, &requests, &batches));
     let outcome = collect_answers(&on, request_stream, sent, &bar).await;
     bar.finish_and_clear();
     if outcome.is_err() && bar.position() > 0 {
         eprintln!("The import stopped after {} of {rows} rows. It is safe to run it again.", bar.position());
     }
-    let import = outcome?;
+    let mut import = outcome?;
+    import.skipped = report.skipped_ids.len() as u64;
     reader.await.map_err(Failure::failed)??;
     output.print(&import)?;
     match import.rejected() {
@@ -57,18 +70,31 @@ pub(crate) async fn import(
     }
 }
 
-/// Returns the number of rows.
-fn check_list(list: &MemberList) -> Result<u64, Failure> {
+/// The file cannot tell a total from a member `sum` who loses their grade, but the node knows its members.
+async fn find_stored_members(connection: &Connection, ids: &[String]) -> Result<BTreeSet<String>, Failure> {
+    let (on, mut stored) = (Node::connect(connection).await?, BTreeSet::new());
+    for id in BTreeSet::from_iter(ids) {
+        let request = on.quick(GetMemberRequest { member_id: id.clone() });
+        match on.members().get_member(request).await.map_err(Failure::from) {
+            Ok(_) => stored.extend([id.clone()]),
+            Err(Failure::NotFound(..) | Failure::Refused(Reason::InvalidField, _)) => {}
+            Err(failure) => return Err(failure),
+        }
+    }
+    Ok(stored)
+}
+
+/// Returns the number of rows, and the report.
+fn check_list(list: &MemberList) -> Result<(u64, MemberListReport), Failure> {
     let spinner = progress(0, "{spinner} checking the file: {human_pos} rows");
     spinner.enable_steady_tick(Duration::from_millis(100));
-    let notes = list.read(|_| {
+    let report = list.read(|_| {
         spinner.inc(1);
         Ok(())
     });
     let rows = spinner.position();
     spinner.finish_and_clear();
-    print_notes(&notes?);
-    if rows == 0 { Err(Failure::usage("the file has a header, but no members")) } else { Ok(rows) }
+    Ok((rows, report?))
 }
 
 fn send_list(

@@ -3,12 +3,15 @@
 mod birth_date;
 mod contact;
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::path::PathBuf;
 
 use clap::{Args, ValueHint};
 use earlybird_proto::v1::Member;
-use earlybird_tables::{Cell, Column, ListKind, RowFault, TableError, TableRow, read_table};
+use earlybird_tables::{
+    Cell, Column, ListKind, ListOptions, RowFault, SKIPPED_KEYS_MAX, TableError, TableRow, read_table,
+};
 use jiff::civil::Date;
 
 use self::birth_date::{DateError, DateFormat, parse_birth_date};
@@ -75,6 +78,16 @@ pub(crate) struct MemberList {
     /// Heading of the column with the birth date
     #[arg(long, value_name = "HEADING")]
     birth_date_column: Option<String>,
+    /// Stored members whose rows look like totals or notes.
+    #[arg(skip)]
+    pub(crate) known_ids: BTreeSet<String>,
+}
+
+/// The parts of a member list that are missing or not read.
+pub(crate) struct MemberListReport {
+    pub(crate) notes: Vec<String>,
+    /// The id of each row that was taken for a total or a note.
+    pub(crate) skipped_ids: Vec<String>,
 }
 
 /// A member with its line, or a wrong row.
@@ -93,11 +106,11 @@ impl From<TableError> for Interruption {
 }
 
 impl MemberList {
-    /// Calls `visit` for each row, and returns notes on what is missing or not read.
+    /// Calls `visit` for each row.
     pub(crate) fn read(
         &self,
         mut visit: impl FnMut(ListedMember) -> Result<(), Failure>,
-    ) -> Result<Vec<String>, Failure> {
+    ) -> Result<MemberListReport, Failure> {
         let refuse = |cause: String| Failure::usage(format!("{}: {cause}", self.file.display()));
         if self.file.exists() && !self.file.is_file() {
             return Err(refuse(
@@ -105,7 +118,7 @@ impl MemberList {
             ));
         }
         let file = File::open(&self.file).map_err(|error| refuse(error.to_string()))?;
-        let mut options = self.flags.to_options();
+        let mut options = ListOptions { known_keys: self.known_ids.clone(), ..self.flags.to_options() };
         let given = [&self.id_column, &self.grade_column, &self.birth_date_column];
         for (column, heading) in MEMBER_LIST.columns.iter().zip(given) {
             options.columns.extend(heading.iter().map(|heading| format!("{}={heading}", column.field)));
@@ -146,10 +159,16 @@ impl MemberList {
                 outcome => break outcome,
             }
         };
-        let report = outcome.map_err(|interruption| match interruption {
+        let mut report = outcome.map_err(|interruption| match interruption {
             Interruption::Table(error) => refuse(describe_list_error(&error)),
             Interruption::Visitor(failure) => failure,
         })?;
+        let skipped_ids = std::mem::take(&mut report.skipped_keys);
+        if skipped_ids.len() == SKIPPED_KEYS_MAX {
+            return Err(refuse(format!(
+                "{SKIPPED_KEYS_MAX} or more rows look like totals or notes; delete them, or read them with --all-rows"
+            )));
+        }
         for (has_column, what, flag) in [
             (report.has_columns[1], "grade", "--grade-column"),
             (report.has_columns[2], "birth date", "--birth-date-column"),
@@ -161,7 +180,7 @@ impl MemberList {
             }
         }
         notes.extend(list_notes(report).into_iter().chain(cell_notes));
-        Ok(notes)
+        Ok(MemberListReport { notes, skipped_ids })
     }
 
     fn read_member(&self, [id, grade, birth]: &[Cell; 3], today: Date) -> Result<Member, RowError> {

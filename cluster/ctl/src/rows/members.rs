@@ -17,6 +17,9 @@ pub(crate) struct MemberImport {
     /// Wrong rows, which were left out.
     rejected: u64,
     faults: Vec<LineFault>,
+    /// Totals and notes, which `rows` does not count.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub(crate) skipped: u64,
     /// Contacts that are new or have changed.
     #[serde(skip_serializing_if = "is_zero")]
     contacts_written: u64,

@@ -45,6 +45,31 @@ async fn member_list_is_imported_and_wrong_rows_are_named_by_line() {
 }
 
 #[tokio::test]
+async fn member_whose_row_looks_like_a_total_or_a_note_loses_the_grade() {
+    let server = Server::start().await;
+    let file = server.file("members.csv");
+    let import = async |rows: &str| {
+        std::fs::write(&file, rows).unwrap();
+        let (code, printed) =
+            ctl(&server, &["members", "import", file.to_str().unwrap(), "--output", "json"]).await;
+        assert_eq!(code, Some(0), "{rows}");
+        let outcome: serde_json::Value = serde_json::from_str(&printed).unwrap();
+        ["rows", "written", "skipped"].map(|field| outcome[field].as_u64().unwrap_or(0))
+    };
+    let all = "member_id,grade\nann,vip\nbob,vip\nsum,vip\nMary Ann Lee,vip\ncount,vip\nmember,vip\n";
+    assert_eq!(import(all).await, [6, 6, 0]);
+    let changed =
+        "member_id,grade\nann,vip\nbob,vip\nsum,\nMary Ann Lee,\ncount,2\nTotal,5\nExported on 5 May,\n";
+    assert_eq!(import(changed).await, [5, 3, 2]);
+    assert_eq!(import("member_id\nann\nmember\n").await, [2, 2, 0]);
+    let listed = MembersClient::new(server.channel()).list_members(v1::ListMembersRequest::default()).await;
+    let members = listed.unwrap().into_inner().members;
+    let grades =
+        Vec::from_iter(members.iter().map(|member| format!("{}={}", member.member_id, member.grade)));
+    assert_eq!(grades, ["Mary Ann Lee=", "ann=", "bob=vip", "count=2", "member=", "sum="]);
+}
+
+#[tokio::test]
 async fn revoked_code_of_an_export_does_not_work_after_an_import() {
     let (source, target, folder) =
         (Server::start().await, Server::start().await, tempfile::tempdir().unwrap());
