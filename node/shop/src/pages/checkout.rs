@@ -152,17 +152,20 @@ pub(super) async fn leave_hold(visit: &Visit) -> Outcome<Answer> {
 fn write_seal(visit: &Visit, buyer: &str) -> String {
     match &visit.shop.signer {
         Some(signer) => signer.sign(visit.name(), &buyer, SEAL_LASTS_S),
-        None => hash(&format!("{} {}", visit.name(), visit.guest_secret))[..32].to_owned(),
+        None => derive_guest_seal(visit),
     }
 }
 
-/// The buyer whose checkout wrote the form's seal.
+fn derive_guest_seal(visit: &Visit) -> String {
+    hash(&format!("{} {}", visit.name(), visit.guest_secret))[..32].to_owned()
+}
+
+/// The buyer whose checkout wrote the form's seal. A guest's seal always counts, because the checkout may have been opened before the
+/// shop had a secret.
 pub(super) fn read_seal(visit: &Visit) -> Option<String> {
     let seal = visit.form.text("seal");
-    match &visit.shop.signer {
-        Some(signer) => signer.verify(visit.name(), seal),
-        None => (seal == write_seal(visit, &visit.guest)).then(|| visit.guest.clone()),
-    }
+    let signed = visit.shop.signer.as_ref().and_then(|signer| signer.verify(visit.name(), seal));
+    signed.or_else(|| (seal == derive_guest_seal(visit)).then(|| visit.guest.clone()))
 }
 
 /// The coupons that a buyer has, and the campaigns of which they may take one.
