@@ -117,7 +117,7 @@ fn imports_run_downwards() {
 #[test]
 fn no_files_import_each_other_in_a_circle() {
     let circles: Vec<String> =
-        CRATES.into_iter().filter_map(|folder| Sources::read(folder).circle()).collect();
+        CRATES.into_iter().chain(["sim/src"]).filter_map(|folder| Sources::read(folder).circle()).collect();
     assert!(circles.is_empty(), "circles of files:\n{}", circles.join("\n\n"));
 }
 

@@ -1,6 +1,6 @@
 //! The choice of `HoldBestAvailable`, as far as its documentation fixes it.
 
-use super::entries::{Checked, require};
+use super::decision::{Checked, require};
 use crate::model::SaleModel;
 use crate::model::rules::SeatWish;
 

@@ -1,11 +1,12 @@
 //! Each entry obeys the rules: its request had to be accepted, and its events have the values that the terms give.
 
-use earlybird_engine::{Entry, Event, RefundReason};
+use earlybird_engine::{Event, RefundReason};
 use earlybird_proto::v1::order::State;
 use earlybird_proto::v1::refund::Reason as Cause;
 use earlybird_proto::{names, v1};
 
 use super::best_seats::check_choice;
+use super::decision::{Checked, Decision, require};
 use super::evidence::Evidence;
 use super::offers::{check_offer, check_returned_seats, find_skipped_waiter};
 use crate::describe::describe_call;
@@ -23,31 +24,6 @@ use crate::told::Call;
 /// I5.
 const EXPIRES_WITHIN_MS: u64 = 200;
 const UNPAID_DEPOSITS_MAX: usize = 3;
-
-/// The violation, without the entry.
-pub(super) type Checked = Result<(), String>;
-
-/// Fails with the formatted text unless the condition holds.
-macro_rules! require {
-    ($holds:expr, $($violation:tt)*) => {
-        if !($holds) {
-            return Err(format!($($violation)*));
-        }
-    };
-}
-pub(super) use require;
-
-/// One entry with its circumstances.
-pub(super) struct Decision<'a> {
-    pub evidence: &'a Evidence<'a>,
-    pub entry: &'a Entry,
-    pub call: Option<&'a Call>,
-    pub before: &'a SaleModel,
-    pub after: &'a SaleModel,
-    pub at: u64,
-    /// The earliest that the true time can have been. An entry does not always record the lead of its node's clock.
-    pub earliest: u64,
-}
 
 pub(super) fn check_entries(evidence: &Evidence<'_>, count: impl Fn(Situation)) -> Vec<String> {
     let (journal, mut violations) = (evidence.journal, Vec::new());

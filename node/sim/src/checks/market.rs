@@ -1,21 +1,17 @@
 //! The checks of the market: its journal obeys its model, has each acknowledged change, and agrees with the provider and the feed.
 
-use anyhow::anyhow;
-use earlybird_engine::{Entry, Event, RefundReason, RequestId, decode_entry};
-use earlybird_persistence::{Sequence, Store};
+use earlybird_engine::{Entry, Event, RefundReason, RequestId};
 use earlybird_proto::v1::change::Type;
-use provider_sim::Line;
 use uuid::Uuid;
 
 use super::audit::find_spare_violations;
+use super::market_journal::MarketJournal;
 use super::records::Records;
 use crate::clients::Crowd;
 use crate::describe::describe_call;
 use crate::methods::message;
-use crate::model::last_segment;
-use crate::model::market::MarketModel;
 use crate::situations::Situation;
-use crate::told::{Attempt, Told};
+use crate::told::Attempt;
 
 /// The events that the feed reports as one change each.
 const REPORTED: [(&str, Type); 7] = [
@@ -27,31 +23,6 @@ const REPORTED: [(&str, Type); 7] = [
     ("listing_ended", Type::ListingEnded),
     ("resold", Type::Resold),
 ];
-
-pub(super) struct MarketJournal {
-    name: String,
-    entries: Vec<Entry>,
-    model: MarketModel,
-    payments: Vec<Line>,
-}
-
-impl MarketJournal {
-    /// Fails if the model cannot follow an entry.
-    pub(super) async fn read(
-        store: &dyn Store,
-        told: &Told,
-        payments: Vec<Line>,
-    ) -> anyhow::Result<Option<Self>> {
-        let Some((name, terms)) = told.market.clone() else { return Ok(None) };
-        let mut journal = Self { name, entries: Vec::new(), model: MarketModel::new(terms), payments };
-        for record in store.journal(&last_segment(&journal.name).into(), Sequence::NONE, 100_000).await? {
-            let entry = decode_entry(&record.body)?;
-            journal.model.follow(&entry).map_err(|violation| anyhow!("{violation}, of {}", journal.name))?;
-            journal.entries.push(entry);
-        }
-        Ok(Some(journal))
-    }
-}
 
 pub(super) fn find_owed(records: &Records<'_>) -> Vec<String> {
     let Some(MarketJournal { name, model, payments, .. }) = &records.market else { return Vec::new() };

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use earlybird_engine::Event;
 
-use super::entries::{Checked, Decision, require};
+use super::decision::{Checked, Decision, require};
 use crate::model::{Claim, SaleModel, to_ms, to_numbers};
 
 /// `state` has the entry's earlier events.

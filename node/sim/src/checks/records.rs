@@ -8,7 +8,7 @@ use earlybird_proto::names;
 use provider_sim::Line;
 
 use super::journal::SaleJournal;
-use super::market::MarketJournal;
+use super::market_journal::MarketJournal;
 use crate::clients::{Crowd, MARKET_KEY};
 use crate::methods::Request;
 use crate::model::{Outside, SaleModel, last_segment};
