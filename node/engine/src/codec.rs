@@ -19,6 +19,7 @@ use crate::{Entry, Event, Form, Settings, Snapshot};
 
 /// Room for the entry of a hold by a buyer whose name is a UUID.
 const USUAL_ENTRY_BYTES: usize = 128;
+const NEWEST_FORM: u8 = Form::NEWEST.number();
 
 /// Why bytes are not what they should be.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -86,7 +87,7 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
         // The form of today first: a recovery reads millions of them.
-        [5..=10, ..] => match postcard::take_from_bytes::<ReadEntry>(bytes) {
+        [5..=NEWEST_FORM, ..] => match postcard::take_from_bytes::<ReadEntry>(bytes) {
             Ok((entry, [])) => entry.into_entry().ok_or(CodecError::Buyers),
             Ok((entry, trailer)) => extend_entry(entry, trailer),
             Err(error) => Err(CodecError::Malformed(error)),
@@ -167,7 +168,7 @@ pub(crate) fn encode_since_form_5(snapshot: &Snapshot<impl Serialize>, room: usi
 pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
     match bytes {
         [] => Err(CodecError::Empty),
-        [6..=10, ..] => {
+        [6..=NEWEST_FORM, ..] => {
             let ((mut snapshot, last_paused_hold), trailer): ((Snapshot, u64), _) =
                 postcard::take_from_bytes(bytes).map_err(CodecError::Malformed)?;
             if snapshot.form < Form::V9 && !trailer.is_empty() {

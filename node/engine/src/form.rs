@@ -23,11 +23,13 @@ impl Form {
     pub const V9: Self = Self(9);
     /// As format 9, with further tags. Scans, scanners and the records of waiting rooms have extensions too.
     pub const V10: Self = Self(10);
+    /// As format 10, with further tags.
+    pub const V11: Self = Self(11);
 
     /// The oldest that can still be written.
     pub const OLDEST: Self = Self::V2;
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self::V10;
+    pub const NEWEST: Self = Self::V11;
 
     /// The form of this number, if it can be written.
     #[must_use]

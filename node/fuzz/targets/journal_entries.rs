@@ -45,7 +45,7 @@ struct Performance {
     settings: Arc<Settings>,
 }
 
-/// One for each older format, and nine for the newest, which has the extensions.
+/// One for each older format, and the rest for the newest, which has the extensions.
 static PERFORMANCES: LazyLock<Vec<Performance>> = LazyLock::new(|| {
     let performance = |number: u8| {
         let random = &mut StdRng::seed_from_u64(number.into());

@@ -20,7 +20,7 @@ libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |input: 
 fn seeds() -> Vec<Vec<u8>> {
     let journal = include_bytes!("../../engine/tests/engine/forms/4.bin");
     let bodies: Vec<&[u8]> = postcard::from_bytes(journal).expect("the file starts with its entries");
-    let to_write = (4..=9).zip(bodies.chunks(4)).map(|(form, bodies): (u8, _)| {
+    let to_write = (4..=earlybird_persistence::Form::NEWEST.0).zip(bodies.chunks(4)).map(|(form, bodies): (u8, _)| {
         let entries: Entries =
             (1_000..).zip(bodies).map(|(at_ms, body)| (at_ms, vec!["ann"], *body)).collect();
         postcard::to_stdvec(&(form, entries)).expect("a vector takes numbers and texts")

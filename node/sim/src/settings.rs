@@ -7,7 +7,7 @@ use crate::network::address_of;
 use crate::process::name_node;
 use crate::world::{LEASE, World};
 
-pub(crate) const NEWEST_FORMAT: u8 = 10;
+pub(crate) const NEWEST_FORMAT: u8 = earlybird_engine::Form::NEWEST.number();
 /// All seeds from this one on pay through Stripe, and up to a quarter of the others.
 const FIRST_STRIPE_SEED: u64 = 1_000_000;
 const CLUSTER_KEY: &str = "the key of the cluster in the simulation";
@@ -29,7 +29,7 @@ impl Profile {
     pub(crate) fn of_world(world: &World) -> Self {
         let dice = Dice::new(world, "profile");
         let format =
-            if dice.roll(0.1) { dice.pick(&[2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9]) } else { NEWEST_FORMAT };
+            if dice.roll(0.1) { dice.pick(&[2, 2, 3, 3, 4, 5, 6, 7, 8, 9, 10]) } else { NEWEST_FORMAT };
         let has_stripe =
             world.seed() >= FIRST_STRIPE_SEED || world.seed() % 4 == 2 && format == NEWEST_FORMAT;
         Self {

@@ -20,7 +20,7 @@ impl Form {
     /// The form of every release before there were forms.
     pub const FIRST: Self = Self(2);
     /// The newest that this program knows.
-    pub const NEWEST: Self = Self(10);
+    pub const NEWEST: Self = Self(11);
     /// From this form on, the entries of a performance that are committed together share a row of the journal.
     pub(crate) const SHARED_ROWS: Self = Self(4);
     /// From this form on, the names of buyers stand before everything else in entries and snapshots, and are kept beside the journal.

@@ -79,12 +79,16 @@ fn a_damaged_snapshot_never_panics() {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: prop::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
     #[test]
-    fn garbage_never_panics(mut bytes in prop::collection::vec(any::<u8>(), 0..300), known in any::<bool>()) {
-        if known && !bytes.is_empty() {
-            bytes[0] = 1 + bytes[0] % 5;
+    fn garbage_never_panics(body in prop::collection::vec(any::<u8>(), 0..300)) {
+        for form in 0..=Form::NEWEST.number() + 1 {
+            let bytes = [&[form], &body[..]].concat();
+            let is_unknown = form == 0 || form > Form::NEWEST.number();
+            for error in [decode_entry(&bytes).err(), decode_snapshot(&bytes).err()] {
+                prop_assert_eq!(error == Some(CodecError::UnknownForm(form)), is_unknown);
+            }
         }
-        let _ = decode_entry(&bytes);
-        let _ = decode_snapshot(&bytes);
     }
 }

@@ -121,23 +121,26 @@ fn snapshots_of_form_4_are_what_they_were() {
     assert_eq!(encode_snapshot(&state.snapshot()), bytes);
 }
 
+fn list_forms() -> impl Iterator<Item = Form> {
+    (Form::OLDEST.number()..).map_while(Form::new)
+}
+
 /// Entries are written in the form that the state is told, and no entry is older than the one before.
 #[test]
 fn a_new_form_begins_once() {
     let mut state = State::new(Arc::new(layout()), Arc::new(settings()));
-    let forms =
-        [Form::V2, Form::V3, Form::V4, Form::V5, Form::V6, Form::V7, Form::V8, Form::V9, Form::V10, Form::V2]
-            .map(|form| {
-                state.write_in_form(form);
-                let seats = [SeatIndex(state.sequence().0 as u32)].into_iter().collect();
-                let command = Command::from(Action::Block { seats });
-                let Ok(Decision::Commit(entry)) = decide(&state, Timestamp(0), &command) else {
-                    panic!("it is free")
-                };
-                evolve(&mut state, &entry, &mut Vec::new());
-                (encode_entry(&entry)[0], encode_snapshot(&state.snapshot())[0])
-            });
-    assert_eq!(forms, [(2, 2), (3, 3), (4, 4), (5, 5), (6, 6), (7, 7), (8, 8), (9, 9), (10, 10), (10, 10)]);
+    let forms = list_forms().chain([Form::V2]).map(|form| {
+        state.write_in_form(form);
+        let seats = [SeatIndex(state.sequence().0 as u32)].into_iter().collect();
+        let command = Command::from(Action::Block { seats });
+        let Ok(Decision::Commit(entry)) = decide(&state, Timestamp(0), &command) else {
+            panic!("it is free")
+        };
+        evolve(&mut state, &entry, &mut Vec::new());
+        (encode_entry(&entry)[0], encode_snapshot(&state.snapshot())[0])
+    });
+    let expected = list_forms().chain([Form::NEWEST]).map(|form| (form.number(), form.number()));
+    assert_eq!(Vec::from_iter(forms), Vec::from_iter(expected));
 }
 
 /// What each command of a short sale is written as, and the snapshot after them: ann holds a seat that ben and cat wait for.
@@ -184,7 +187,7 @@ fn names_of_buyers_stand_before_everything_else() {
 
 #[test]
 fn a_buyer_gets_another_name_in_an_entry_of_any_form() {
-    for form in [Form::V2, Form::V3, Form::V4, Form::V5, Form::V6, Form::V7, Form::V8, Form::V9, Form::V10] {
+    for form in list_forms() {
         let (written, renamed) =
             (write_sale(form, ["ann", "ben", "cat"]), write_sale(form, ["ann", "somebody", "cat"]));
         for (before, after) in written.iter().zip(&renamed).take(5) {
