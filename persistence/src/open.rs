@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use crate::base::error::OpenError;
 use crate::base::options::StoreOptions;
+use crate::base::wait::BoxFuture;
 use crate::postgres::PostgresStore;
 use crate::sqlite::SqliteStore;
 use crate::store::Store;
@@ -22,7 +23,11 @@ pub async fn open(url: &str) -> Result<Arc<dyn Store>, OpenError> {
 ///
 /// # Errors
 /// See [`OpenError`].
-pub async fn open_with(options: StoreOptions) -> Result<Arc<dyn Store>, OpenError> {
+pub fn open_with(options: StoreOptions) -> BoxFuture<'static, Result<Arc<dyn Store>, OpenError>> {
+    Box::pin(open_by_scheme(options))
+}
+
+async fn open_by_scheme(options: StoreOptions) -> Result<Arc<dyn Store>, OpenError> {
     options.validate()?;
     let url = options.url.as_str();
     if let Some(path) = url.strip_prefix("sqlite://").or_else(|| url.strip_prefix("sqlite:")) {
@@ -42,7 +47,11 @@ pub async fn open_with(options: StoreOptions) -> Result<Arc<dyn Store>, OpenErro
 ///
 /// # Errors
 /// See [`OpenError`].
-pub async fn inspect_store(options: &StoreOptions) -> Result<String, OpenError> {
+pub fn inspect_store(options: &StoreOptions) -> BoxFuture<'_, Result<String, OpenError>> {
+    Box::pin(inspect_by_scheme(options))
+}
+
+async fn inspect_by_scheme(options: &StoreOptions) -> Result<String, OpenError> {
     let url = options.url.as_str();
     let Some(path) = url.strip_prefix("sqlite://").or_else(|| url.strip_prefix("sqlite:")) else {
         let (address, _) = crate::postgres::address::parse_address(url)?;

@@ -7,16 +7,19 @@ pub mod json;
 pub mod methods;
 pub mod names;
 pub mod reflection;
+mod refusal;
 mod seat_changes;
 mod server_codec;
 mod session;
 pub mod time;
 mod unary;
+mod unary_client;
 
 pub use free_seats_changes::{FreeSeatsChanges, encode_free_seats_changes};
 pub use seat_changes::{SeatChanges, encode_seat_changes};
 pub use session::{BATCH_SESSION, Batched, SESSION, SeatingService};
 pub use unary::{StatusAsValue, UnreadDecoder};
+pub use unary_client::BytesCodec;
 pub use v1::Reason;
 
 /// Version 1 of the API.

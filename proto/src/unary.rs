@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use bytes::{Buf as _, Bytes};
@@ -20,6 +21,8 @@ use tonic::codegen::{BoxFuture, StdError};
 use tonic::metadata::{GRPC_CONTENT_TYPE, MetadataMap};
 use tonic::{Request, Response, Status, Streaming};
 
+use crate::refusal::write_refusal;
+
 /// The prefix of a gRPC message: a flag for compression, and the length.
 const PREFIX_BYTES: usize = 5;
 /// The default of gRPC libraries.
@@ -32,50 +35,73 @@ type NextFrame = Option<Result<Frame<Bytes>, Status>>;
 #[derive(Clone, Copy, Debug)]
 pub struct StatusAsValue;
 
+/// A method of the service `S`, with encoded messages. All methods share one copy of [`serve`], because they have this one type.
+type UnaryMethod<S> =
+    for<'s> fn(
+        &'s S,
+        Request<Bytes>,
+    ) -> Pin<Box<dyn Future<Output = Result<http::Response<Body>, Status>> + Send + 's>>;
+
 /// The request must not be compressed, and the response is not.
-pub(crate) fn serve<B, T, U, F>(
+#[inline(never)]
+pub(crate) fn serve<B, S>(
     request: http::Request<B>,
     bytes_max: Option<usize>,
-    call: impl FnOnce(Request<T>) -> F + Send + 'static,
+    service: &Arc<S>,
+    method: UnaryMethod<S>,
 ) -> BoxFuture<http::Response<Body>, Infallible>
 where
     B: http_body::Body<Data = Bytes, Error: Into<StdError>> + Send + 'static,
-    T: Message + Default,
-    U: Message,
-    F: Future<Output = Result<Response<U>, Status>> + Send,
+    S: Send + Sync + 'static,
 {
     let (http::request::Parts { headers, extensions, .. }, body) = request.into_parts();
-    let body = Body::new(body);
-    let refuse =
-        if extensions.get::<StatusAsValue>().is_some() { refuse_with_value } else { Status::into_http };
+    let (body, service) = (Body::new(body), Arc::clone(service));
+    let refuse = if extensions.get::<StatusAsValue>().is_some() { refuse_with_value } else { write_refusal };
     Box::pin(async move {
-        let message = read_message(body, bytes_max.unwrap_or(MESSAGE_BYTES_MAX)).await;
-        let request = match message.and_then(decode_message) {
+        let request = match read_message(body, bytes_max.unwrap_or(MESSAGE_BYTES_MAX)).await {
             Ok(message) => Request::from_parts(MetadataMap::from_headers(headers), extensions, message),
             Err(status) => return Ok(refuse(status)),
         };
-        Ok(match call(request).await {
-            Ok(response) => {
-                let (metadata, message, _) = response.into_parts();
-                encode_message(&message).map_or_else(refuse, |data| respond(metadata, data))
-            }
-            Err(status) => refuse(status),
-        })
+        Ok(method(&service, request).await.unwrap_or_else(refuse))
     })
 }
 
-fn decode_message<T: Message + Default>(message: Bytes) -> Result<T, Status> {
-    T::decode(message).map_err(|error| Status::internal(error.to_string()))
+pub(crate) fn decode_request<T: Message + Default>(request: Request<Bytes>) -> Result<Request<T>, Status> {
+    let (metadata, extensions, message) = request.into_parts();
+    Ok(Request::from_parts(metadata, extensions, decode_message(message)?))
+}
+
+pub(crate) fn encode_reply(
+    reply: Result<Response<impl Message>, Status>,
+) -> Result<http::Response<Body>, Status> {
+    let (metadata, message, _) = reply?.into_parts();
+    Ok(respond(metadata, encode_message(&message)?))
+}
+
+pub(crate) fn decode_message<T: Message + Default>(message: Bytes) -> Result<T, Status> {
+    match T::decode(message) {
+        Ok(message) => Ok(message),
+        Err(error) => Err(report_malformed(&error)),
+    }
+}
+
+fn report_malformed(error: &prost::DecodeError) -> Status {
+    Status::internal(error.to_string())
 }
 
 fn encode_message(message: &impl Message) -> Result<Bytes, Status> {
-    let length = message.encoded_len();
+    let mut data = write_prefix(message.encoded_len())?;
+    message.encode_raw(&mut data);
+    Ok(data.into())
+}
+
+/// The buffer has room for a message of this length.
+fn write_prefix(length: usize) -> Result<Vec<u8>, Status> {
     let prefix = u32::try_from(length).map_err(|_| Status::resource_exhausted("the response is too long"))?;
     let mut data = Vec::with_capacity(PREFIX_BYTES + length);
     data.push(0);
     data.extend_from_slice(&prefix.to_be_bytes());
-    message.encode_raw(&mut data);
-    Ok(data.into())
+    Ok(data)
 }
 
 fn refuse_with_value(status: Status) -> http::Response<Body> {
@@ -228,8 +254,10 @@ mod tests {
             let (first, second) = bytes.split_at(if random.random() { bytes.len() } else { place });
             let chunks = [first.to_vec(), second.to_vec()];
             let (chunks, fails) = (&chunks[..random.random_range(0..=2)], fault == 4);
-            let ours =
-                serve(make_request(chunks, fails), Some(BYTES_MAX), echo).now_or_never().unwrap().unwrap();
+            let ours = serve(make_request(chunks, fails), Some(BYTES_MAX), &Arc::new(()), |(), request| {
+                Box::pin(async { encode_reply(echo(decode_request(request)?).await) })
+            });
+            let ours = ours.now_or_never().unwrap().unwrap();
             let mut grpc = Grpc::new(ProstCodec::default()).max_decoding_message_size(BYTES_MAX);
             let tonic =
                 grpc.unary(tower::service_fn(echo), make_request(chunks, fails)).now_or_never().unwrap();

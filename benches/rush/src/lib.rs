@@ -17,7 +17,6 @@ pub mod connect;
 pub mod crowd;
 pub mod door;
 pub mod driver;
-mod encoded;
 pub mod ids;
 pub mod ledger;
 pub mod limits;

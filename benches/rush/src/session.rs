@@ -13,6 +13,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll, Waker, ready};
 
 use bytes::{Buf as _, Bytes};
+use earlybird_proto::BytesCodec;
 use earlybird_proto::fields::{Fields, Value};
 use earlybird_proto::v1::{SessionRequest, SessionResponse};
 use futures::Stream;
@@ -23,7 +24,6 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic::{Code, Request, Status, Streaming};
 
 use crate::connect::{Wire, seating};
-use crate::encoded::EncodedCodec;
 
 /// A batch ends when it has this many bytes. With one more command it stays below the node's limit of 64 KiB.
 const BATCH_BYTES: usize = 32 * 1024;
@@ -98,7 +98,7 @@ impl SessionClient {
         let mut client = Grpc::new(wire.clone());
         client.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
         let path = PathAndQuery::from_static(BATCH_SESSION);
-        match client.streaming(Request::new(requests), path, EncodedCodec).await {
+        match client.streaming(Request::new(requests), path, BytesCodec).await {
             Ok(replies) => {
                 let replies = Replies::Batched(replies.into_inner(), Bytes::new());
                 Ok(SessionClient { pending: VecDeque::new(), outbox, replies })
@@ -208,9 +208,9 @@ struct BatchStream(RequestStream);
 
 impl Stream for BatchStream {
     /// An encoded `BatchSessionRequest`.
-    type Item = Vec<u8>;
+    type Item = Bytes;
 
-    fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Vec<u8>>> {
+    fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Bytes>> {
         let Some(first) = ready!(Pin::new(&mut self.0).poll_next(cx)) else { return Poll::Ready(None) };
         let mut batch = Vec::with_capacity(BATCH_BYTES.min(128 * (1 + self.0.batch.len())));
         prost::encoding::message::encode(BATCH_ITEMS, &first, &mut batch);
@@ -219,6 +219,6 @@ impl Stream for BatchStream {
         {
             prost::encoding::message::encode(BATCH_ITEMS, &command, &mut batch);
         }
-        Poll::Ready(Some(batch))
+        Poll::Ready(Some(batch.into()))
     }
 }

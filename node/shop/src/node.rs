@@ -4,7 +4,9 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use earlybird_proto::{Reason, v1};
+use bytes::Bytes;
+use earlybird_proto::{BytesCodec, Reason, v1};
+use futures::future::BoxFuture;
 use http::uri::PathAndQuery;
 use tokio::time::{Instant, sleep, timeout_at};
 use tonic::metadata::AsciiMetadataValue;
@@ -196,18 +198,13 @@ impl NodeClient {
     }
 
     pub(crate) async fn call_within<R: Rpc>(&self, request: R, time_max: Duration) -> Outcome<R::Response> {
-        let deadline = Instant::now() + time_max;
-        for pause in RETRY_PAUSES_MS.map(Duration::from_millis) {
-            match self.send(request.clone(), deadline).await {
-                Err(error) if error.is_passing() && Instant::now() + pause < deadline => sleep(pause).await,
-                outcome => return outcome,
-            }
-        }
-        self.send(request, deadline).await
+        decode_reply(
+            self.send_with_retries(R::PATH, request.encode_to_vec(), time_max, &RETRY_PAUSES_MS).await,
+        )
     }
 
     pub(crate) async fn call_once<R: Rpc>(&self, request: R) -> Outcome<R::Response> {
-        self.send(request, Instant::now() + CALL_TIME_MAX).await
+        decode_reply(self.send_with_retries(R::PATH, request.encode_to_vec(), CALL_TIME_MAX, &[]).await)
     }
 
     /// Reads all pages of a list. `split` returns the items of a page, and its `next_page_token`.
@@ -227,7 +224,30 @@ impl NodeClient {
         }
     }
 
-    async fn send<R: Rpc>(&self, message: R, deadline: Instant) -> Outcome<R::Response> {
+    /// Takes an encoded message and boxes its future, so that all methods share this code.
+    fn send_with_retries(
+        &self,
+        path: &'static str,
+        message: Vec<u8>,
+        time_max: Duration,
+        pauses_ms: &'static [u64],
+    ) -> BoxFuture<'_, Outcome<Bytes>> {
+        let (message, deadline) = (Bytes::from(message), Instant::now() + time_max);
+        Box::pin(async move {
+            for &pause_ms in pauses_ms {
+                let pause = Duration::from_millis(pause_ms);
+                match self.send(path, message.clone(), deadline).await {
+                    Err(error) if error.is_passing() && Instant::now() + pause < deadline => {
+                        sleep(pause).await
+                    }
+                    outcome => return outcome,
+                }
+            }
+            self.send(path, message, deadline).await
+        })
+    }
+
+    async fn send(&self, path: &'static str, message: Bytes, deadline: Instant) -> Outcome<Bytes> {
         let mut request = tonic::Request::new(message);
         request.set_timeout(deadline.saturating_duration_since(Instant::now()));
         if let Some(authorization) = &self.authorization {
@@ -237,14 +257,18 @@ impl NodeClient {
             tonic::client::Grpc::new(self.channel.clone()).max_decoding_message_size(RESPONSE_BYTES_MAX);
         let call = async {
             grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
-            grpc.unary(request, PathAndQuery::from_static(R::PATH), tonic_prost::ProstCodec::default()).await
+            grpc.unary(request, PathAndQuery::from_static(path), BytesCodec).await
         };
         let outcome = timeout_at(deadline, call)
             .await
             .unwrap_or_else(|_| Err(Status::deadline_exceeded("the node did not answer in time")));
         let code = format!("{:?}", outcome.as_ref().map_or_else(Status::code, |_| Code::Ok));
-        let method = R::PATH.trim_start_matches("/earlybird.v1.");
+        let method = path.trim_start_matches("/earlybird.v1.");
         metrics::counter!("earlybird_shop_node_calls_total", "method" => method, "code" => code).increment(1);
         Ok(outcome?.into_inner())
     }
+}
+
+fn decode_reply<U: prost::Message + Default>(reply: Outcome<Bytes>) -> Outcome<U> {
+    U::decode(reply?).map_err(ShopError::internal)
 }

@@ -3,59 +3,21 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use bytes::{Buf as _, BufMut as _, Bytes};
+use bytes::Bytes;
 use earlybird_core::runtime::transport::Transport;
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::session_response::Result as SessionResult;
-use earlybird_proto::{Reason, v1};
+use earlybird_proto::{BytesCodec, Reason, v1};
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use prost::Message;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::UnboundedReceiverStream;
-use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::{Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use crate::methods::Request;
 use crate::told::{Failure, Outcome, decode};
-
-/// Passes encoded messages through, so that one instance of tonic's client serves all methods.
-struct RawCodec;
-
-impl Codec for RawCodec {
-    type Encode = Bytes;
-    type Decode = Bytes;
-    type Encoder = Self;
-    type Decoder = Self;
-
-    fn encoder(&mut self) -> Self {
-        Self
-    }
-
-    fn decoder(&mut self) -> Self {
-        Self
-    }
-}
-
-impl Encoder for RawCodec {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn encode(&mut self, message: Bytes, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        buffer.put(message);
-        Ok(())
-    }
-}
-
-impl Decoder for RawCodec {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(buffer.copy_to_bytes(buffer.remaining())))
-    }
-}
 
 /// The optional headers of a call.
 #[derive(Clone, Copy, Default)]
@@ -82,7 +44,7 @@ async fn open(
     let path = format!("/earlybird.v1.{method}").try_into().expect("a method's name is a path");
     let mut client = tonic::client::Grpc::new(to);
     client.ready().await.map_err(|_| Status::unavailable("no connection"))?;
-    Ok(client.streaming(request, path, RawCodec).await?.into_inner())
+    Ok(client.streaming(request, path, BytesCodec).await?.into_inner())
 }
 
 /// Calls a method with one message, and returns the stream of its replies.

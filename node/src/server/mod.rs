@@ -212,7 +212,7 @@ struct Tasks(Vec<AbortOnDropHandle<()>>);
 
 impl Tasks {
     fn spawn(&mut self, task: impl Future<Output = ()> + Send + 'static) {
-        self.0.push(AbortOnDropHandle::new(tokio::spawn(task)));
+        self.0.push(AbortOnDropHandle::new(tokio::spawn(task.boxed())));
     }
 }
 

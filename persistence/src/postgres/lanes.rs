@@ -21,7 +21,7 @@ use tokio::time::Instant;
 
 use crate::base::error::Cause;
 use crate::base::options::StoreOptions;
-use crate::base::wait::{answer_within, free_within};
+use crate::base::wait::{BoxFuture, answer_within, free_within};
 
 use super::errors::KeepsConnection;
 use super::session::{Backend, Role, count_promotions, end_backends, prepare};
@@ -70,7 +70,11 @@ impl Lanes {
         Self { address, role, options, permits: Semaphore::new(count), idle, lost, promotions }
     }
 
-    pub(crate) async fn acquire(&self) -> Result<Lane<'_>, Cause> {
+    pub(crate) fn acquire(&self) -> BoxFuture<'_, Result<Lane<'_>, Cause>> {
+        Box::pin(self.wait_for_lane())
+    }
+
+    async fn wait_for_lane(&self) -> Result<Lane<'_>, Cause> {
         let permit = free_within(self.options.acquire_timeout, self.permits.acquire()).await?;
         let permit = permit.map_err(|_| Cause::Closed)?;
         let session = match self.idle_session().await {

@@ -18,7 +18,7 @@ use tokio::sync::{MappedMutexGuard, Mutex, MutexGuard};
 
 use crate::base::error::Cause;
 use crate::base::options::StoreOptions;
-use crate::base::wait::{answer_within, free_within};
+use crate::base::wait::{BoxFuture, answer_within, free_within};
 
 /// The events that SQLite's hooks have reported during the current call.
 #[derive(Debug, Default)]
@@ -59,7 +59,14 @@ impl SharedConnection {
     }
 
     /// Waits for the connection, and returns it outside any transaction.
-    pub(crate) async fn acquire(&self, options: &StoreOptions) -> Result<BorrowedConnection<'_>, Cause> {
+    pub(crate) fn acquire<'c>(
+        &'c self,
+        options: &'c StoreOptions,
+    ) -> BoxFuture<'c, Result<BorrowedConnection<'c>, Cause>> {
+        Box::pin(self.wait_for_connection(options))
+    }
+
+    async fn wait_for_connection(&self, options: &StoreOptions) -> Result<BorrowedConnection<'_>, Cause> {
         let guard = free_within(options.acquire_timeout, self.0.lock()).await?;
         let mut watched = MutexGuard::try_map(guard, Option::as_mut).map_err(|_| Cause::Closed)?;
         let was_settled = std::mem::replace(&mut watched.is_settled, false);
@@ -93,10 +100,20 @@ impl BorrowedConnection<'_> {
         let answer = answered?;
         self.0.is_settled = true;
         if answer.is_ok() && self.0.commit.has_failed.load(Ordering::SeqCst) {
-            let error = self.0.connection.lock_handle().await?.last_error();
-            return Err(error.map_or(Cause::RolledBack, |error| Cause::Database(error.into())));
+            return Err(self.explain_rollback().await);
         }
         Ok(answer)
+    }
+
+    fn explain_rollback(&mut self) -> BoxFuture<'_, Cause> {
+        Box::pin(async {
+            match self.0.connection.lock_handle().await {
+                Ok(mut handle) => {
+                    handle.last_error().map_or(Cause::RolledBack, |error| Cause::Database(error.into()))
+                }
+                Err(error) => error.into(),
+            }
+        })
     }
 }
 

@@ -4,6 +4,7 @@
 
 mod methods;
 mod names;
+mod unary_calls;
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -13,6 +14,7 @@ use prost_types::field_descriptor_proto::{Label, Type};
 use protox::prost_reflect::DescriptorPool;
 
 use crate::names::in_rust;
+use crate::unary_calls::{shorten_client_calls, shorten_unary_calls};
 
 const FILES: [&str; 27] = [
     "catalog",
@@ -70,7 +72,9 @@ fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
     take_as_bytes(&mut descriptors, "ReadChangesResponse", "changes", Label::Repeated)?;
     let peers = protox::compile([root.join("earlybird/cluster/v1/peer.proto")], [&root])?;
     tonic_prost_build::configure().out_dir(out).compile_fds(peers)?;
-    unbox_methods(&out.join("earlybird.cluster.v1.rs"))?;
+    for rewrite in [unbox_methods, shorten_unary_calls, shorten_client_calls] {
+        rewrite(&out.join("earlybird.cluster.v1.rs"))?;
+    }
     compile_servers(&out.join("servers"), descriptors.clone())?;
     tonic_prost_build::configure()
         .build_server(false)
@@ -84,7 +88,7 @@ fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
         .boxed(".earlybird.v1.SessionResponse.result.order")
         .skip_debug(["earlybird.v1.RefundAccount", "earlybird.v1.Receiver"])
         .compile_fds(descriptors)?;
-    Ok(())
+    shorten_client_calls(&out.join("earlybird.v1.rs"))
 }
 
 /// Compiles what servers implement. The sessions of `Seating` are left out, because each server chooses their codec (`src/session.rs`).
@@ -101,32 +105,6 @@ fn compile_servers(out: &Path, mut descriptors: FileDescriptorSet) -> Result<(),
         .compile_fds(descriptors)?;
     unbox_methods(&out.join("earlybird.v1.rs"))?;
     shorten_unary_calls(&out.join("earlybird.v1.rs"))
-}
-
-/// Replaces the body of each unary method with a call of `src/unary.rs`.
-fn shorten_unary_calls(file: &Path) -> Result<(), Box<dyn Error>> {
-    const START: &str = "                    #[allow(non_camel_case_types)]\n";
-    const END: &str = "\n                }\n";
-    let code = std::fs::read_to_string(file)?;
-    let code = code.replace("B: Body + ", "B: Body<Data = Bytes> + ");
-    let mut parts = code.split(START);
-    let mut shortened = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let (arm, rest) = part.split_once(END).ok_or("a method has no end")?;
-        if !arm.contains("grpc.unary(") {
-            shortened += &format!("{START}{part}");
-            continue;
-        }
-        let method = arm.split_once("<T as ").and_then(|(_, call)| call.split_once('('));
-        let (method, _) = method.ok_or("a method calls no service")?;
-        shortened += &format!(
-            "                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {{
-                        <T as {method}(&inner, request).await
-                    }}){END}{rest}"
-        );
-    }
-    Ok(std::fs::write(file, shortened)?)
 }
 
 /// Rewrites the traits of servers so that a plain `async fn` implements each method. With `async_trait` a call allocates once more, and the

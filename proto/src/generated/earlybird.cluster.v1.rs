@@ -333,7 +333,7 @@ pub mod peer_client {
     }
     impl<T> PeerClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -353,6 +353,8 @@ pub mod peer_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -404,22 +406,9 @@ pub mod peer_client {
             tonic::Response<super::HandOverResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/HandOver",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "HandOver"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/HandOver", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Announces a bucket to the node that will own it. It answers when it has read the states of the performances ahead: all
         /// of their journals but for the last entries, or as much as it could in a few seconds.
@@ -430,22 +419,9 @@ pub mod peer_client {
             tonic::Response<super::PrepareResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/Prepare",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "Prepare"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/Prepare", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Tells a node that a bucket is its own from here on. Its journals are whole, so the new owner reads what it lacks in the
         /// store. It answers when the performances are served.
@@ -456,44 +432,18 @@ pub mod peer_client {
             tonic::Response<super::ReceiveResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/Receive",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "Receive"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/Receive", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// What the node's active performances cost it.
         pub async fn loads(
             &mut self,
             request: impl tonic::IntoRequest<super::LoadsRequest>,
         ) -> std::result::Result<tonic::Response<super::LoadsResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/Loads",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "Loads"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/Loads", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Reads the figures of a performance for a waiting room, on the performance's owner node.
         pub async fn read_date(
@@ -503,22 +453,9 @@ pub mod peer_client {
             tonic::Response<super::ReadDateResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/ReadDate",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "ReadDate"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/ReadDate", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Admits buyers for a waiting room, on the performance's owner node. It answers when the admissions are durable. After any error that
         /// is not in the response, they may have happened.
@@ -529,22 +466,9 @@ pub mod peer_client {
             tonic::Response<super::AdmissionsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/Admit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "Admit"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/Admit", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Reads the durable admission of one buyer, on the performance's owner node.
         pub async fn read_admission(
@@ -554,22 +478,9 @@ pub mod peer_client {
             tonic::Response<super::AdmissionsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/ReadAdmission",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "ReadAdmission"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/ReadAdmission", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Removes an erased buyer from the memory of all waiting rooms of the node. Their logs have lost the id before.
         pub async fn forget_entrant(
@@ -579,22 +490,9 @@ pub mod peer_client {
             tonic::Response<super::ForgetEntrantResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/ForgetEntrant",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "ForgetEntrant"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/ForgetEntrant", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Reads a buyer's holds and waitlist entries in the node's performances.
         pub async fn read_claims(
@@ -604,22 +502,9 @@ pub mod peer_client {
             tonic::Response<super::ReadClaimsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.cluster.v1.Peer/ReadClaims",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.cluster.v1.Peer", "ReadClaims"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.cluster.v1.Peer/ReadClaims", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -765,7 +650,7 @@ pub mod peer_server {
     impl<T, B> tonic::codegen::Service<http::Request<B>> for PeerServer<T>
     where
         T: Peer,
-        B: Body + std::marker::Send + 'static,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
         type Response = http::Response<tonic::body::Body>;
@@ -780,395 +665,58 @@ pub mod peer_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.cluster.v1.Peer/HandOver" => {
-                    #[allow(non_camel_case_types)]
-                    struct HandOverSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::HandOverRequest>
-                    for HandOverSvc<T> {
-                        type Response = super::HandOverResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::HandOverRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::hand_over(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = HandOverSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::hand_over(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/Prepare" => {
-                    #[allow(non_camel_case_types)]
-                    struct PrepareSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::PrepareRequest>
-                    for PrepareSvc<T> {
-                        type Response = super::PrepareResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::PrepareRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::prepare(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PrepareSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::prepare(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/Receive" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReceiveSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::ReceiveRequest>
-                    for ReceiveSvc<T> {
-                        type Response = super::ReceiveResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReceiveRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::receive(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReceiveSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::receive(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/Loads" => {
-                    #[allow(non_camel_case_types)]
-                    struct LoadsSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::LoadsRequest>
-                    for LoadsSvc<T> {
-                        type Response = super::LoadsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::LoadsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::loads(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = LoadsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::loads(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/ReadDate" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReadDateSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::ReadDateRequest>
-                    for ReadDateSvc<T> {
-                        type Response = super::ReadDateResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReadDateRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::read_date(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReadDateSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::read_date(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/Admit" => {
-                    #[allow(non_camel_case_types)]
-                    struct AdmitSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::AdmitRequest>
-                    for AdmitSvc<T> {
-                        type Response = super::AdmissionsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::AdmitRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::admit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AdmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::admit(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/ReadAdmission" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReadAdmissionSvc<T: Peer>(pub Arc<T>);
-                    impl<
-                        T: Peer,
-                    > tonic::server::UnaryService<super::ReadAdmissionRequest>
-                    for ReadAdmissionSvc<T> {
-                        type Response = super::AdmissionsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReadAdmissionRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::read_admission(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReadAdmissionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::read_admission(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/ForgetEntrant" => {
-                    #[allow(non_camel_case_types)]
-                    struct ForgetEntrantSvc<T: Peer>(pub Arc<T>);
-                    impl<
-                        T: Peer,
-                    > tonic::server::UnaryService<super::ForgetEntrantRequest>
-                    for ForgetEntrantSvc<T> {
-                        type Response = super::ForgetEntrantResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ForgetEntrantRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::forget_entrant(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ForgetEntrantSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::forget_entrant(inner, request).await)
+                    }))
                 }
                 "/earlybird.cluster.v1.Peer/ReadClaims" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReadClaimsSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::ReadClaimsRequest>
-                    for ReadClaimsSvc<T> {
-                        type Response = super::ReadClaimsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReadClaimsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::read_claims(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReadClaimsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Peer>::read_claims(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {

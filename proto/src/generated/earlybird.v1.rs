@@ -932,7 +932,7 @@ pub mod catalog_client {
     }
     impl<T> CatalogClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -952,6 +952,8 @@ pub mod catalog_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -1004,22 +1006,9 @@ pub mod catalog_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ImportVenueRequest>,
         ) -> std::result::Result<tonic::Response<super::Venue>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/ImportVenue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ImportVenue"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ImportVenue", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Reads a file as `ImportVenue` does, and stores nothing. It needs the role `admin`, and ignores `venue_id` and `request_id`.
         ///
@@ -1031,44 +1020,18 @@ pub mod catalog_client {
             tonic::Response<super::PreviewVenueResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/PreviewVenue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "PreviewVenue"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/PreviewVenue", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a venue without its seats. `NOT_FOUND` (`VENUE_NOT_FOUND`).
         pub async fn get_venue(
             &mut self,
             request: impl tonic::IntoRequest<super::GetVenueRequest>,
         ) -> std::result::Result<tonic::Response<super::Venue>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/GetVenue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "GetVenue"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/GetVenue", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Changes the name, time zone, front or wheelchair categories of a venue. The last two apply to performances that are created
         /// afterwards. Its seats never change: another seating plan is another venue. Nor do the terms of
@@ -1080,22 +1043,9 @@ pub mod catalog_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateVenueRequest>,
         ) -> std::result::Result<tonic::Response<super::Venue>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/UpdateVenue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "UpdateVenue"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/UpdateVenue", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Deletes a venue at which there are no performances, but for deleted ones: from then on it is `NOT_FOUND`. Its name is not given again.
         ///
@@ -1108,22 +1058,9 @@ pub mod catalog_client {
             tonic::Response<super::DeleteVenueResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/DeleteVenue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "DeleteVenue"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/DeleteVenue", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists venues by name.
         pub async fn list_venues(
@@ -1133,22 +1070,9 @@ pub mod catalog_client {
             tonic::Response<super::ListVenuesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/ListVenues",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ListVenues"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ListVenues", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the seats of a venue with their labels and positions, in the order of their index. They never change, so keep them: a
         /// buyer may list 300,000 in a minute, then it is `RESOURCE_EXHAUSTED` (`OVERLOADED`) until that is over.
@@ -1159,22 +1083,9 @@ pub mod catalog_client {
             tonic::Response<super::ListSeatsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/ListSeats",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ListSeats"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ListSeats", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Creates a performance at a venue.
         ///
@@ -1185,44 +1096,18 @@ pub mod catalog_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreatePerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::Performance>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/CreatePerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "CreatePerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/CreatePerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a performance. `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
         pub async fn get_performance(
             &mut self,
             request: impl tonic::IntoRequest<super::GetPerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::Performance>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/GetPerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "GetPerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/GetPerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists performances by name. A buyer may list 30,000 in a minute; each counts as ten seats of `ListSeats`.
         pub async fn list_performances(
@@ -1232,22 +1117,9 @@ pub mod catalog_client {
             tonic::Response<super::ListPerformancesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/ListPerformances",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ListPerformances"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ListPerformances", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Checks the id and the fields of a venue, and changes nothing. It needs the role `admin`. It does not read a seating plan.
         ///
@@ -1259,22 +1131,9 @@ pub mod catalog_client {
             tonic::Response<super::ValidateVenueResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/ValidateVenue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ValidateVenue"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ValidateVenue", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Checks a new or changed performance, and changes nothing. It needs the role `admin`. The venue does not have to exist yet.
         ///
@@ -1286,22 +1145,9 @@ pub mod catalog_client {
             tonic::Response<super::ValidatePerformanceResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Catalog/ValidatePerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Catalog", "ValidatePerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ValidatePerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -1581,7 +1427,7 @@ pub mod shows_client {
     }
     impl<T> ShowsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -1601,6 +1447,8 @@ pub mod shows_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -1651,22 +1499,9 @@ pub mod shows_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreateShowRequest>,
         ) -> std::result::Result<tonic::Response<super::Show>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Shows/CreateShow",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Shows", "CreateShow"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/CreateShow", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a show with all of its dates, past ones included. `NOT_FOUND` (`SHOW_NOT_FOUND`).
         /// The `dates` of the show come from a copy that is refreshed periodically.
@@ -1674,22 +1509,9 @@ pub mod shows_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetShowRequest>,
         ) -> std::result::Result<tonic::Response<super::Show>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Shows/GetShow",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Shows", "GetShow"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/GetShow", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Changes fields of a show.
         ///
@@ -1698,22 +1520,9 @@ pub mod shows_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateShowRequest>,
         ) -> std::result::Result<tonic::Response<super::Show>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Shows/UpdateShow",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Shows", "UpdateShow"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/UpdateShow", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Deletes a show. Its performances stay as they are. Errors: `NOT_FOUND` (`SHOW_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`).
         pub async fn delete_show(
@@ -1723,22 +1532,9 @@ pub mod shows_client {
             tonic::Response<super::DeleteShowResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Shows/DeleteShow",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Shows", "DeleteShow"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/DeleteShow", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Finds shows that have a date which fits in all that is asked for. A page goes on behind the last show of the page before, whatever
         /// changes meanwhile. A buyer may search ten times a second, or less often if hundreds of dates are found; beyond it is
@@ -1750,22 +1546,9 @@ pub mod shows_client {
             tonic::Response<super::SearchShowsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Shows/SearchShows",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Shows", "SearchShows"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/SearchShows", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Checks a new or changed show, and changes nothing. It needs the role `admin`.
         ///
@@ -1777,22 +1560,9 @@ pub mod shows_client {
             tonic::Response<super::ValidateShowResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Shows/ValidateShow",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Shows", "ValidateShow"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/ValidateShow", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -2006,7 +1776,7 @@ pub mod waitlist_client {
     }
     impl<T> WaitlistClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -2026,6 +1796,8 @@ pub mod waitlist_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -2079,22 +1851,9 @@ pub mod waitlist_client {
             &mut self,
             request: impl tonic::IntoRequest<super::JoinWaitlistRequest>,
         ) -> std::result::Result<tonic::Response<super::WaitlistEntry>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Waitlist/JoinWaitlist",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Waitlist", "JoinWaitlist"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/JoinWaitlist", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Stops queueing for a seat, or as a group. `NOT_FOUND` (`NOT_WAITING`).
         pub async fn leave_waitlist(
@@ -2104,44 +1863,18 @@ pub mod waitlist_client {
             tonic::Response<super::LeaveWaitlistResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Waitlist/LeaveWaitlist",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Waitlist", "LeaveWaitlist"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/LeaveWaitlist", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a buyer's place in the queue of a seat. `NOT_FOUND` (`NOT_WAITING`).
         pub async fn get_waitlist_entry(
             &mut self,
             request: impl tonic::IntoRequest<super::GetWaitlistEntryRequest>,
         ) -> std::result::Result<tonic::Response<super::WaitlistEntry>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Waitlist/GetWaitlistEntry",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Waitlist", "GetWaitlistEntry"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/GetWaitlistEntry", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the places of one buyer in a performance, by seat.
         pub async fn list_waitlist_entries(
@@ -2151,22 +1884,9 @@ pub mod waitlist_client {
             tonic::Response<super::ListWaitlistEntriesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Waitlist/ListWaitlistEntries",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Waitlist", "ListWaitlistEntries"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/ListWaitlistEntries", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Streams what a waiter needs to hear: the offers that are open, then new ones and those that lapsed.
         ///
@@ -3133,7 +2853,7 @@ pub mod orders_client {
     }
     impl<T> OrdersClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -3153,6 +2873,8 @@ pub mod orders_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -3211,22 +2933,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::PayHoldRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/PayHold",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "PayHold"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/PayHold", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Gives up a Stripe payment that is `PAYING`, so that the buyer can pay the hold in another way. The state of the returned order is the
         /// outcome:
@@ -3241,22 +2950,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CancelPaymentRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/CancelPayment",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "CancelPayment"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/CancelPayment", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Begins to pay a hold in your own way: by another provider, a card terminal, an invoice, or cash. No provider is asked, and the order is
         /// `PAYING` until `SettlePayment` says what became of the money. If nobody has said it by `settle_deadline`, the order is `DECLINED` with
@@ -3268,22 +2964,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::BeginPaymentRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/BeginPayment",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "BeginPayment"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/BeginPayment", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Says what became of the money of an order that `BeginPayment` has made. Saying it again, however late, changes nothing and brings the
         /// order as it is by now.
@@ -3297,22 +2980,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SettlePaymentRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/SettlePayment",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "SettlePayment"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/SettlePayment", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Says whether a refund of such an order was paid back. Its seats stay sold until then. Saying it again changes nothing.
         ///
@@ -3324,44 +2994,18 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SettleRefundRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/SettleRefund",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "SettleRefund"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/SettleRefund", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns an order. If it waits for a `next_action`, the provider is asked first, for up to three seconds. `NOT_FOUND` (`ORDER_NOT_FOUND`).
         pub async fn get_order(
             &mut self,
             request: impl tonic::IntoRequest<super::GetOrderRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/GetOrder",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "GetOrder"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/GetOrder", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists orders, newest first or oldest first. Whatever comes meanwhile, the pages have each order once that there was when the first
         /// of them was read.
@@ -3377,22 +3021,9 @@ pub mod orders_client {
             tonic::Response<super::ListOrdersResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/ListOrders",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "ListOrders"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/ListOrders", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Refunds an order or some of its seats. The seats stay sold until the provider has agreed; then each goes to the first
         /// of its waitlist or is free. A buyer is bound by the performance's `refund_policy`, an administrator is not. Each seat
@@ -3416,22 +3047,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RefundOrderRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/RefundOrder",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "RefundOrder"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/RefundOrder", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Tells what `RefundOrder` would give back now, and changes nothing. Errors: those of `RefundOrder` but
         /// `REFUND_ACCOUNT_REQUIRED`.
@@ -3442,22 +3060,9 @@ pub mod orders_client {
             tonic::Response<super::QuoteRefundResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/QuoteRefund",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "QuoteRefund"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/QuoteRefund", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Cancels an order that is `AWAITING_DEPOSIT`. The provider closes the virtual account first, and then the seats are released. The
         /// state of the returned order is the outcome:
@@ -3474,22 +3079,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CancelDepositRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/CancelDeposit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "CancelDeposit"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/CancelDeposit", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Replaces seats of a paid order with free seats of the same performance, all or none. No money moves: each new seat takes over the
         /// charge of its old seat. The old seats come back as after a refund. The order keeps its `pay_time`.
@@ -3503,22 +3095,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ExchangeSeatsRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/ExchangeSeats",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "ExchangeSeats"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/ExchangeSeats", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Puts seats of a paid order on sale again, under the performance's `resale_policy`. Their codes are void at once. When the next buyer has
         /// paid, the order gets a refund with the reason `RESALE`.
@@ -3529,22 +3108,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ListForResaleRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/ListForResale",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "ListForResale"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/ListForResale", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Tells the payout of a listing, or why there would be none. It does not ask the payment provider, as `ListForResale` does.
         pub async fn quote_resale(
@@ -3554,22 +3120,9 @@ pub mod orders_client {
             tonic::Response<super::QuoteResaleResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/QuoteResale",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "QuoteResale"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/QuoteResale", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Takes listed seats back, with new codes. A seller cannot withdraw a seat that another buyer holds. For an administrator, such a seat
         /// returns if its hold ends unpaid.
@@ -3579,22 +3132,9 @@ pub mod orders_client {
             &mut self,
             request: impl tonic::IntoRequest<super::WithdrawFromResaleRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Orders/WithdrawFromResale",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Orders", "WithdrawFromResale"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Orders/WithdrawFromResale", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -4138,7 +3678,7 @@ pub mod seating_client {
     }
     impl<T> SeatingClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -4158,6 +3698,8 @@ pub mod seating_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -4207,22 +3749,9 @@ pub mod seating_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetSeatMapRequest>,
         ) -> std::result::Result<tonic::Response<super::SeatMap>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Seating/GetSeatMap",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Seating", "GetSeatMap"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Seating/GetSeatMap", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Streams the state of all seats and then what changes, at most ten times a second. Each message also tells whether the sale is
         /// paused or the performance cancelled, and its `etag`. When one of these changes, it is sent although no seat does: an opening that is
@@ -4268,22 +3797,9 @@ pub mod seating_client {
             &mut self,
             request: impl tonic::IntoRequest<super::HoldSeatsRequest>,
         ) -> std::result::Result<tonic::Response<super::Hold>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Seating/HoldSeats",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Seating", "HoldSeats"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Seating/HoldSeats", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Holds the best seats that are free: side by side where possible, near the front and the axis of the hall, leaving no
         /// single seat between taken ones.
@@ -4297,22 +3813,9 @@ pub mod seating_client {
             &mut self,
             request: impl tonic::IntoRequest<super::HoldBestAvailableRequest>,
         ) -> std::result::Result<tonic::Response<super::Hold>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Seating/HoldBestAvailable",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Seating", "HoldBestAvailable"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Seating/HoldBestAvailable", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Gives a hold a new life, within the limits of the performance. A failed attempt changes no deadline.
         ///
@@ -4322,22 +3825,9 @@ pub mod seating_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ExtendHoldRequest>,
         ) -> std::result::Result<tonic::Response<super::Hold>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Seating/ExtendHold",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Seating", "ExtendHold"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Seating/ExtendHold", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Gives the seats of a hold back; each goes to the first of its waitlist or is free.
         ///
@@ -4346,44 +3836,18 @@ pub mod seating_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ReleaseHoldRequest>,
         ) -> std::result::Result<tonic::Response<super::Hold>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Seating/ReleaseHold",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Seating", "ReleaseHold"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Seating/ReleaseHold", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a hold that is live. `NOT_FOUND` (`HOLD_NOT_FOUND`) when it was released, expired or paid.
         pub async fn get_hold(
             &mut self,
             request: impl tonic::IntoRequest<super::GetHoldRequest>,
         ) -> std::result::Result<tonic::Response<super::Hold>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Seating/GetHold",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Seating", "GetHold"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Seating/GetHold", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the live holds and offers of one buyer in a performance, oldest first.
         pub async fn list_holds(
@@ -4393,22 +3857,9 @@ pub mod seating_client {
             tonic::Response<super::ListHoldsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Seating/ListHolds",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Seating", "ListHolds"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Seating/ListHolds", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Many commands and replies over one stream: the fast way for a busy frontend.
         ///
@@ -4823,7 +4274,7 @@ pub mod admin_client {
     }
     impl<T> AdminClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -4843,6 +4294,8 @@ pub mod admin_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -4892,22 +4345,9 @@ pub mod admin_client {
             &mut self,
             request: impl tonic::IntoRequest<super::AuditPerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::AuditReport>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/AuditPerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "AuditPerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/AuditPerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Takes free seats out of the sale, all or none. `FAILED_PRECONDITION` (`SEAT_NOT_FREE`, metadata `seats`).
         pub async fn block_seats(
@@ -4917,22 +4357,9 @@ pub mod admin_client {
             tonic::Response<super::BlockSeatsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/BlockSeats",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "BlockSeats"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/BlockSeats", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Puts blocked seats back; each goes to the first of its waitlist or is free. `FAILED_PRECONDITION`
         /// (`SEAT_NOT_BLOCKED`, metadata `seats`).
@@ -4943,22 +4370,9 @@ pub mod admin_client {
             tonic::Response<super::UnblockSeatsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/UnblockSeats",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "UnblockSeats"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/UnblockSeats", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Deletes a performance of which nobody has ever held a seat: from then on it is `NOT_FOUND`. Its name is not given again.
         /// `FAILED_PRECONDITION` (`PERFORMANCE_IN_USE`: cancel it instead; `OLDER_NODES`).
@@ -4969,22 +4383,9 @@ pub mod admin_client {
             tonic::Response<super::DeletePerformanceResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/DeletePerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "DeletePerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/DeletePerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Interrupts a sale: whoever wants to hold seats or join a waitlist is told `FAILED_PRECONDITION` (`SALE_PAUSED`) with the reason.
         /// What is held can be paid, extended and given back as before, and a seat that comes back is offered to who waits for it. Frontends
@@ -4998,22 +4399,9 @@ pub mod admin_client {
             tonic::Response<super::PauseSaleResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/PauseSale",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "PauseSale"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/PauseSale", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lets a paused sale go on. `FAILED_PRECONDITION` (`SALE_NOT_PAUSED`, `PERFORMANCE_CANCELLED`).
         pub async fn resume_sale(
@@ -5023,22 +4411,9 @@ pub mod admin_client {
             tonic::Response<super::ResumeSaleResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/ResumeSale",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "ResumeSale"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/ResumeSale", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Changes a performance while it is sold: its name, times, prices, limits and refunds, from the next command on. A hold keeps the price
         /// and the deadline that it was given, and an order the refund policy under which its payment began, unless the new one gives more back
@@ -5052,22 +4427,9 @@ pub mod admin_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UpdatePerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::Performance>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/UpdatePerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "UpdatePerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/UpdatePerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Moves a performance to another date. Tickets stay valid, their holders get a mail, and orders from before the call are refunded in full
         /// until `full_refund_close_time`. These times move by the same span as the start:
@@ -5082,22 +4444,9 @@ pub mod admin_client {
             &mut self,
             request: impl tonic::IntoRequest<super::PostponePerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::Performance>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/PostponePerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "PostponePerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/PostponePerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Ends the sale of a performance that will not take place, for good: holds are released, waitlists are emptied, and
         /// whoever wants seats is told `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`). A job then refunds every order in full, at a
@@ -5110,22 +4459,9 @@ pub mod admin_client {
             tonic::Response<super::CancelPerformanceResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/CancelPerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "CancelPerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/CancelPerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Ends a refund that the provider neither makes nor refuses for good: it is `FAILED`, and its seats stay sold. If the provider's record
         /// shows that the money went back, the refund is completed instead; while it may be on its way, the order stays `REFUNDING`. What was paid
@@ -5135,22 +4471,9 @@ pub mod admin_client {
             &mut self,
             request: impl tonic::IntoRequest<super::EndRefundRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/EndRefund",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "EndRefund"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/EndRefund", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists what administrators have changed through the API, the latest first: calls that change something and need the role `admin`,
         /// and their refunds, but for those in a `Session`. The journals of performances name their callers, too: see `AuditPerformance`.
@@ -5161,22 +4484,9 @@ pub mod admin_client {
             tonic::Response<super::ListAdminCallsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/ListAdminCalls",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "ListAdminCalls"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/ListAdminCalls", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns how the sale of a performance goes: what its owner has counted since it has the performance in memory. For rates, ask again
         /// and subtract.
@@ -5184,22 +4494,9 @@ pub mod admin_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetSaleFiguresRequest>,
         ) -> std::result::Result<tonic::Response<super::SaleFigures>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Admin/GetSaleFigures",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Admin", "GetSaleFigures"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/GetSaleFigures", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -5353,7 +4650,7 @@ pub mod members_client {
     }
     impl<T> MembersClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -5373,6 +4670,8 @@ pub mod members_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -5454,22 +4753,9 @@ pub mod members_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetMemberRequest>,
         ) -> std::result::Result<tonic::Response<super::Member>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Members/GetMember",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Members", "GetMember"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Members/GetMember", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists members by id. Needs the role `bff` or `admin`.
         pub async fn list_members(
@@ -5479,22 +4765,9 @@ pub mod members_client {
             tonic::Response<super::ListMembersResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Members/ListMembers",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Members", "ListMembers"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Members/ListMembers", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Forgets a member; one that is not there is forgotten already. The member's orders and coupons stay. Needs the role
         /// `admin`.
@@ -5505,22 +4778,9 @@ pub mod members_client {
             tonic::Response<super::DeleteMemberResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Members/DeleteMember",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Members", "DeleteMember"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Members/DeleteMember", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -5710,7 +4970,7 @@ pub mod jobs_client {
     }
     impl<T> JobsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -5730,6 +4990,8 @@ pub mod jobs_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -5778,19 +5040,9 @@ pub mod jobs_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetJobRequest>,
         ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static("/earlybird.v1.Jobs/GetJob");
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("earlybird.v1.Jobs", "GetJob"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/GetJob", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists jobs, newest first.
         pub async fn list_jobs(
@@ -5800,44 +5052,18 @@ pub mod jobs_client {
             tonic::Response<super::ListJobsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Jobs/ListJobs",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Jobs", "ListJobs"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/ListJobs", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Starts a job by hand. `INVALID_ARGUMENT` (`INVALID_FIELD`) names the kinds that there are, or the argument.
         pub async fn start_job(
             &mut self,
             request: impl tonic::IntoRequest<super::StartJobRequest>,
         ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Jobs/StartJob",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Jobs", "StartJob"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/StartJob", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Stops a job: one that nobody has begun at once, one that is running after its step. What it did stays done. A job that
         /// has ended is returned as it is, so a repetition does no harm. `NOT_FOUND` (`JOB_NOT_FOUND`).
@@ -5845,22 +5071,9 @@ pub mod jobs_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CancelJobRequest>,
         ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Jobs/CancelJob",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Jobs", "CancelJob"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/CancelJob", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -6315,7 +5528,7 @@ pub mod coupons_client {
     }
     impl<T> CouponsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -6335,6 +5548,8 @@ pub mod coupons_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -6387,44 +5602,18 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreateCampaignRequest>,
         ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/CreateCampaign",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "CreateCampaign"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/CreateCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a campaign. Needs the role `bff` or `admin`.
         pub async fn get_campaign(
             &mut self,
             request: impl tonic::IntoRequest<super::GetCampaignRequest>,
         ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/GetCampaign",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "GetCampaign"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/GetCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists campaigns by name. Needs the role `bff` or `admin`.
         pub async fn list_campaigns(
@@ -6434,22 +5623,9 @@ pub mod coupons_client {
             tonic::Response<super::ListCampaignsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/ListCampaigns",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "ListCampaigns"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ListCampaigns", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
         /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
@@ -6460,22 +5636,9 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateCampaignRequest>,
         ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/UpdateCampaign",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "UpdateCampaign"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/UpdateCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Sets when a campaign ends, in whatever state it is. Coupons that were issued keep their own dates. A repetition does no harm. Needs
         /// the role `admin`.
@@ -6483,22 +5646,9 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::EndCampaignRequest>,
         ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/EndCampaign",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "EndCampaign"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/EndCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Issues a coupon to a member, also of a campaign whose coupons cannot be claimed. Needs the role `admin`. Errors: as
         /// `ClaimCoupon`.
@@ -6506,22 +5656,9 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::IssueCouponRequest>,
         ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/IssueCoupon",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "IssueCoupon"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/IssueCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Issues a coupon to each of many members: a job, whose progress `GetJob` shows. One coupon for each member, however
         /// often the job runs or crashes; members who had as many as the campaign grants are passed over. Needs the role `admin`.
@@ -6530,22 +5667,9 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::IssueCouponsRequest>,
         ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/IssueCoupons",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "IssueCoupons"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/IssueCoupons", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
         /// `claimable`. Many claims are decided together; the stock is never exceeded.
@@ -6558,22 +5682,9 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ClaimCouponRequest>,
         ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/ClaimCoupon",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "ClaimCoupon"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ClaimCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Takes a coupon back that was not used: it is `EXPIRED` at once. Its place in the stock stays taken. One that has expired is returned as
         /// it is. Needs the role `admin`.
@@ -6583,44 +5694,18 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RevokeCouponRequest>,
         ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/RevokeCoupon",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "RevokeCoupon"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/RevokeCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a coupon.
         pub async fn get_coupon(
             &mut self,
             request: impl tonic::IntoRequest<super::GetCouponRequest>,
         ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/GetCoupon",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "GetCoupon"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/GetCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the coupons of a member, newest first.
         pub async fn list_coupons(
@@ -6630,22 +5715,9 @@ pub mod coupons_client {
             tonic::Response<super::ListCouponsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/ListCoupons",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "ListCoupons"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ListCoupons", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Tells what a hold costs with these tickets and a coupon, and changes nothing. Pay with `payable_minor` as the amount.
         ///
@@ -6657,22 +5729,9 @@ pub mod coupons_client {
             &mut self,
             request: impl tonic::IntoRequest<super::QuotePriceRequest>,
         ) -> std::result::Result<tonic::Response<super::PriceQuote>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Coupons/QuotePrice",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Coupons", "QuotePrice"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/QuotePrice", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -7190,7 +6249,7 @@ pub mod payments_client {
     }
     impl<T> PaymentsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -7210,6 +6269,8 @@ pub mod payments_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -7291,22 +6352,9 @@ pub mod payments_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetReportRequest>,
         ) -> std::result::Result<tonic::Response<super::Report>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Payments/GetReport",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Payments", "GetReport"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Payments/GetReport", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the figures with which a performance is settled: its tickets by type and price, tax, and attendance. The sums are those of
         /// `GetReport`.
@@ -7314,22 +6362,9 @@ pub mod payments_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetSettlementRequest>,
         ) -> std::result::Result<tonic::Response<super::Settlement>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Payments/GetSettlement",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Payments", "GetSettlement"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Payments/GetSettlement", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the differences with the provider's books that are for people, oldest first. They were found by the comparisons that
         /// nodes make by themselves, or by `Reconcile` with `repair`. One is gone once both sides agree, which the next comparison sees.
@@ -7342,22 +6377,9 @@ pub mod payments_client {
             tonic::Response<super::ListDifferencesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Payments/ListDifferences",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Payments", "ListDifferences"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Payments/ListDifferences", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Closes a difference that may stay as it is. It is open again if the amounts change, or if the provider refuses a
         /// later refund.
@@ -7371,22 +6393,9 @@ pub mod payments_client {
             tonic::Response<super::PaymentDifference>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Payments/CloseDifference",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Payments", "CloseDifference"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Payments/CloseDifference", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -7809,7 +6818,7 @@ pub mod cluster_client {
     }
     impl<T> ClusterClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -7829,6 +6838,8 @@ pub mod cluster_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -7877,22 +6888,9 @@ pub mod cluster_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetClusterRequest>,
         ) -> std::result::Result<tonic::Response<super::ClusterView>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/GetCluster",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "GetCluster"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/GetCluster", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists performances by name, each with its owner and what it is doing.
         pub async fn list_placements(
@@ -7902,22 +6900,9 @@ pub mod cluster_client {
             tonic::Response<super::ListPlacementsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/ListPlacements",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "ListPlacements"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/ListPlacements", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns who owns a performance, so that a client may connect straight to it. For frontends. A node that is not the owner
         /// any more answers `NOT_OWNER`; then ask again. `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
@@ -7925,44 +6910,18 @@ pub mod cluster_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetRoutingRequest>,
         ) -> std::result::Result<tonic::Response<super::Routing>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/GetRouting",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "GetRouting"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/GetRouting", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Computes what `ApplyRebalance` would do now, and changes nothing.
         pub async fn plan_rebalance(
             &mut self,
             request: impl tonic::IntoRequest<super::PlanRebalanceRequest>,
         ) -> std::result::Result<tonic::Response<super::RebalancePlan>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/PlanRebalance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "PlanRebalance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/PlanRebalance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Moves buckets until no node has much more or less than its share. The plan comes first, then the progress after each
         /// move, and the summary last. A call that is dropped lets the moves that are under way end and begins no other. Any node
@@ -8029,22 +6988,9 @@ pub mod cluster_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UndrainNodeRequest>,
         ) -> std::result::Result<tonic::Response<super::ClusterNode>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/UndrainNode",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "UndrainNode"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/UndrainNode", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Brings a performance to a node and keeps it there, as long as that node can own. Pinned to the same node already, it stays
         /// as it is; pinned to another, it changes its pin.
@@ -8056,22 +7002,9 @@ pub mod cluster_client {
             &mut self,
             request: impl tonic::IntoRequest<super::PinPerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::Routing>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/PinPerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "PinPerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/PinPerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lets a performance go where the placement would have it. It stays where it is until a rebalance; one that is not pinned
         /// stays as it is. `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
@@ -8079,22 +7012,9 @@ pub mod cluster_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UnpinPerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::Routing>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/UnpinPerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "UnpinPerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/UnpinPerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Brings a performance to a node once; a rebalance may bring it back. One that is there already stays as it is.
         ///
@@ -8104,22 +7024,9 @@ pub mod cluster_client {
             &mut self,
             request: impl tonic::IntoRequest<super::MovePerformanceRequest>,
         ) -> std::result::Result<tonic::Response<super::Routing>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Cluster/MovePerformance",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Cluster", "MovePerformance"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Cluster/MovePerformance", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -8181,7 +7088,7 @@ pub mod browsers_client {
     }
     impl<T> BrowsersClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -8201,6 +7108,8 @@ pub mod browsers_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -8252,24 +7161,9 @@ pub mod browsers_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreateBrowserSessionRequest>,
         ) -> std::result::Result<tonic::Response<super::BrowserSession>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Browsers/CreateBrowserSession",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.Browsers", "CreateBrowserSession"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Browsers/CreateBrowserSession", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -8620,7 +7514,7 @@ pub mod tickets_client {
     }
     impl<T> TicketsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -8640,6 +7534,8 @@ pub mod tickets_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -8693,22 +7589,9 @@ pub mod tickets_client {
             tonic::Response<super::ListTicketsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/ListTickets",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ListTickets"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/ListTickets", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the valid tickets of an order as a PDF file with one page for each, as the confirmation mail has it. The permissions are those
         /// of `ListTickets`.
@@ -8718,22 +7601,9 @@ pub mod tickets_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetTicketsPdfRequest>,
         ) -> std::result::Result<tonic::Response<super::TicketsPdf>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/GetTicketsPdf",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "GetTicketsPdf"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/GetTicketsPdf", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Voids the code of a ticket, such as a lost or leaked one, and issues a new one. The new ticket is outside, even if the old code has
         /// entered, but its buyer can then still not refund or exchange it. A retry gets the first answer, or `TICKET_NOT_FOUND` if that ticket
@@ -8744,22 +7614,9 @@ pub mod tickets_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ReissueTicketRequest>,
         ) -> std::result::Result<tonic::Response<super::IssuedTicket>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/ReissueTicket",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ReissueTicket"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/ReissueTicket", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Offers tickets to another buyer, under the performance's `transfer_policy`. They stay valid until a buyer accepts with the `token`.
         ///
@@ -8769,44 +7626,18 @@ pub mod tickets_client {
             &mut self,
             request: impl tonic::IntoRequest<super::TransferTicketRequest>,
         ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/TransferTicket",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "TransferTicket"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/TransferTicket", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a transfer that can be accepted now. The errors are those of `AcceptTransfer`.
         pub async fn get_transfer(
             &mut self,
             request: impl tonic::IntoRequest<super::GetTransferRequest>,
         ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/GetTransfer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "GetTransfer"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/GetTransfer", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the open transfers of an order for its payer.
         pub async fn list_transfers(
@@ -8816,22 +7647,9 @@ pub mod tickets_client {
             tonic::Response<super::ListTransfersResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/ListTransfers",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ListTransfers"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/ListTransfers", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Makes the buyer the holder of a transfer's tickets, which get new codes. They count against `seats_per_buyer_max` of both buyers.
         ///
@@ -8841,44 +7659,18 @@ pub mod tickets_client {
             &mut self,
             request: impl tonic::IntoRequest<super::AcceptTransferRequest>,
         ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/AcceptTransfer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "AcceptTransfer"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/AcceptTransfer", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Withdraws a transfer that is not accepted yet. `NOT_FOUND` (`TRANSFER_NOT_FOUND`).
         pub async fn cancel_transfer(
             &mut self,
             request: impl tonic::IntoRequest<super::CancelTransferRequest>,
         ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/CancelTransfer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "CancelTransfer"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/CancelTransfer", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Gives received tickets back to the payer of their order, with new codes.
         ///
@@ -8887,22 +7679,9 @@ pub mod tickets_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ReturnTicketRequest>,
         ) -> std::result::Result<tonic::Response<super::TicketTransfer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/ReturnTicket",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ReturnTicket"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/ReturnTicket", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the public keys that verify codes.
         pub async fn list_ticket_keys(
@@ -8912,44 +7691,18 @@ pub mod tickets_client {
             tonic::Response<super::ListTicketKeysResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/ListTicketKeys",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "ListTicketKeys"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/ListTicketKeys", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Adds a signing key for the tickets that are issued from its `start_time` on. Earlier tickets keep their codes.
         pub async fn rotate_ticket_key(
             &mut self,
             request: impl tonic::IntoRequest<super::RotateTicketKeyRequest>,
         ) -> std::result::Result<tonic::Response<super::TicketKey>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Tickets/RotateTicketKey",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Tickets", "RotateTicketKey"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/RotateTicketKey", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -9465,7 +8218,7 @@ pub mod check_ins_client {
     }
     impl<T> CheckInsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -9485,6 +8238,8 @@ pub mod check_ins_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -9543,22 +8298,9 @@ pub mod check_ins_client {
             tonic::Response<super::CheckInResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.CheckIns/CheckIn",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "CheckIn"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.CheckIns/CheckIn", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Undoes the last entry or exit of a ticket, or a conflict in which an offline scanner let a person pass. A scanner may undo only its
         /// own scans. Repeating it changes nothing.
@@ -9568,22 +8310,9 @@ pub mod check_ins_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UndoCheckInRequest>,
         ) -> std::result::Result<tonic::Response<super::RecordedScan>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.CheckIns/UndoCheckIn",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "UndoCheckIn"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.CheckIns/UndoCheckIn", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists scans, the latest first.
         pub async fn list_check_ins(
@@ -9593,66 +8322,27 @@ pub mod check_ins_client {
             tonic::Response<super::ListCheckInsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.CheckIns/ListCheckIns",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "ListCheckIns"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.CheckIns/ListCheckIns", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the counts of the door, and its scanners.
         pub async fn get_door_status(
             &mut self,
             request: impl tonic::IntoRequest<super::GetDoorStatusRequest>,
         ) -> std::result::Result<tonic::Response<super::DoorStatus>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.CheckIns/GetDoorStatus",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "GetDoorStatus"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.CheckIns/GetDoorStatus", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Adds a scanner, and returns it with its token. A performance may have 1,000. A retry gets the scanner as it was created.
         pub async fn create_scanner(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateScannerRequest>,
         ) -> std::result::Result<tonic::Response<super::Scanner>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.CheckIns/CreateScanner",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "CreateScanner"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.CheckIns/CreateScanner", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Revokes a scanner. It can still upload its offline scans, but they are conflicts and change no ticket. Repeating it changes nothing.
         ///
@@ -9661,22 +8351,9 @@ pub mod check_ins_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RevokeScannerRequest>,
         ) -> std::result::Result<tonic::Response<super::Scanner>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.CheckIns/RevokeScanner",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "RevokeScanner"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.CheckIns/RevokeScanner", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the data with which a scanner decides offline, or its changes. Call it every two seconds.
         ///
@@ -9685,22 +8362,9 @@ pub mod check_ins_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetScannerTableRequest>,
         ) -> std::result::Result<tonic::Response<super::ScannerTable>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.CheckIns/GetScannerTable",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.CheckIns", "GetScannerTable"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.CheckIns/GetScannerTable", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -10137,7 +8801,7 @@ pub mod changes_client {
     }
     impl<T> ChangesClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -10157,6 +8821,8 @@ pub mod changes_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -10245,22 +8911,9 @@ pub mod changes_client {
             tonic::Response<super::ListHistoryResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Changes/ListHistory",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Changes", "ListHistory"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Changes/ListHistory", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -10506,7 +9159,7 @@ pub mod webhooks_client {
     }
     impl<T> WebhooksClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -10526,6 +9179,8 @@ pub mod webhooks_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -10577,22 +9232,9 @@ pub mod webhooks_client {
             &mut self,
             request: impl tonic::IntoRequest<super::PutReceiverRequest>,
         ) -> std::result::Result<tonic::Response<super::Receiver>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Webhooks/PutReceiver",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Webhooks", "PutReceiver"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Webhooks/PutReceiver", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists all receivers by name.
         pub async fn list_receivers(
@@ -10602,44 +9244,18 @@ pub mod webhooks_client {
             tonic::Response<super::ListReceiversResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Webhooks/ListReceivers",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Webhooks", "ListReceivers"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Webhooks/ListReceivers", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Sends nothing more to a receiver until `PutReceiver`, which then goes on from where it is. `NOT_FOUND` (`RECEIVER_NOT_FOUND`).
         pub async fn disable_receiver(
             &mut self,
             request: impl tonic::IntoRequest<super::DisableReceiverRequest>,
         ) -> std::result::Result<tonic::Response<super::Receiver>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Webhooks/DisableReceiver",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Webhooks", "DisableReceiver"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Webhooks/DisableReceiver", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Sends a message of the type `TEST`, also to a receiver that is disabled. `NOT_FOUND` (`RECEIVER_NOT_FOUND`).
         pub async fn test_receiver(
@@ -10649,22 +9265,9 @@ pub mod webhooks_client {
             tonic::Response<super::TestReceiverResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Webhooks/TestReceiver",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Webhooks", "TestReceiver"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Webhooks/TestReceiver", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists what became of changes at a receiver within the last month, the last tries first. Skipped ones stay until they are sent again.
         pub async fn list_deliveries(
@@ -10674,22 +9277,9 @@ pub mod webhooks_client {
             tonic::Response<super::ListDeliveriesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Webhooks/ListDeliveries",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Webhooks", "ListDeliveries"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Webhooks/ListDeliveries", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Passes over a change that a receiver does not accept, and for which others of its performance wait. `NOT_FOUND` (`RECEIVER_NOT_FOUND`);
         /// `INVALID_ARGUMENT` (`INVALID_FIELD`) if none waits for that change.
@@ -10700,22 +9290,9 @@ pub mod webhooks_client {
             tonic::Response<super::SkipDeliveryResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Webhooks/SkipDelivery",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Webhooks", "SkipDelivery"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Webhooks/SkipDelivery", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Sends a change again, one that was skipped or any other, with the `id` that it has. Others do not wait for it. `NOT_FOUND`
         /// (`RECEIVER_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`) if there is no such change.
@@ -10726,22 +9303,9 @@ pub mod webhooks_client {
             tonic::Response<super::ReplayDeliveryResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Webhooks/ReplayDelivery",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Webhooks", "ReplayDelivery"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Webhooks/ReplayDelivery", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -10838,7 +9402,7 @@ pub mod allotments_client {
     }
     impl<T> AllotmentsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -10858,6 +9422,8 @@ pub mod allotments_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -10910,22 +9476,9 @@ pub mod allotments_client {
             tonic::Response<super::ListAllotmentsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Allotments/ListAllotments",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Allotments", "ListAllotments"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Allotments/ListAllotments", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Releases an allotment to the public now. Its free seats are free or offered at once, and its other seats when they come back. Releasing
         /// a released allotment changes nothing.
@@ -10938,22 +9491,9 @@ pub mod allotments_client {
             tonic::Response<super::ReleaseAllotmentResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Allotments/ReleaseAllotment",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Allotments", "ReleaseAllotment"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Allotments/ReleaseAllotment", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -11127,7 +9667,7 @@ pub mod access_codes_client {
     }
     impl<T> AccessCodesClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -11147,6 +9687,8 @@ pub mod access_codes_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -11202,24 +9744,9 @@ pub mod access_codes_client {
             tonic::Response<super::CreateAccessCodesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.AccessCodes/CreateAccessCodes",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.AccessCodes", "CreateAccessCodes"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/CreateAccessCodes", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the codes of a set.
         pub async fn list_access_codes(
@@ -11229,22 +9756,9 @@ pub mod access_codes_client {
             tonic::Response<super::ListAccessCodesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.AccessCodes/ListAccessCodes",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "ListAccessCodes"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/ListAccessCodes", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing until the code is freed. A request with an
         /// `access_code` does the same, so a shop needs this method only to check a code before the buyer chooses seats. A code with
@@ -11258,22 +9772,9 @@ pub mod access_codes_client {
             tonic::Response<super::RedeemAccessCodeResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.AccessCodes/RedeemAccessCode",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "RedeemAccessCode"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/RedeemAccessCode", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Revokes a code, also for the buyers who have redeemed it. Their holds and orders stay. Every node refuses it within five seconds.
         ///
@@ -11282,22 +9783,9 @@ pub mod access_codes_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RevokeAccessCodeRequest>,
         ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.AccessCodes/RevokeAccessCode",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "RevokeAccessCode"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/RevokeAccessCode", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Frees a code from all its buyers, so that it has room for `buyers_max` new ones. Their holds and orders stay, and still count towards
         /// `tickets_max`. Every node follows within five seconds.
@@ -11307,22 +9795,9 @@ pub mod access_codes_client {
             &mut self,
             request: impl tonic::IntoRequest<super::FreeAccessCodeRequest>,
         ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.AccessCodes/FreeAccessCode",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.AccessCodes", "FreeAccessCode"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/FreeAccessCode", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -11527,7 +10002,7 @@ pub mod box_office_client {
     }
     impl<T> BoxOfficeClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -11547,6 +10022,8 @@ pub mod box_office_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -11597,22 +10074,9 @@ pub mod box_office_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SellHoldRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.BoxOffice/SellHold",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "SellHold"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/SellHold", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Gives free seats away, all or none, as a `PAID` order of zero without a booking fee. Sale phases and the buyer's limits do not apply.
         ///
@@ -11621,22 +10085,9 @@ pub mod box_office_client {
             &mut self,
             request: impl tonic::IntoRequest<super::IssueComplimentaryRequest>,
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.BoxOffice/IssueComplimentary",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "IssueComplimentary"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/IssueComplimentary", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Keeps free seats for a customer who pays later, such as one on the telephone. It is a hold with `box_office` that lasts up to 14 days,
         /// is always durable, and cannot be extended. `SellHold` sells it, and `Seating.ReleaseHold` ends it.
@@ -11647,22 +10098,9 @@ pub mod box_office_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreateLongHoldRequest>,
         ) -> std::result::Result<tonic::Response<super::Hold>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.BoxOffice/CreateLongHold",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "CreateLongHold"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/CreateLongHold", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the live long holds of a performance, the next to lapse first.
         pub async fn list_long_holds(
@@ -11672,22 +10110,9 @@ pub mod box_office_client {
             tonic::Response<super::ListLongHoldsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.BoxOffice/ListLongHolds",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "ListLongHolds"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/ListLongHolds", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Adds up the takings of a period by day, cashier and channel, over all performances that the caller may see. The sums are those of
         /// `Payments.GetReport`. A caller without the role `admin` gets only the lines of cash and card terminals.
@@ -11695,22 +10120,9 @@ pub mod box_office_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetCashUpRequest>,
         ) -> std::result::Result<tonic::Response<super::CashUp>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.BoxOffice/GetCashUp",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.BoxOffice", "GetCashUp"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/GetCashUp", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -12215,7 +10627,7 @@ pub mod waiting_rooms_client {
     }
     impl<T> WaitingRoomsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -12235,6 +10647,8 @@ pub mod waiting_rooms_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -12286,46 +10700,18 @@ pub mod waiting_rooms_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreateWaitingRoomRequest>,
         ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/CreateWaitingRoom",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.WaitingRooms", "CreateWaitingRoom"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/CreateWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the settings of a room.
         pub async fn get_waiting_room(
             &mut self,
             request: impl tonic::IntoRequest<super::GetWaitingRoomRequest>,
         ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/GetWaitingRoom",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "GetWaitingRoom"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/GetWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the rooms by name.
         pub async fn list_waiting_rooms(
@@ -12335,24 +10721,9 @@ pub mod waiting_rooms_client {
             tonic::Response<super::ListWaitingRoomsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/ListWaitingRooms",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.WaitingRooms", "ListWaitingRooms"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/ListWaitingRooms", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Changes the settings of a room. This also pauses and resumes admissions.
         ///
@@ -12362,24 +10733,9 @@ pub mod waiting_rooms_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateWaitingRoomRequest>,
         ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/UpdateWaitingRoom",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.WaitingRooms", "UpdateWaitingRoom"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/UpdateWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Deletes a room with its queue. A room is deleted by itself a week after the last phase that names it has closed.
         ///
@@ -12391,24 +10747,9 @@ pub mod waiting_rooms_client {
             tonic::Response<super::DeleteWaitingRoomResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/DeleteWaitingRoom",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.WaitingRooms", "DeleteWaitingRoom"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/DeleteWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the public status of a room. The port for browsers serves the same message as JSON, without a token, at
         /// `GET /v1/waitingRooms/{room}`.
@@ -12419,24 +10760,9 @@ pub mod waiting_rooms_client {
             tonic::Response<super::WaitingRoomStatus>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.WaitingRooms", "GetWaitingRoomStatus"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
         ///
@@ -12449,24 +10775,9 @@ pub mod waiting_rooms_client {
             tonic::Response<super::EnterWaitingRoomResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/EnterWaitingRoom",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.WaitingRooms", "EnterWaitingRoom"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/EnterWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Says that a buyer is present and wants seats of a performance. Once the buyer's number is called, this puts the buyer into that
         /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
@@ -12481,22 +10792,9 @@ pub mod waiting_rooms_client {
             &mut self,
             request: impl tonic::IntoRequest<super::TakeTurnRequest>,
         ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/TakeTurn",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "TakeTurn"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/TakeTurn", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Gives up a buyer's number. An admission that the buyer has stays valid.
         ///
@@ -12505,24 +10803,9 @@ pub mod waiting_rooms_client {
             &mut self,
             request: impl tonic::IntoRequest<super::LeaveWaitingRoomRequest>,
         ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/LeaveWaitingRoom",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.WaitingRooms", "LeaveWaitingRoom"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/LeaveWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Admits a buyer at once for `admission_ttl`, with or without a number, for example after a call to support. A buyer without a number
         /// gets one at the end of the queue.
@@ -12533,22 +10816,9 @@ pub mod waiting_rooms_client {
             &mut self,
             request: impl tonic::IntoRequest<super::AdmitBuyerRequest>,
         ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/AdmitBuyer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "AdmitBuyer"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/AdmitBuyer", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Ends the wait for a beacon that is down, with a draw that cannot be verified. If the draw is complete, it changes nothing.
         ///
@@ -12557,22 +10827,9 @@ pub mod waiting_rooms_client {
             &mut self,
             request: impl tonic::IntoRequest<super::DrawLocallyRequest>,
         ) -> std::result::Result<tonic::Response<super::QueueDraw>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.WaitingRooms/DrawLocally",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.WaitingRooms", "DrawLocally"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/DrawLocally", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -13052,7 +11309,7 @@ pub mod ballots_client {
     }
     impl<T> BallotsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -13072,6 +11329,8 @@ pub mod ballots_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -13122,22 +11381,9 @@ pub mod ballots_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreateBallotRequest>,
         ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/CreateBallot",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "CreateBallot"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/CreateBallot", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Changes settings until the close. `performances` and `allotment` never change. `open_time`, `grades`, `seats_max` and `choices_max`
         /// change only until the ballot opens.
@@ -13147,22 +11393,9 @@ pub mod ballots_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateBallotRequest>,
         ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/UpdateBallot",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "UpdateBallot"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/UpdateBallot", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Calls a ballot off before its close, and mails its applicants. The allotment stays as it is. A repetition changes nothing.
         ///
@@ -13171,22 +11404,9 @@ pub mod ballots_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CancelBallotRequest>,
         ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/CancelBallot",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "CancelBallot"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/CancelBallot", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a ballot with the figures of its options.
         ///
@@ -13195,22 +11415,9 @@ pub mod ballots_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetBallotRequest>,
         ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/GetBallot",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "GetBallot"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetBallot", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists ballots by name, without `status.options` and, before the close, without `status.applications`.
         pub async fn list_ballots(
@@ -13220,22 +11427,9 @@ pub mod ballots_client {
             tonic::Response<super::ListBallotsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/ListBallots",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "ListBallots"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/ListBallots", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Creates or replaces the buyer's one application. Its receipt stays the same. An application that succeeds takes part in the draw. A
         /// repetition of the stored application also succeeds after the close.
@@ -13245,22 +11439,9 @@ pub mod ballots_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ApplyRequest>,
         ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/Apply",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "Apply"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/Apply", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Withdraws an application until the close. A repetition changes nothing.
         ///
@@ -13269,22 +11450,9 @@ pub mod ballots_client {
             &mut self,
             request: impl tonic::IntoRequest<super::WithdrawApplicationRequest>,
         ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/WithdrawApplication",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "WithdrawApplication"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/WithdrawApplication", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a buyer's application with its result.
         ///
@@ -13293,22 +11461,9 @@ pub mod ballots_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetApplicationRequest>,
         ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/GetApplication",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "GetApplication"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetApplication", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the applications of a buyer by ballot, or for an administrator those of a ballot by receipt.
         ///
@@ -13320,22 +11475,9 @@ pub mod ballots_client {
             tonic::Response<super::ListApplicationsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/ListApplications",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "ListApplications"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/ListApplications", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a page of the published record. All pages together are the file that `earlybirdctl verify-ballot` checks. It names no buyer.
         ///
@@ -13347,22 +11489,9 @@ pub mod ballots_client {
             tonic::Response<super::GetBallotRecordResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Ballots/GetBallotRecord",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Ballots", "GetBallotRecord"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetBallotRecord", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -13458,7 +11587,7 @@ pub mod api_keys_client {
     }
     impl<T> ApiKeysClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -13478,6 +11607,8 @@ pub mod api_keys_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -13528,22 +11659,9 @@ pub mod api_keys_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CreateApiKeyRequest>,
         ) -> std::result::Result<tonic::Response<super::ApiKey>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.ApiKeys/CreateApiKey",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.ApiKeys", "CreateApiKey"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.ApiKeys/CreateApiKey", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the keys by name, also expired and revoked ones.
         pub async fn list_api_keys(
@@ -13553,22 +11671,9 @@ pub mod api_keys_client {
             tonic::Response<super::ListApiKeysResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.ApiKeys/ListApiKeys",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.ApiKeys", "ListApiKeys"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.ApiKeys/ListApiKeys", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Revokes a key for good. Within five seconds all nodes refuse it and end its streams. A repetition changes nothing.
         ///
@@ -13577,22 +11682,9 @@ pub mod api_keys_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RevokeApiKeyRequest>,
         ) -> std::result::Result<tonic::Response<super::ApiKey>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.ApiKeys/RevokeApiKey",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.ApiKeys", "RevokeApiKey"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.ApiKeys/RevokeApiKey", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -13715,7 +11807,7 @@ pub mod sign_in_client {
     }
     impl<T> SignInClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -13735,6 +11827,8 @@ pub mod sign_in_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -13789,22 +11883,9 @@ pub mod sign_in_client {
             tonic::Response<super::BeginSignInResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.SignIn/BeginSignIn",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.SignIn", "BeginSignIn"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/BeginSignIn", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Checks a code. A buyer's address that is new gets a random buyer id, and a contact. If the response is lost, begin again.
         ///
@@ -13816,22 +11897,9 @@ pub mod sign_in_client {
             tonic::Response<super::CompleteSignInResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.SignIn/CompleteSignIn",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.SignIn", "CompleteSignIn"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/CompleteSignIn", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
         /// the buyer of its `verified_email`, or a new one. It keeps that buyer. The call needs no mail server.
@@ -13844,22 +11912,9 @@ pub mod sign_in_client {
             tonic::Response<super::CompleteSignInResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.SignIn/SignInWithIdentity",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.SignIn", "SignInWithIdentity"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/SignInWithIdentity", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -14011,7 +12066,7 @@ pub mod staff_client {
     }
     impl<T> StaffClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -14031,6 +12086,8 @@ pub mod staff_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -14082,22 +12139,9 @@ pub mod staff_client {
             &mut self,
             request: impl tonic::IntoRequest<super::InviteStaffRequest>,
         ) -> std::result::Result<tonic::Response<super::StaffAccount>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Staff/InviteStaff",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Staff", "InviteStaff"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/InviteStaff", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the accounts by name, also removed ones.
         pub async fn list_staff(
@@ -14107,22 +12151,9 @@ pub mod staff_client {
             tonic::Response<super::ListStaffResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Staff/ListStaff",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Staff", "ListStaff"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/ListStaff", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Removes an account, forgets its address, and revokes its `api_keys`. Within five seconds all nodes refuse its tokens and end their
         /// streams. A repetition changes nothing.
@@ -14132,22 +12163,9 @@ pub mod staff_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RemoveStaffRequest>,
         ) -> std::result::Result<tonic::Response<super::StaffAccount>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Staff/RemoveStaff",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Staff", "RemoveStaff"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/RemoveStaff", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Mails a code as `SignIn.BeginSignIn` does, if the address has an account. The response is the same if it has none.
         ///
@@ -14159,22 +12177,9 @@ pub mod staff_client {
             tonic::Response<super::BeginSignInResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Staff/BeginStaffSignIn",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Staff", "BeginStaffSignIn"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/BeginStaffSignIn", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Checks a code, and returns a token for twelve hours. If the response is lost, begin again.
         ///
@@ -14183,22 +12188,9 @@ pub mod staff_client {
             &mut self,
             request: impl tonic::IntoRequest<super::CompleteStaffSignInRequest>,
         ) -> std::result::Result<tonic::Response<super::StaffSession>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Staff/CompleteStaffSignIn",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Staff", "CompleteStaffSignIn"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/CompleteStaffSignIn", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the subject, the roles and the organiser of the caller's token.
         pub async fn get_caller(
@@ -14208,22 +12200,9 @@ pub mod staff_client {
             tonic::Response<super::GetCallerResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Staff/GetCaller",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Staff", "GetCaller"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/GetCaller", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -14582,7 +12561,7 @@ pub mod mail_client {
     }
     impl<T> MailClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -14602,6 +12581,8 @@ pub mod mail_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -14653,22 +12634,9 @@ pub mod mail_client {
             tonic::Response<super::ListMailResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Mail/ListMail",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Mail", "ListMail"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/ListMail", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a message as it would be sent now. A sign-in code is masked.
         ///
@@ -14677,22 +12645,9 @@ pub mod mail_client {
             &mut self,
             request: impl tonic::IntoRequest<super::PreviewMailRequest>,
         ) -> std::result::Result<tonic::Response<super::MailPreview>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Mail/PreviewMail",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Mail", "PreviewMail"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/PreviewMail", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Queues a copy of a message with a `Message-ID` of its own, for the buyer's present address. Returns the copy.
         ///
@@ -14701,22 +12656,9 @@ pub mod mail_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ResendMailRequest>,
         ) -> std::result::Result<tonic::Response<super::MailMessage>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Mail/ResendMail",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Mail", "ResendMail"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/ResendMail", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Queues a text for all ticket holders of a performance.
         ///
@@ -14725,22 +12667,9 @@ pub mod mail_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SendAnnouncementRequest>,
         ) -> std::result::Result<tonic::Response<super::MailMessage>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Mail/SendAnnouncement",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Mail", "SendAnnouncement"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/SendAnnouncement", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Sends a message with a sample ticket at once, and returns the answer of the mail server.
         pub async fn send_test_mail(
@@ -14750,22 +12679,9 @@ pub mod mail_client {
             tonic::Response<super::SendTestMailResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Mail/SendTestMail",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Mail", "SendTestMail"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/SendTestMail", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -15025,7 +12941,7 @@ pub mod contacts_client {
     }
     impl<T> ContactsClient<T>
     where
-        T: tonic::client::GrpcService<tonic::body::Body>,
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
         T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
@@ -15045,6 +12961,8 @@ pub mod contacts_client {
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
             T: tonic::codegen::Service<
                 http::Request<tonic::body::Body>,
                 Response = http::Response<
@@ -15096,44 +13014,18 @@ pub mod contacts_client {
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateContactRequest>,
         ) -> std::result::Result<tonic::Response<super::Contact>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/UpdateContact",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Contacts", "UpdateContact"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/UpdateContact", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns a contact, with the permissions of `UpdateContact`. `NOT_FOUND` (`CONTACT_NOT_FOUND`).
         pub async fn get_contact(
             &mut self,
             request: impl tonic::IntoRequest<super::GetContactRequest>,
         ) -> std::result::Result<tonic::Response<super::Contact>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/GetContact",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Contacts", "GetContact"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/GetContact", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Finds contacts, ordered by buyer id. A page looks at 50,000 contacts at most, so it may be empty and still have a `next_page_token`.
         /// Needs the role `bff`, `cashier` or `admin`.
@@ -15144,22 +13036,9 @@ pub mod contacts_client {
             tonic::Response<super::SearchContactsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/SearchContacts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Contacts", "SearchContacts"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/SearchContacts", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists a buyer's holds, offers and waitlist entries in all performances. Waitlist entries of a performance that is not in memory are
         /// found only if they were made while mail was on.
@@ -15167,44 +13046,18 @@ pub mod contacts_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ListBuyerClaimsRequest>,
         ) -> std::result::Result<tonic::Response<super::BuyerClaims>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/ListBuyerClaims",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Contacts", "ListBuyerClaims"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/ListBuyerClaims", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the data that is stored about a buyer. A token that names an organiser gets only that organiser's part.
         pub async fn export_buyer(
             &mut self,
             request: impl tonic::IntoRequest<super::ExportBuyerRequest>,
         ) -> std::result::Result<tonic::Response<super::BuyerExport>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/ExportBuyer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Contacts", "ExportBuyer"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/ExportBuyer", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
         /// first request.
@@ -15214,22 +13067,9 @@ pub mod contacts_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RequestErasureRequest>,
         ) -> std::result::Result<tonic::Response<super::ErasureRequest>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/RequestErasure",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Contacts", "RequestErasure"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/RequestErasure", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Lists the open requests for erasure by buyer id.
         pub async fn list_erasure_requests(
@@ -15239,22 +13079,9 @@ pub mod contacts_client {
             tonic::Response<super::ListErasureRequestsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/ListErasureRequests",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Contacts", "ListErasureRequests"));
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/ListErasureRequests", request);
+            crate::unary_client::decode_reply(reply.await)
         }
         /// Closes a request for erasure without erasing the buyer. It succeeds also if there is none.
         pub async fn dismiss_erasure_request(
@@ -15264,24 +13091,9 @@ pub mod contacts_client {
             tonic::Response<super::DismissErasureRequestResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Contacts/DismissErasureRequest",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("earlybird.v1.Contacts", "DismissErasureRequest"),
-                );
-            self.inner.unary(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/DismissErasureRequest", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }

@@ -9,6 +9,7 @@ use std::time::Duration;
 use anyhow::Context;
 use earlybird_persistence::{Bucket, ClockStore, CouponId, Epoch, Incarnation, NodeId, PerformanceId, Store};
 use futures::FutureExt as _;
+use futures::future::BoxFuture;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -98,7 +99,12 @@ impl Node {
     ///
     /// # Errors
     /// When the store does not answer.
-    pub async fn start(config: &Config, env: Env) -> anyhow::Result<Arc<Self>> {
+    pub fn start(config: &Config, env: Env) -> BoxFuture<'_, anyhow::Result<Arc<Self>>> {
+        // The box compiles the node's tasks in this crate, and not again in each crate that starts a node.
+        Box::pin(Self::start_modules(config, env))
+    }
+
+    async fn start_modules(config: &Config, env: Env) -> anyhow::Result<Arc<Self>> {
         let Env { store, machine, peers, gateway, receivers, beacon, mailer } = env;
         let first_coupon = CouponId(config.shard.first_number);
         store.number_coupons_from(first_coupon).await.context("cannot number the coupons")?;
@@ -380,6 +386,10 @@ impl VitalTasks {
     /// Starts a task, and ends the process if it panics. Without the task that follows the cluster, for example, a node would look alive and
     /// take over nothing. After a restart it continues from the store.
     fn spawn(&mut self, task: impl Future<Output = ()> + Send + 'static) {
+        self.spawn_boxed(Box::pin(task));
+    }
+
+    fn spawn_boxed(&mut self, task: BoxFuture<'static, ()>) {
         let machine = Arc::clone(&self.machine);
         self.running.spawn(async move {
             if AssertUnwindSafe(task).catch_unwind().await.is_err() {

@@ -3,18 +3,18 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow, ensure};
-use bytes::Bytes;
 use earlybird_core::config::{AuthConfig, parse_key_url};
 use earlybird_text::encoding::decode_text;
 use http::header::{ACCEPT, USER_AGENT};
 use http::{Request, StatusCode};
-use http_body_util::{BodyExt as _, Empty, Limited};
+use http_body_util::{BodyExt as _, Limited};
 use hyper_rustls::HttpsConnector;
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use serde::Deserialize;
 use tokio::time::timeout;
+use tonic::body::Body;
 use url::Url;
 
 use super::key_set::{PublicKey, parse_key_set};
@@ -25,7 +25,7 @@ const FETCH_TIMEOUT: Duration = Duration::from_secs(5);
 const RESPONSE_BYTES_MAX: usize = 1 << 20;
 
 pub(crate) struct IssuerClient {
-    http: Client<HttpsConnector<HttpConnector>, Empty<Bytes>>,
+    http: Client<HttpsConnector<HttpConnector>, Body>,
     location: KeyLocation,
 }
 
@@ -114,7 +114,7 @@ impl IssuerClient {
         let request = Request::get(url.as_str())
             .header(ACCEPT, "application/json, application/jwk-set+json")
             .header(USER_AGENT, concat!("earlybird/", env!("CARGO_PKG_VERSION")))
-            .body(Empty::new())?;
+            .body(Body::empty())?;
         let response = self.http.request(request).await?;
         let status = response.status();
         ensure!(!status.is_redirection(), "the response is {status}, and redirects are not followed");

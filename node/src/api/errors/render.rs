@@ -16,8 +16,7 @@ impl From<Problem> for Status {
     }
 }
 
-/// The status of a call that ended before its first message. A response of this node has it as a value, and one of another node in
-/// its headers.
+/// The status of a call that ended before its first message. A response has it as a value, or else in its headers.
 pub(crate) fn find_status<B>(response: &http::Response<B>) -> Option<Cow<'_, Status>> {
     let value = response.extensions().get().map(Cow::Borrowed);
     value.or_else(|| Status::from_header_map(response.headers()).map(Cow::Owned))

@@ -30,8 +30,8 @@ use http::request::Parts;
 use http::{HeaderValue, Request, Response};
 use http_body_util::{BodyExt as _, Full, Limited};
 use tokio::time::Instant;
-use tonic::Status;
 use tonic::body::Body;
+use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
 
 use crate::api::errors::{Problem, Reason, denies_execution, find_status, is_owner_change, reason_of};
@@ -97,7 +97,8 @@ impl Router {
                 None => None,
             };
             // 3. Any response counts, also an error, unless it says that the node is not, or no longer, the owner.
-            let reason = response.as_ref().and_then(read_reason).unwrap_or_default();
+            let doubtful = response.as_ref().filter(|response| may_be_executed || is_unavailable(response));
+            let reason = doubtful.and_then(read_reason).unwrap_or_default();
             let is_lost = reason == Reason::OwnerLost;
             may_be_executed |= is_lost;
             let refusal = match response {
@@ -157,6 +158,12 @@ where
 
 fn rebuild_request(parts: &Parts, body: &Bytes) -> Request<Body> {
     Request::from_parts(parts.clone(), Body::new(Full::new(body.clone())))
+}
+
+/// Every change of owner has this code, so the details of a rejected hold need no decoding.
+fn is_unavailable(response: &Response<Body>) -> bool {
+    let code = response.headers().get(Status::GRPC_STATUS);
+    code.is_some_and(|code| Code::from_bytes(code.as_bytes()) == Code::Unavailable)
 }
 
 /// The reason of a response that is an error.

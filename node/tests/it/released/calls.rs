@@ -2,13 +2,12 @@
 
 use std::sync::LazyLock;
 
-use bytes::{Buf as _, BufMut as _, Bytes};
-use earlybird_proto::FILE_DESCRIPTOR_SET;
+use bytes::Bytes;
+use earlybird_proto::{BytesCodec, FILE_DESCRIPTOR_SET};
 use prost::Message as _;
 use prost_reflect::{DescriptorPool, DynamicMessage, SerializeOptions};
 use serde_json::{Value, json};
 use tokio::time::timeout;
-use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::{Request, Status};
 use uuid::Uuid;
 
@@ -17,50 +16,18 @@ use crate::support::{PATIENCE, Server};
 pub(crate) static API: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(FILE_DESCRIPTOR_SET).expect("the API's description"));
 
-/// Sends and receives messages as their bytes.
-struct Encoded;
-
-impl Codec for Encoded {
-    type Encode = Vec<u8>;
-    type Decode = Bytes;
-    type Encoder = Self;
-    type Decoder = Self;
-
-    fn encoder(&mut self) -> Self {
-        Self
-    }
-
-    fn decoder(&mut self) -> Self {
-        Self
-    }
-}
-
-impl Encoder for Encoded {
-    type Item = Vec<u8>;
-    type Error = Status;
-
-    fn encode(&mut self, message: Vec<u8>, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        buffer.put_slice(&message);
-        Ok(())
-    }
-}
-
-impl Decoder for Encoded {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(buffer.copy_to_bytes(buffer.remaining())))
-    }
-}
-
 /// Sends one message to a method such as `grpc.health.v1.Health/Check`, and returns the first message of the answer.
 pub(super) async fn send(server: &Server, method: &str, message: Vec<u8>) -> Result<Option<Bytes>, Status> {
     let mut client = tonic::client::Grpc::new(server.channel());
     client.ready().await.expect("the server is there");
     let path = format!("/{method}").parse().expect("a path");
     let call = async {
-        client.server_streaming(Request::new(message), path, Encoded).await?.into_inner().message().await
+        client
+            .server_streaming(Request::new(message.into()), path, BytesCodec)
+            .await?
+            .into_inner()
+            .message()
+            .await
     };
     timeout(PATIENCE, call).await.unwrap_or_else(|_| panic!("{method} does not answer"))
 }

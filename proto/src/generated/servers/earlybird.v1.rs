@@ -194,76 +194,76 @@ pub mod catalog_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Catalog/ImportVenue" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::import_venue(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::import_venue(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/PreviewVenue" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::preview_venue(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::preview_venue(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/GetVenue" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::get_venue(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::get_venue(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/UpdateVenue" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::update_venue(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::update_venue(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/DeleteVenue" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::delete_venue(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::delete_venue(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/ListVenues" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::list_venues(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::list_venues(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/ListSeats" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::list_seats(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::list_seats(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/CreatePerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::create_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::create_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/GetPerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::get_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::get_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/ListPerformances" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::list_performances(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::list_performances(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/ValidateVenue" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::validate_venue(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::validate_venue(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Catalog/ValidatePerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Catalog>::validate_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::validate_performance(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -446,40 +446,40 @@ pub mod shows_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Shows/CreateShow" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Shows>::create_show(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Shows>::create_show(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Shows/GetShow" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Shows>::get_show(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Shows>::get_show(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Shows/UpdateShow" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Shows>::update_show(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Shows>::update_show(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Shows/DeleteShow" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Shows>::delete_show(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Shows>::delete_show(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Shows/SearchShows" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Shows>::search_shows(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Shows>::search_shows(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Shows/ValidateShow" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Shows>::validate_show(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Shows>::validate_show(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -675,28 +675,28 @@ pub mod waitlist_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Waitlist/JoinWaitlist" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Waitlist>::join_waitlist(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::join_waitlist(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Waitlist/LeaveWaitlist" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Waitlist>::leave_waitlist(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::leave_waitlist(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Waitlist/GetWaitlistEntry" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Waitlist>::get_waitlist_entry(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::get_waitlist_entry(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Waitlist/ListWaitlistEntries" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Waitlist>::list_waitlist_entries(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::list_waitlist_entries(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Waitlist/WatchOffers" => {
                     #[allow(non_camel_case_types)]
@@ -1038,88 +1038,88 @@ pub mod orders_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Orders/PayHold" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::pay_hold(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::pay_hold(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/CancelPayment" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::cancel_payment(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::cancel_payment(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/BeginPayment" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::begin_payment(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::begin_payment(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/SettlePayment" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::settle_payment(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::settle_payment(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/SettleRefund" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::settle_refund(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::settle_refund(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/GetOrder" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::get_order(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::get_order(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/ListOrders" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::list_orders(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::list_orders(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/RefundOrder" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::refund_order(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::refund_order(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/QuoteRefund" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::quote_refund(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::quote_refund(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/CancelDeposit" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::cancel_deposit(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::cancel_deposit(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/ExchangeSeats" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::exchange_seats(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::exchange_seats(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/ListForResale" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::list_for_resale(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::list_for_resale(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/QuoteResale" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::quote_resale(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::quote_resale(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Orders/WithdrawFromResale" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Orders>::withdraw_from_resale(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Orders>::withdraw_from_resale(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -1339,10 +1339,10 @@ pub mod seating_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Seating/GetSeatMap" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Seating>::get_seat_map(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Seating>::get_seat_map(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Seating/WatchSeatMap" => {
                     #[allow(non_camel_case_types)]
@@ -1392,40 +1392,40 @@ pub mod seating_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Seating/HoldSeats" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Seating>::hold_seats(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Seating>::hold_seats(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Seating/HoldBestAvailable" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Seating>::hold_best_available(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Seating>::hold_best_available(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Seating/ExtendHold" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Seating>::extend_hold(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Seating>::extend_hold(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Seating/ReleaseHold" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Seating>::release_hold(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Seating>::release_hold(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Seating/GetHold" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Seating>::get_hold(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Seating>::get_hold(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Seating/ListHolds" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Seating>::list_holds(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Seating>::list_holds(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -1669,76 +1669,76 @@ pub mod admin_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Admin/AuditPerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::audit_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::audit_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/BlockSeats" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::block_seats(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::block_seats(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/UnblockSeats" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::unblock_seats(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::unblock_seats(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/DeletePerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::delete_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::delete_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/PauseSale" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::pause_sale(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::pause_sale(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/ResumeSale" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::resume_sale(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::resume_sale(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/UpdatePerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::update_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::update_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/PostponePerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::postpone_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::postpone_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/CancelPerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::cancel_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::cancel_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/EndRefund" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::end_refund(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::end_refund(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/ListAdminCalls" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::list_admin_calls(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::list_admin_calls(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Admin/GetSaleFigures" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Admin>::get_sale_figures(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::get_sale_figures(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -1967,22 +1967,22 @@ pub mod members_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Members/GetMember" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Members>::get_member(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Members>::get_member(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Members/ListMembers" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Members>::list_members(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Members>::list_members(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Members/DeleteMember" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Members>::delete_member(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Members>::delete_member(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -2140,28 +2140,28 @@ pub mod jobs_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Jobs/GetJob" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Jobs>::get_job(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::get_job(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Jobs/ListJobs" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Jobs>::list_jobs(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::list_jobs(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Jobs/StartJob" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Jobs>::start_job(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::start_job(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Jobs/CancelJob" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Jobs>::cancel_job(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::cancel_job(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -2390,76 +2390,76 @@ pub mod coupons_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Coupons/CreateCampaign" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::create_campaign(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::create_campaign(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/GetCampaign" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::get_campaign(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::get_campaign(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/ListCampaigns" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::list_campaigns(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::list_campaigns(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/UpdateCampaign" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::update_campaign(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::update_campaign(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/EndCampaign" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::end_campaign(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::end_campaign(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/IssueCoupon" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::issue_coupon(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::issue_coupon(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/IssueCoupons" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::issue_coupons(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::issue_coupons(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/ClaimCoupon" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::claim_coupon(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::claim_coupon(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/RevokeCoupon" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::revoke_coupon(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::revoke_coupon(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/GetCoupon" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::get_coupon(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::get_coupon(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/ListCoupons" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::list_coupons(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::list_coupons(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Coupons/QuotePrice" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Coupons>::quote_price(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::quote_price(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -2691,28 +2691,28 @@ pub mod payments_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Payments/GetReport" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Payments>::get_report(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Payments>::get_report(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Payments/GetSettlement" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Payments>::get_settlement(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Payments>::get_settlement(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Payments/ListDifferences" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Payments>::list_differences(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Payments>::list_differences(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Payments/CloseDifference" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Payments>::close_difference(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Payments>::close_difference(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -2941,28 +2941,28 @@ pub mod cluster_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Cluster/GetCluster" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::get_cluster(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::get_cluster(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Cluster/ListPlacements" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::list_placements(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::list_placements(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Cluster/GetRouting" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::get_routing(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::get_routing(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Cluster/PlanRebalance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::plan_rebalance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::plan_rebalance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Cluster/ApplyRebalance" => {
                     #[allow(non_camel_case_types)]
@@ -3058,28 +3058,28 @@ pub mod cluster_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Cluster/UndrainNode" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::undrain_node(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::undrain_node(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Cluster/PinPerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::pin_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::pin_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Cluster/UnpinPerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::unpin_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::unpin_performance(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Cluster/MovePerformance" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Cluster>::move_performance(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Cluster>::move_performance(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -3226,10 +3226,10 @@ pub mod browsers_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Browsers/CreateBrowserSession" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Browsers>::create_browser_session(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Browsers>::create_browser_session(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -3472,70 +3472,70 @@ pub mod tickets_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Tickets/ListTickets" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::list_tickets(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::list_tickets(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/GetTicketsPdf" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::get_tickets_pdf(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::get_tickets_pdf(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/ReissueTicket" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::reissue_ticket(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::reissue_ticket(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/TransferTicket" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::transfer_ticket(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::transfer_ticket(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/GetTransfer" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::get_transfer(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::get_transfer(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/ListTransfers" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::list_transfers(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::list_transfers(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/AcceptTransfer" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::accept_transfer(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::accept_transfer(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/CancelTransfer" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::cancel_transfer(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::cancel_transfer(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/ReturnTicket" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::return_ticket(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::return_ticket(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/ListTicketKeys" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::list_ticket_keys(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::list_ticket_keys(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Tickets/RotateTicketKey" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Tickets>::rotate_ticket_key(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::rotate_ticket_key(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -3732,46 +3732,46 @@ pub mod check_ins_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.CheckIns/CheckIn" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as CheckIns>::check_in(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as CheckIns>::check_in(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.CheckIns/UndoCheckIn" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as CheckIns>::undo_check_in(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as CheckIns>::undo_check_in(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.CheckIns/ListCheckIns" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as CheckIns>::list_check_ins(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as CheckIns>::list_check_ins(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.CheckIns/GetDoorStatus" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as CheckIns>::get_door_status(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as CheckIns>::get_door_status(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.CheckIns/CreateScanner" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as CheckIns>::create_scanner(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as CheckIns>::create_scanner(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.CheckIns/RevokeScanner" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as CheckIns>::revoke_scanner(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as CheckIns>::revoke_scanner(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.CheckIns/GetScannerTable" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as CheckIns>::get_scanner_table(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as CheckIns>::get_scanner_table(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -3986,10 +3986,10 @@ pub mod changes_server {
                     Box::pin(fut)
                 }
                 "/earlybird.v1.Changes/ListHistory" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Changes>::list_history(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Changes>::list_history(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -4185,46 +4185,46 @@ pub mod webhooks_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Webhooks/PutReceiver" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Webhooks>::put_receiver(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Webhooks>::put_receiver(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Webhooks/ListReceivers" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Webhooks>::list_receivers(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Webhooks>::list_receivers(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Webhooks/DisableReceiver" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Webhooks>::disable_receiver(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Webhooks>::disable_receiver(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Webhooks/TestReceiver" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Webhooks>::test_receiver(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Webhooks>::test_receiver(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Webhooks/ListDeliveries" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Webhooks>::list_deliveries(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Webhooks>::list_deliveries(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Webhooks/SkipDelivery" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Webhooks>::skip_delivery(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Webhooks>::skip_delivery(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Webhooks/ReplayDelivery" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Webhooks>::replay_delivery(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Webhooks>::replay_delivery(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -4377,16 +4377,16 @@ pub mod allotments_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Allotments/ListAllotments" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Allotments>::list_allotments(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Allotments>::list_allotments(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Allotments/ReleaseAllotment" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Allotments>::release_allotment(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Allotments>::release_allotment(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -4568,34 +4568,34 @@ pub mod access_codes_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.AccessCodes/CreateAccessCodes" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as AccessCodes>::create_access_codes(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::create_access_codes(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.AccessCodes/ListAccessCodes" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as AccessCodes>::list_access_codes(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::list_access_codes(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.AccessCodes/RedeemAccessCode" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as AccessCodes>::redeem_access_code(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::redeem_access_code(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.AccessCodes/RevokeAccessCode" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as AccessCodes>::revoke_access_code(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::revoke_access_code(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.AccessCodes/FreeAccessCode" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as AccessCodes>::free_access_code(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::free_access_code(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -4766,34 +4766,34 @@ pub mod box_office_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.BoxOffice/SellHold" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as BoxOffice>::sell_hold(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as BoxOffice>::sell_hold(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.BoxOffice/IssueComplimentary" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as BoxOffice>::issue_complimentary(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as BoxOffice>::issue_complimentary(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.BoxOffice/CreateLongHold" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as BoxOffice>::create_long_hold(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as BoxOffice>::create_long_hold(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.BoxOffice/ListLongHolds" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as BoxOffice>::list_long_holds(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as BoxOffice>::list_long_holds(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.BoxOffice/GetCashUp" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as BoxOffice>::get_cash_up(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as BoxOffice>::get_cash_up(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -5025,70 +5025,70 @@ pub mod waiting_rooms_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.WaitingRooms/CreateWaitingRoom" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::create_waiting_room(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::create_waiting_room(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/GetWaitingRoom" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::get_waiting_room(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::get_waiting_room(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/ListWaitingRooms" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::list_waiting_rooms(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::list_waiting_rooms(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/UpdateWaitingRoom" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::update_waiting_room(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::update_waiting_room(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/DeleteWaitingRoom" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::delete_waiting_room(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::delete_waiting_room(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::get_waiting_room_status(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::get_waiting_room_status(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/EnterWaitingRoom" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::enter_waiting_room(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::enter_waiting_room(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/TakeTurn" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::take_turn(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::take_turn(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/LeaveWaitingRoom" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::leave_waiting_room(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::leave_waiting_room(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/AdmitBuyer" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::admit_buyer(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::admit_buyer(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.WaitingRooms/DrawLocally" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as WaitingRooms>::draw_locally(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::draw_locally(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -5300,64 +5300,64 @@ pub mod ballots_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Ballots/CreateBallot" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::create_ballot(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::create_ballot(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/UpdateBallot" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::update_ballot(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::update_ballot(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/CancelBallot" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::cancel_ballot(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::cancel_ballot(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/GetBallot" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::get_ballot(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::get_ballot(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/ListBallots" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::list_ballots(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::list_ballots(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/Apply" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::apply(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::apply(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/WithdrawApplication" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::withdraw_application(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::withdraw_application(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/GetApplication" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::get_application(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::get_application(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/ListApplications" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::list_applications(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::list_applications(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Ballots/GetBallotRecord" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Ballots>::get_ballot_record(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::get_ballot_record(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -5513,22 +5513,22 @@ pub mod api_keys_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.ApiKeys/CreateApiKey" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as ApiKeys>::create_api_key(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as ApiKeys>::create_api_key(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.ApiKeys/ListApiKeys" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as ApiKeys>::list_api_keys(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as ApiKeys>::list_api_keys(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.ApiKeys/RevokeApiKey" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as ApiKeys>::revoke_api_key(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as ApiKeys>::revoke_api_key(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -5694,22 +5694,22 @@ pub mod sign_in_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.SignIn/BeginSignIn" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as SignIn>::begin_sign_in(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as SignIn>::begin_sign_in(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.SignIn/CompleteSignIn" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as SignIn>::complete_sign_in(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as SignIn>::complete_sign_in(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.SignIn/SignInWithIdentity" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as SignIn>::sign_in_with_identity(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as SignIn>::sign_in_with_identity(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -5901,40 +5901,40 @@ pub mod staff_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Staff/InviteStaff" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Staff>::invite_staff(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Staff>::invite_staff(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Staff/ListStaff" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Staff>::list_staff(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Staff>::list_staff(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Staff/RemoveStaff" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Staff>::remove_staff(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Staff>::remove_staff(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Staff/BeginStaffSignIn" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Staff>::begin_staff_sign_in(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Staff>::begin_staff_sign_in(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Staff/CompleteStaffSignIn" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Staff>::complete_staff_sign_in(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Staff>::complete_staff_sign_in(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Staff/GetCaller" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Staff>::get_caller(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Staff>::get_caller(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -6105,34 +6105,34 @@ pub mod mail_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Mail/ListMail" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Mail>::list_mail(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Mail>::list_mail(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Mail/PreviewMail" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Mail>::preview_mail(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Mail>::preview_mail(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Mail/ResendMail" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Mail>::resend_mail(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Mail>::resend_mail(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Mail/SendAnnouncement" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Mail>::send_announcement(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Mail>::send_announcement(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Mail/SendTestMail" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Mail>::send_test_mail(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Mail>::send_test_mail(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -6328,52 +6328,52 @@ pub mod contacts_server {
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
                 "/earlybird.v1.Contacts/UpdateContact" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::update_contact(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::update_contact(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Contacts/GetContact" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::get_contact(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::get_contact(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Contacts/SearchContacts" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::search_contacts(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::search_contacts(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Contacts/ListBuyerClaims" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::list_buyer_claims(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::list_buyer_claims(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Contacts/ExportBuyer" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::export_buyer(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::export_buyer(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Contacts/RequestErasure" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::request_erasure(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::request_erasure(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Contacts/ListErasureRequests" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::list_erasure_requests(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::list_erasure_requests(inner, request).await)
+                    }))
                 }
                 "/earlybird.v1.Contacts/DismissErasureRequest" => {
-                    let inner = Arc::clone(&self.inner);
-                    crate::unary::serve(req, self.max_decoding_message_size, move |request| async move {
-                        <T as Contacts>::dismiss_erasure_request(&inner, request).await
-                    })
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::dismiss_erasure_request(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {

@@ -1,14 +1,14 @@
 //! Requests the node and the shop at the addresses that probes, buyers and scanners use.
 
 use anyhow::{Context as _, ensure};
-use bytes::Bytes;
 use earlybird_core::config::Config;
 use futures::future::join_all;
 use http::StatusCode;
-use http_body_util::{BodyExt as _, Empty, Limited};
+use http_body_util::{BodyExt as _, Limited};
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
+use tonic::body::Body;
 
 use super::diagnosis::{Diagnosis, limit_time};
 use crate::net::https::build_connector;
@@ -67,7 +67,7 @@ async fn fetch_page(url: &str) -> anyhow::Result<(StatusCode, String)> {
     let mut tcp = HttpConnector::new();
     tcp.enforce_http(false);
     let connector = build_connector(url.starts_with("https:"), tcp)?;
-    let client = Client::builder(TokioExecutor::new()).build::<_, Empty<Bytes>>(connector);
+    let client = Client::builder(TokioExecutor::new()).build::<_, Body>(connector);
     let response = client.get(url.parse()?).await.with_context(|| format!("cannot reach {url}"))?;
     let status = response.status();
     let body = Limited::new(response.into_body(), PAGE_BYTES_MAX).collect().await;
