@@ -246,6 +246,7 @@ impl Settings {
     }
 
     /// Returns the phase that is open at `now` for a buyer of this grade. Rejects the buyer if there is none.
+    #[inline]
     pub(crate) fn require_open_phase(
         &self,
         now: Timestamp,
@@ -287,6 +288,7 @@ pub enum Audience {
 }
 
 impl Audience {
+    #[inline]
     pub(crate) fn admits(&self, grade: Option<&Grade>) -> bool {
         match self {
             Self::General => true,

@@ -24,6 +24,7 @@ pub struct RequestStamp {
 impl RequestId {
     /// What stands for this id from form 7 on. The id is the key of SipHash, so it cannot be found from that.
     #[must_use]
+    #[inline]
     pub fn hashed(self) -> Self {
         let mut hash = sip128::SipHasher24::new_with_key(&self.0).hash(&[]).as_bytes();
         hash[12..].copy_from_slice(&HASHED_MARK);

@@ -219,6 +219,7 @@ impl State {
 
     /// Returns the sale phase that is open at `now` for a buyer of this grade. Rejects the buyer if there is none, or if the
     /// performance is cancelled or its sale is paused.
+    #[inline]
     pub(crate) fn require_open_phase(
         &self,
         now: Timestamp,

@@ -41,6 +41,7 @@ pub(super) fn check(state: &State, action: &Action) -> Result<(), Rejection> {
     }
 }
 
+#[inline]
 pub(super) fn check_hold(state: &State, seats: &[SeatIndex]) -> Result<(), Rejection> {
     check_named(state, seats, state.settings().limits.seats_per_hold_max)
 }
@@ -73,6 +74,7 @@ fn check_wish(state: &State, wish: &Wish, max: u32) -> Result<(), Rejection> {
 }
 
 /// Comes before the look at each seat, so that the work per command is bounded by the limit.
+#[inline]
 fn check_count(count: u64, max: u32) -> Result<(), Rejection> {
     if count == 0 {
         return Err(Rejection::NoSeats);
@@ -84,10 +86,12 @@ fn check_count(count: u64, max: u32) -> Result<(), Rejection> {
 }
 
 /// Names the lowest seat that is there twice.
+#[inline]
 pub(crate) fn check_distinct(seats: &[SeatIndex]) -> Result<(), Rejection> {
-    if seats.len() < 2 {
-        return Ok(());
-    }
+    if seats.len() < 2 { Ok(()) } else { check_several_distinct(seats) }
+}
+
+fn check_several_distinct(seats: &[SeatIndex]) -> Result<(), Rejection> {
     let mut sorted: SmallVec<[SeatIndex; 16]> = SmallVec::from_slice(seats);
     sorted.sort_unstable();
     match sorted.windows(2).find(|pair| pair[0] == pair[1]) {
@@ -96,6 +100,7 @@ pub(crate) fn check_distinct(seats: &[SeatIndex]) -> Result<(), Rejection> {
     }
 }
 
+#[inline]
 fn check_range(state: &State, seats: &[SeatIndex]) -> Result<(), Rejection> {
     match seats.iter().find(|seat| !state.layout.contains(**seat)) {
         Some(&seat) => Err(Rejection::SeatOutOfRange { seat, capacity: state.capacity() }),

@@ -91,6 +91,7 @@ impl SeatTable {
         self.claims.get(seat.as_usize()).copied()
     }
 
+    #[inline]
     pub(crate) fn is_free(&self, seat: SeatIndex) -> bool {
         self.claim(seat) == Claim::Free
     }

@@ -209,7 +209,7 @@ impl ClientReply {
     }
 
     /// Appends the encoded message.
-    #[inline]
+    #[inline(always)]
     fn write(&self, buffer: &mut Vec<u8>) {
         match self {
             Self::Own(response) => response.encode_raw(buffer),

@@ -415,14 +415,26 @@ pub fn refund_account(wire: v1::RefundAccount) -> Result<RefundAccount, Problem>
     })
 }
 
+#[inline]
 pub(crate) fn has_control_characters(text: &str) -> bool {
     // Unicode has some more that end a line, or turn round what stands behind them, also in the lists of operators.
     let is_control = |character: char| {
         character.is_control() || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
     };
-    // Nearly every text is printable ASCII, which one look at the bytes tells, without a branch for each.
-    let is_plain = text.bytes().fold(true, |is_plain, byte| is_plain & matches!(byte, b' '..=b'~'));
-    !is_plain && text.chars().any(is_control)
+    !is_printable_ascii(text.as_bytes()) && text.chars().any(is_control)
+}
+
+/// Nearly every text is. Eight bytes are checked at once, and the last eight may overlap the others.
+#[inline]
+fn is_printable_ascii(text: &[u8]) -> bool {
+    const ONES: u64 = u64::from_ne_bytes([1; 8]);
+    let Some(last) = text.last_chunk() else { return text.iter().all(|byte| matches!(byte, b' '..=b'~')) };
+    // A byte below the space gets its top bit by the subtraction, and DEL by the addition.
+    let is_printable = |bytes: &[u8; 8]| {
+        let word = u64::from_ne_bytes(*bytes);
+        (word | word.wrapping_sub(ONES * 0x20) | word.wrapping_add(ONES)) & (ONES * 0x80) == 0
+    };
+    is_printable(last) && text.as_chunks().0.iter().all(is_printable)
 }
 
 /// None for an empty id, which an administrator or the box office sends.
@@ -441,6 +453,17 @@ pub(crate) fn transfer_token(token: &str) -> Result<(earlybird_engine::OrderId, 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn any_byte_that_is_not_printable_is_seen_at_any_place() {
+        for (length, filler) in (1..26).flat_map(|length| [(length, b' '), (length, b'~')]) {
+            for (place, byte) in (0..length).flat_map(|place| (0..=u8::MAX).map(move |byte| (place, byte))) {
+                let mut text = vec![filler; length];
+                text[place] = byte;
+                assert_eq!(is_printable_ascii(&text), matches!(byte, b' '..=b'~'), "{text:?}");
+            }
+        }
+    }
 
     #[test]
     fn buyers() {

@@ -117,7 +117,9 @@ impl Span {
 
     /// Takes the outcome of the call from headers or trailers, if it is among them.
     pub fn read_code(&self, headers: &HeaderMap) {
-        if let Some(code) = headers.get(Status::GRPC_STATUS) {
+        if self.recorded().is_some()
+            && let Some(code) = headers.get(Status::GRPC_STATUS)
+        {
             self.set_code(Code::from_bytes(code.as_bytes()));
         }
     }

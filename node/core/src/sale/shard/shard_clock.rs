@@ -59,6 +59,7 @@ impl Shard {
     }
 
     /// By how much [`Shard::now`] is ahead of the true time.
+    #[inline]
     pub(in crate::sale) fn clock_lead(&self) -> Millis {
         self.clock.lead()
     }
