@@ -1,6 +1,9 @@
 """The answers of a release to calls that read everything in its store."""
 
+from collections.abc import Callable
+
 from client import Json
+from people import IDENTITY
 from rooms import ENTRANTS
 from shop import Shop
 
@@ -23,7 +26,7 @@ def read_answers(shop: Shop) -> list[Json]:
         for order in ask("Orders/ListOrders", parent=name)["orders"]:
             ask("Orders/GetOrder", name=order["name"])
         assert ask("Admin/AuditPerformance", name=name)["clean"], answers[-1]
-        if shop.form > 2 and name != "performances/running":
+        if shop.form > 2 and not name.startswith("performances/running"):
             ask("Payments/GetReport", performance=name)
             ask("Changes/ListHistory", parent=name, seat=7 if name == "performances/gala" else 0)
     ask("Waitlist/ListWaitlistEntries", parent="performances/gala", buyer_id="gus")
@@ -59,4 +62,28 @@ def read_answers(shop: Shop) -> list[Json]:
             ask("WaitingRooms/GetWaitingRoomStatus", name=room["name"])
         # For buyers who have entered already, this call only reads their numbers.
         ask("WaitingRooms/EnterWaitingRoom", name="waitingRooms/drawn", buyer_ids=ENTRANTS)
+    if shop.form >= 10:
+        ask_about_format_10(ask)
     return answers
+
+
+def ask_about_format_10(ask: Callable[..., Json]) -> None:
+    ask("Contacts/SearchContacts")
+    ask("Contacts/SearchContacts", text="muller")
+    ask("Contacts/ListErasureRequests")
+    ask("Staff/ListStaff")
+    ask("ApiKeys/ListApiKeys")
+    # For people who have signed in before, these calls only read their buyer ids.
+    ask("SignIn/SignInWithIdentity", **IDENTITY)
+    for email in ("member@example.com", "newcomer@example.com"):
+        ask("SignIn/SignInWithIdentity", issuer=IDENTITY["issuer"], subject=email, verified_email=email)
+    for ballot in ("ballots/open", "ballots/cancelled", "ballots/finished"):
+        ask("Ballots/GetBallot", name=ballot, with_payments=True)
+        ask("Ballots/ListApplications", ballot=ballot)
+    ask("Ballots/GetBallotRecord", name="ballots/finished")
+    ask("AccessCodes/ListAccessCodes", parent="accessCodeSets/friends")
+    ask("Waitlist/ListWaitlistEntries", parent="performances/resold", buyer_id="cem")
+    ask("CheckIns/GetDoorStatus", performance="performances/taxed")
+    for date in ("given", "resold", "taxed", "blue--taxed"):
+        ask("Tickets/ListTickets", parent=f"performances/{date}", with_names=True)
+        ask("Payments/GetSettlement", performance=f"performances/{date}")

@@ -6,10 +6,11 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from programs import HTTP, Node, Provider, clean_environment
+from programs import HTTP, Node, clean_environment
 from shop import REPOSITORY
 
 PROGRAMS = ("earlybird", "earlybirdctl", "rush", "toss-sim")
+PROGRAMS_FROM_FORMAT_10 = ("earlybird-shop", "stripe-sim")
 # A program does not list its HTTP routes, so these paths are tried. Add the new paths of a release here.
 PATHS = {
     "http": ["/metrics", "/healthz", "/readyz", "/webhooks/toss"],
@@ -29,14 +30,23 @@ PATHS_FROM_FORMAT_9 = {
     ],
     "toss-sim": ["/sim/payments/key/refund-status/FAILED"],
 }
+PATHS_FROM_FORMAT_10 = {
+    "http": ["/webhooks/stripe"],
+    "stripe-sim": [
+        *(f"/sim/{path}" for path in ("ledger", "counts", "behaviour", "actions/intent")),
+        *(f"/sim/{path}" for path in ("refunds/refund/fail", "intents/intent/dispute/lost")),
+    ],
+}
 
 
-def list_interfaces(commit: str, form: int, programs: Path, node: Node, provider: Provider) -> list[str]:
-    lines = [line for program in PROGRAMS for line in list_commands(programs, [program])]
+def list_interfaces(commit: str, form: int, programs: Path, node: Node, simulators: dict[str, str]) -> list[str]:
+    names = PROGRAMS + PROGRAMS_FROM_FORMAT_10 if form >= 10 else PROGRAMS
+    lines = [line for program in names for line in list_commands(programs, [program])]
     lines += list_config_keys(commit, programs)
     lines += list_metrics(node)
-    for paths in (PATHS, PATHS_FROM_FORMAT_9) if form >= 9 else (PATHS,):
-        lines += list_routes(node.ports | {"toss-sim": provider.address}, paths)
+    for first_form, paths in ((2, PATHS), (9, PATHS_FROM_FORMAT_9), (10, PATHS_FROM_FORMAT_10)):
+        if form >= first_form:
+            lines += list_routes(node.ports | simulators, paths)
     lines += list_api(node)
     lines += list_reasons(commit)
     return sorted(set(lines))

@@ -57,6 +57,18 @@ def run_provider(programs: Path, folder: Path) -> Iterator[Provider]:
         yield Provider(ready["url"].removeprefix("http://"))
 
 
+@contextmanager
+def run_stripe(programs: Path, folder: Path) -> Iterator[dict[str, str]]:
+    """Runs `stripe-sim`, and yields the variables of a node whose organiser `blue` is paid through it."""
+    (folder / "stripe-key").write_text("sk_test_simulator")
+    with run_server([str(programs / "stripe-sim"), "--listen", "127.0.0.1:0"], folder, {}) as ready:
+        yield {
+            "EARLYBIRD_PAYMENTS__ORGANISER_GATEWAYS__BLUE": "stripe",
+            "EARLYBIRD_PAYMENTS__STRIPE__BASE_URL": ready["url"],
+            "EARLYBIRD_PAYMENTS__STRIPE__ORGANISER_KEY_FILES__BLUE": str(folder / "stripe-key"),
+        }
+
+
 @dataclass
 class Node:
     """A running `earlybird serve`."""

@@ -15,15 +15,18 @@ import re
 import sqlite3
 import subprocess
 import tempfile
-from contextlib import closing
+from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from pathlib import Path
 
+import ballots
 import interfaces
+import people
 import scenario
 from answers import read_answers
 from client import wait_until
-from programs import Provider, fake_clock, run_node, run_postgres, run_provider
+from inbox import run_inbox
+from programs import Node, Provider, fake_clock, run_node, run_postgres, run_provider, run_stripe
 from rooms import run_relay
 from shop import REPOSITORY, Shop
 
@@ -51,6 +54,13 @@ class Release:
             settings["WAITING_ROOMS__BEACON_URL"] = relay
         return {f"EARLYBIRD_{key}": value for key, value in settings.items()}
 
+    def open_shop(self, node: Node, provider: Provider) -> Shop:
+        """Imports the club, unless an earlier node has."""
+        shop = Shop(node.client, provider, self.form)
+        if not node.client.call("Catalog/ListVenues")["venues"]:
+            shop.import_venue("club")
+        return shop
+
 
 def write_compressed(path: Path, content: bytes) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
@@ -62,9 +72,7 @@ def sell_days_ago(release: Release, folder: Path, store: str, provider: Provider
     variables = {"EARLYBIRD_STORE__FORM_MAX": str(release.form), "EARLYBIRD_CLUSTER__LEASE": "10m"}
     clock = fake_clock("-3d") | {"FAKETIME_DONT_FAKE_MONOTONIC": "1"}
     with run_node(release.programs, folder, store, provider, variables | clock) as node:
-        shop = Shop(node.client, provider, release.form)
-        shop.import_venue("club")
-        scenario.sell_days_ago(shop)
+        scenario.sell_days_ago(release.open_shop(node, provider))
     # The daily digest is written 30 minutes after the start, so this clock runs fast.
     with run_node(release.programs, folder, store, provider, variables | fake_clock("-1d x60")) as node:
         shop = Shop(node.client, provider, release.form)
@@ -77,19 +85,31 @@ def sell_days_ago(release: Release, folder: Path, store: str, provider: Provider
 def sell(release: Release, folder: Path, store: str, output: Path | None) -> None:
     """Fills a store. With `output`, also writes the answers, the provider's ledger and the interfaces there."""
     has_past = output is not None and release.form >= 6 and store.startswith("sqlite:")
-    with run_provider(release.programs, folder) as provider, run_relay() as relay:
+    with run_provider(release.programs, folder) as provider, run_relay() as relay, ExitStack() as services:
         if has_past:
             sell_days_ago(release, folder, store, provider)
-        with run_node(release.programs, folder, store, provider, release.variables(relay)) as node:
-            shop = Shop(node.client, provider, release.form)
-            if not has_past:
-                shop.import_venue("club")
+        variables = release.variables(relay)
+        if release.form >= 10:
+            inbox = services.enter_context(run_inbox())
+            variables |= inbox.variables() | services.enter_context(run_stripe(release.programs, folder))
+            without_beacon = {name: value for name, value in variables.items() if "BEACON" not in name}
+            with run_node(release.programs, folder, store, provider, without_beacon) as node:
+                shop = release.open_shop(node, provider)
+                people.add_contacts(shop, *ballots.APPLICANTS)
+                ballots.draw_ballots(shop)
+        with run_node(release.programs, folder, store, provider, variables) as node:
+            shop = release.open_shop(node, provider)
             scenario.sell_everything(shop, node.ports)
             if output is None:
                 return
+            if release.form >= 10:
+                write_compressed(output / "keys.json.gz", json.dumps(people.open_accounts(shop, inbox)).encode())
+                people.leave_mail_waiting(shop, inbox)
             write_compressed(output / "answers.json.gz", json.dumps(read_answers(shop), indent=1).encode())
             if store.startswith("sqlite:"):
-                lines = interfaces.list_interfaces(release.commit, release.form, release.programs, node, provider)
+                stripe = variables.get("EARLYBIRD_PAYMENTS__STRIPE__BASE_URL", "").removeprefix("http://")
+                simulators = {"toss-sim": provider.address, "stripe-sim": stripe}
+                lines = interfaces.list_interfaces(release.commit, release.form, release.programs, node, simulators)
                 (output.parent / "interfaces.txt").write_text("\n".join(lines) + "\n")
     write_compressed(output / "ledger.gz", (folder / "ledger").read_bytes())
 
@@ -112,11 +132,18 @@ def record_postgres(release: Release, folder: Path, temp_postgres: Path, output:
     write_compressed(output / "store.sql.gz", dump.encode())
 
 
+def record_templates(commit: str) -> None:
+    """Operators start their own templates and texts as copies of the built-in ones."""
+    for folder in ("shop/templates", "shop/texts", "mail/texts"):
+        archive = subprocess.check_output(["git", "-C", REPOSITORY, "archive", f"{commit}:node/{folder}"])
+        write_compressed(RELEASED / commit / f"{folder.replace('/', '-')}.tar.gz", archive)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("commit", help="the release's commit, which names its folder")
-    parser.add_argument("programs", type=Path, help="folder with earlybird, earlybirdctl, rush and toss-sim")
-    parser.add_argument("part", choices=["sqlite", "postgres", "format"], help="what to record")
+    parser.add_argument("programs", type=Path, help="folder with the release's programs")
+    parser.add_argument("part", choices=["sqlite", "postgres", "templates", "format"], help="what to record")
     parser.add_argument("--format", type=int, required=True, help="format version: the newest, except for `format`")
     parser.add_argument("--temp-postgres", type=Path, default=REPOSITORY / "target/debug/temp-postgres")
     arguments = parser.parse_args()
@@ -127,6 +154,8 @@ def main() -> None:
             record_postgres(release, Path(name), arguments.temp_postgres, output)
         elif arguments.part == "sqlite":
             record_sqlite(release, Path(name), output / "store.db.gz", output)
+        elif arguments.part == "templates":
+            record_templates(release.commit)
         else:
             record_sqlite(release, Path(name), RELEASED / f"formats/{release.form}.db.gz", None)
 

@@ -76,3 +76,18 @@ def draw_numbers(shop: Shop) -> None:
     wait_until("the draw is announced", is_announced)
     call("WaitingRooms/DrawLocally", name=room)
     call("WaitingRooms/EnterWaitingRoom", name=room, buyer_ids=ENTRANTS[-1:])
+
+
+def admit_to_waitlist(shop: Shop) -> None:
+    """From format 10 on, a date without free seats gives turns for its waitlists."""
+    call, room = shop.client.call, "waitingRooms/full"
+    call("WaitingRooms/CreateWaitingRoom", name=room, waiting_room={"display_name": "Full", "tick": "0.200s"})
+    sale = {"kind": "GENERAL", "open_time": "2020-01-01T00:00:00Z", "close_time": FAR_FUTURE, "waitlist_open": True}
+    date = shop.create_performance("full", phases=[sale | {"waiting_room": room}])
+    free = call("Seating/GetSeatMap", performance=date)["counts"]["free"]
+    call("BoxOffice/IssueComplimentary", performance=date, buyer_id="critic", seats=[0])
+    call("Admin/BlockSeats", performance=date, seats=list(range(1, free)))
+    call("WaitingRooms/EnterWaitingRoom", name=room, buyer_ids=["ann"])
+    turn = {"name": room, "buyer_id": "ann", "performance": date}
+    wait_until("a buyer is admitted", lambda: call("WaitingRooms/TakeTurn", **turn)["state"] == "ADMITTED")
+    shop.join(date, "ann", 0)

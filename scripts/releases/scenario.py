@@ -10,7 +10,9 @@ from datetime import UTC, datetime, timedelta
 
 import box_office
 import door
+import handovers
 import rooms
+import taxed_sales
 from client import Json, wait_until
 from shop import ACCOUNT, FAR_FUTURE, Shop, prices
 
@@ -54,6 +56,12 @@ def sell_everything(shop: Shop, ports: Json) -> None:
         door.check_in(shop, ports["browsers"])
         rooms.admit_buyers(shop)
         rooms.draw_numbers(shop)
+    if shop.form >= 10:
+        rooms.admit_to_waitlist(shop)
+        handovers.transfer_tickets(shop)
+        handovers.resell_seats(shop)
+        taxed_sales.sell_with_tax(shop)
+        taxed_sales.pay_through_stripe(shop)
     leave_sale_running(shop, coupons["rex"])
 
 

@@ -122,7 +122,6 @@ async fn buyers_from_before_and_after_a_restore_are_told_of_a_cancellation() {
     for email in [ANN, BOB] {
         theatre.inbox.take(email, "Cancelled").await.assert_says(&["The tenor is ill."]);
     }
-    theatre.wait_until_idle().await;
 }
 
 #[tokio::test]

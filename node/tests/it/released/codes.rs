@@ -1,4 +1,4 @@
-//! The codes that buyers got from a release keep working: tickets, access codes and promo codes.
+//! The codes that people got from a release keep working: tickets, access codes, promo codes and API keys.
 
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -13,9 +13,7 @@ const HALL: &str = "performances/hall";
 
 #[tokio::test]
 async fn codes_of_a_release_are_accepted() {
-    let stores =
-        [Some(ReleasedStore::on_sqlite("03a1bfe4").await), ReleasedStore::on_postgres("03a1bfe4").await];
-    for store in stores.into_iter().flatten() {
+    for store in ReleasedStore::list_since("03a1bfe4").await {
         let server = Server::start_with(store.options()).await;
         let recorded: Vec<Value> =
             serde_json::from_slice(&unpack(&format!("{}/answers.json.gz", store.recording))).unwrap();
@@ -45,5 +43,22 @@ async fn codes_of_a_release_are_accepted() {
         }
         let request = json!({"performance": HALL, "member_id": "newcomer", "promo_code": "Spring25"});
         assert_eq!(call(&server, "Coupons/ClaimCoupon", request).await["campaign"], "campaigns/promo");
+    }
+}
+
+#[tokio::test]
+async fn api_keys_of_a_release_are_accepted_unless_revoked() {
+    for store in ReleasedStore::list_since("5f07d615").await {
+        let server = Server::start_with(store.options().with("EARLYBIRD_AUTH__ENABLED", "true")).await;
+        let keys: Value =
+            serde_json::from_slice(&unpack(&format!("{}/keys.json.gz", store.recording))).unwrap();
+        let ask = async |key: &str| {
+            let url = format!("http://{}/earlybird.v1.Staff/GetCaller", server.grpc());
+            let request = reqwest::Client::new().post(url).bearer_auth(keys[key].as_str().unwrap());
+            request.json(&json!({})).send().await.unwrap()
+        };
+        let caller: Value = ask("valid").await.json().await.unwrap();
+        assert_eq!((&caller["roles"], &caller["organiser"]), (&json!(["bff"]), &json!("blue")));
+        assert_eq!(ask("revoked").await.status(), 401);
     }
 }

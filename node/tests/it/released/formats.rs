@@ -24,7 +24,7 @@ use tempfile::TempDir;
 use super::{find_differences, recorded, unpack};
 
 /// Each format version, its store, and how many kinds of events the store has.
-const FORMATS: [(u8, &str, usize); 8] = [
+const FORMATS: [(u8, &str, usize); 9] = [
     (2, "557500f/sqlite/store.db.gz", 19),
     (3, "formats/3.db.gz", 19),
     (4, "formats/4.db.gz", 26),
@@ -33,6 +33,7 @@ const FORMATS: [(u8, &str, usize); 8] = [
     (7, "formats/7.db.gz", 26),
     (8, "7bf3f11/sqlite/store.db.gz", 28),
     (9, "03a1bfe4/sqlite/store.db.gz", 38),
+    (10, "5f07d615/sqlite/store.db.gz", 54),
 ];
 
 /// Decoded records by a name such as `entry gala 12`.
@@ -136,6 +137,11 @@ fn describe_entry(entry: &Entry) -> Value {
         Event::Held { buyer, .. }
         | Event::Offered { buyer, .. }
         | Event::WaitlistJoined { buyer, .. }
+        | Event::GroupJoined { buyer, .. }
+        | Event::GroupLeft { buyer, .. }
+        | Event::GroupOffered { buyer, .. }
+        | Event::TransferAccepted { buyer, .. }
+        | Event::TransferReturned { buyer, .. }
         | Event::Admitted { buyer, .. }
         | Event::WaitlistLeft { buyer, .. } => Some(buyer),
         _ => None,

@@ -9,7 +9,7 @@ use tonic::Code;
 use super::calls::{API, buy, call, send};
 use super::stores::ReleasedStore;
 use super::{RELEASES, recorded};
-use crate::support::{Server, program, workspace_program};
+use crate::support::{Server, program, start_stripe, workspace_program};
 
 /// Its store has each kind of resource that a route needs.
 const NEWEST_RELEASE: &str = RELEASES[RELEASES.len() - 1];
@@ -123,6 +123,7 @@ async fn routes_and_methods_are_still_served() {
         .with("EARLYBIRD_BROWSERS__LISTEN", "127.0.0.1:0")
         .with("EARLYBIRD_BROWSERS__ORIGINS", r#"["https://shop.example"]"#);
     let server = Server::start_with(options).await;
+    let stripe = start_stripe(stripe_sim::Behaviour::default()).await;
     let mut missing = Vec::new();
     for route in released("route") {
         let [port, method, path] = route.split(' ').collect::<Vec<_>>()[..] else { panic!("{route}") };
@@ -131,6 +132,7 @@ async fn routes_and_methods_are_still_served() {
             "browsers" => format!("http://{}", server.browsers()),
             "console" => format!("http://{}", server.console()),
             "toss-sim" => store.provider.url(),
+            "stripe-sim" => stripe.url(),
             _ => panic!("unknown port in {route}"),
         };
         if !has_route(&format!("{origin}{path}"), method).await {

@@ -7,6 +7,7 @@ mod codes;
 mod formats;
 mod imports;
 mod interfaces;
+mod mail;
 mod publications;
 mod stores;
 
@@ -16,7 +17,11 @@ use std::process::Command;
 use serde_json::Value;
 
 /// The commits of all releases, the oldest first.
-const RELEASES: [&str; 3] = ["557500f", "7bf3f11", "03a1bfe4"];
+const RELEASES: [&str; 4] = ["557500f", "7bf3f11", "03a1bfe4", "5f07d615"];
+
+fn list_releases_since(first: &str) -> &'static [&'static str] {
+    &RELEASES[RELEASES.iter().position(|release| *release == first).expect("a release")..]
+}
 
 fn recorded(file: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(file)

@@ -4,7 +4,7 @@ use earlybird_persistence::testing::TempPostgres;
 use tempfile::TempDir;
 use toss_sim::{Behaviour, Simulator};
 
-use super::unpack;
+use super::{list_releases_since, unpack};
 use crate::support::Options;
 
 pub(super) struct ReleasedStore {
@@ -32,6 +32,16 @@ impl ReleasedStore {
         Some(Self::with_provider(recording, url, TempDir::new().expect("a folder")).await)
     }
 
+    /// Both stores of this release and of each later one.
+    pub(super) async fn list_since(first: &str) -> Vec<Self> {
+        let mut stores = Vec::new();
+        for release in list_releases_since(first) {
+            stores.push(Self::on_sqlite(release).await);
+            stores.extend(Self::on_postgres(release).await);
+        }
+        stores
+    }
+
     async fn with_provider(recording: String, url: String, folder: TempDir) -> Self {
         let ledger = folder.path().join("ledger");
         std::fs::write(&ledger, unpack(&format!("{recording}/ledger.gz"))).expect("a copy");
@@ -44,6 +54,9 @@ impl ReleasedStore {
 
     /// The options of a node that serves this store.
     pub(super) fn options(&self) -> Options {
-        Options { store: Some(self.url.clone()), ..Options::default() }.paying_through(&self.provider)
+        Options { store: Some(self.url.clone()), ..Options::default() }
+            .paying_through(&self.provider)
+            // Stripe's books are not recorded, so a reconciliation must not reach back to a recording of an hour ago.
+            .with("EARLYBIRD_PAYMENTS__RECONCILE_EVERY", "1m")
     }
 }
