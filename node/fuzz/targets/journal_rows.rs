@@ -20,11 +20,12 @@ libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |input: 
 fn seeds() -> Vec<Vec<u8>> {
     let journal = include_bytes!("../../engine/tests/engine/forms/4.bin");
     let bodies: Vec<&[u8]> = postcard::from_bytes(journal).expect("the file starts with its entries");
-    let to_write = (4..=earlybird_persistence::Form::NEWEST.0).zip(bodies.chunks(4)).map(|(form, bodies): (u8, _)| {
-        let entries: Entries =
-            (1_000..).zip(bodies).map(|(at_ms, body)| (at_ms, vec!["ann"], *body)).collect();
-        postcard::to_stdvec(&(form, entries)).expect("a vector takes numbers and texts")
-    });
+    let to_write =
+        (4..=earlybird_persistence::Form::NEWEST.0).zip(bodies.chunks(4)).map(|(form, bodies): (u8, _)| {
+            let entries: Entries =
+                (1_000..).zip(bodies).map(|(at_ms, body)| (at_ms, vec!["ann"], *body)).collect();
+            postcard::to_stdvec(&(form, entries)).expect("a vector takes numbers and texts")
+        });
     let packed_row = b"\x02\x07\x04\x08\x01ab\x00\x08c".to_vec();
     let seeded_names = [&[0, 0][..], &[7; 16], b"\x02\x03ann\x03ben"].concat();
     let salted_names = [&[0, 1, 0][..], &[7; 16], b"\x03ann"].concat();
