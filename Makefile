@@ -35,41 +35,53 @@ release: ## Build the programs for production in target/dist/, each with its deb
 	@scripts/split-debug-info.sh target/dist/earlybird target/dist/earlybird-shop target/dist/earlybirdctl
 	@ls -lh target/dist/earlybird target/dist/earlybird-shop target/dist/earlybirdctl target/dist/*.debug
 
+ALL_PROGRAMS = earlybird earlybird-shop earlybirdctl rush stripe-sim toss-sim
+PREFIX ?= $(or $(CARGO_HOME),$(HOME)/.cargo)
+
+# `cargo install` resolves features for each program alone, and so compiles a third of the libraries several times.
+.PHONY: install
+install: ## Build the six programs for release, and copy them into ~/.cargo/bin; PREFIX=/usr/local chooses another place
+	mkdir -p "$(PREFIX)/bin"
+	$(CARGO) build --locked --release $(addprefix -p ,$(ALL_PROGRAMS))
+	install $(addprefix "$(TARGET)"/release/,$(ALL_PROGRAMS)) "$(PREFIX)/bin"
+
 # The cargo profile of the packaged programs: make dist PROFILE=release
 PROFILE = dist
 
 .PHONY: dist
 dist: sdk-typescript sdk-python seat-map-package ## Build the tarball, the Debian package, the npm tarballs and the wheel in target/packages/
 	@scripts/ensure-dpkg.sh
-	$(CARGO) build --locked --profile $(PROFILE) -p earlybird -p earlybird-shop -p earlybirdctl -p rush -p stripe-sim -p toss-sim
+	$(CARGO) build --locked --profile $(PROFILE) $(addprefix -p ,$(ALL_PROGRAMS))
 	packaging/pack.sh "$(TARGET)/$(if $(filter dev test,$(PROFILE)),debug,$(PROFILE))" "$(TARGET)/packages"
 
 .PHONY: image
 image: dist ## Build the container image from the tarball with buildah; BASE=debian:trixie-slim chooses another base
 	BASE="$(BASE)" packaging/image.sh "$(TARGET)/packages/earlybird-$$($(CARGO) pkgid -p earlybird | sed 's/.*@//')-linux-$$(uname -m).tar.gz"
 
+# Cargo gives a library the features that the selected packages ask for. With one selection, the targets below share their libraries.
+QUICK = --locked --profile quick -p earlybird -p earlybird-mail -p earlybird-shop -p earlybirdctl -p local-shop -p rush -p stripe-sim -p toss-sim
 # The demo sends no mail, so its server is built without the feature `mail`.
+DEMO = $(QUICK) --no-default-features --bin earlybird --bin rush
+
 .PHONY: demo
 demo: ## Sell out a 10,000-seat arena on this machine; the report is in target/demo/. ROOM=1 shows the waiting room instead
-	$(CARGO) build --locked --profile quick --no-default-features --bin earlybird --bin rush
-	$(CARGO) run --locked --profile quick --no-default-features --bin rush -- demo --dir target/demo $(if $(ROOM),--room)
+	$(CARGO) build $(DEMO)
+	"$(TARGET)/quick/rush" demo --dir target/demo $(if $(ROOM),--room)
 
 # Not for the demo: to prepare for changes makes a first build longer by half a minute.
 .PHONY: quick
 quick: ## Build target/quick/earlybird to try a change out: half a minute, from the second time on
-	CARGO_INCREMENTAL=1 $(CARGO) build --locked --profile quick --bin earlybird
+	CARGO_INCREMENTAL=1 CARGO_PROFILE_QUICK_CODEGEN_UNITS=256 $(CARGO) build $(QUICK) --bin earlybird
 
 .PHONY: own-shop
 own-shop: ## Serve the shop before a node of your own: make own-shop NODE=http://127.0.0.1:50051 BROWSERS=http://127.0.0.1:8080
-	$(CARGO) build --locked --profile quick -p earlybird-shop
+	$(CARGO) build $(QUICK) --bin earlybird-shop
 	exec "$(TARGET)/quick/earlybird-shop" $(if $(TOSS_CLIENT_KEY)$(STRIPE_KEY),,--simulate-payments)
 
 # PLAN is a seating plan of your own, and ORIGIN a page that may call the node: make shop PLAN=my-hall.json ORIGIN=http://localhost:5173
-# earlybirdctl and the shop are built separately: their dependencies' features would rebuild the libraries that `make demo` has built.
 .PHONY: shop
 shop: ## Open a shop on this machine, with concerts and a play to sell and payments that are simulated; STRIPE=1 simulates Stripe
-	$(CARGO) build --locked --profile quick --bin earlybird --bin toss-sim $(if $(STRIPE),--bin stripe-sim)
-	$(CARGO) build --locked --profile quick -p earlybirdctl -p earlybird-shop -p local-shop
+	$(CARGO) build $(QUICK) --bin earlybird --bin earlybirdctl --bin local-shop --bin toss-sim $(if $(STRIPE),--bin stripe-sim)
 	PROGRAMS="$(TARGET)/quick" exec "$(TARGET)/quick/local-shop" $${PLAN:+"$$PLAN"}
 
 .PHONY: clean-demo
@@ -243,7 +255,7 @@ TARGETS ?=
 MINUTES ?= 10
 
 .PHONY: fuzz
-fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): ten targets, ten minutes each
+fuzz: ## Fuzz the parsers with cargo-fuzz (installed if missing): ten minutes for each target
 	scripts/fuzz.sh "$(MINUTES)" $(TARGETS)
 
 # OLD is the commit of an older release. It is built in a worktree of its own, which stays for the next time.
@@ -269,6 +281,14 @@ check-sources: check-javascript check-python check-shell check-proto check-break
 .PHONY: check-makefile
 check-makefile: ## Whether cargo can find the programs that these targets build
 	$(PYTHON) scripts/check-makefile.py
+
+.PHONY: check-demo
+check-demo: ## Clippy on the programs of `make demo`, which have neither mail nor the features of tests
+	$(CARGO) clippy $(DEMO) -- -D warnings
+
+.PHONY: check-fuzz
+check-fuzz: ## Clippy on the fuzz targets
+	RUSTFLAGS="--cfg fuzzing" $(CARGO) clippy --locked --manifest-path node/fuzz/Cargo.toml --target-dir "$(TARGET)/fuzz" --no-default-features -- -D warnings
 
 .PHONY: check-javascript
 check-javascript: ## Biome and tsc on TypeScript and JavaScript
@@ -323,7 +343,7 @@ check-pages: ## Whether the files, names, links and headings that the pages name
 
 .PHONY: measure-map
 measure-map: ## Measure how fast the seat map is: 50,000 seats of which 2,000 change each second
-	$(CARGO) build --locked --profile quick --bin earlybird
+	$(CARGO) build $(QUICK) --bin earlybird
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; export CHROMIUM=$$(scripts/ensure-chromium.sh); \
 	export PROGRAMS="$(TARGET)/quick"; cd node/web && npm ci --silent && npm run --silent generate && node measure-map.mjs
 

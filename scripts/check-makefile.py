@@ -32,7 +32,10 @@ def main() -> int:
     """Prints each program that its command does not select, and returns 1 if there is one."""
     package_of, defaults = read_workspace()
     exit_code = 0
-    for number, line in enumerate((ROOT / "Makefile").read_text(encoding="utf-8").splitlines(), start=1):
+    makefile = (ROOT / "Makefile").read_text(encoding="utf-8")
+    for name, value in reversed(re.findall(r"^(\w+) = (.*)$", makefile, re.MULTILINE)):
+        makefile = makefile.replace(f"$({name})", value)
+    for number, line in enumerate(makefile.splitlines(), start=1):
         named = package_of.values() if "--workspace" in line else re.findall(r" -p (\S+)", line)
         selected = set(named) or defaults
         for program in re.findall(r" --bin ([\w-]+)", line):

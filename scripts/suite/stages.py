@@ -47,6 +47,8 @@ LANES = [
         Stage("programs", needs=()),
         Stage("test-simulation", ("programs", "simulation"), ("programs",)),
         Stage("build-rust-tests", needs=("programs",), is_background=True),
+        Stage("check-demo", ("programs",), (), is_background=True),
+        Stage("check-fuzz", ("programs", "rust-tests"), (), is_background=True),
     ],
     [
         Stage("setup", needs=()),
