@@ -165,7 +165,7 @@ test("every released setting is accepted", async () => {
     const settings = new Map(listReleased("setting ").map(line => [line.split(" ")[0], line.replace("https://id.example.com", "http://127.0.0.1:1")]));
     assert.ok(settings.delete(other));
     await writeFile(join(folder, "all.toml"), [...settings.values()].join("\n"));
-    assert.match(execFileSync(join(PROGRAMS, "earlybird-shop"), ["--config", join(folder, "all.toml"), "--check-config"], { encoding: "utf8" }), /valid/);
+    assert.match(execFileSync(join(PROGRAMS, "earlybird-shop"), ["--config", join(folder, "all.toml"), "--check-config"], { encoding: "utf8", env: {} }), /valid/);
   }
 });
 
