@@ -27,7 +27,7 @@ async fn find_performance(catalog: &CatalogClient<Channel>) -> v1::Performance {
     page.performances.into_iter().next().expect("the one that is sold")
 }
 
-fn rename(name: &str, display_name: &str) -> v1::UpdatePerformanceRequest {
+pub(super) fn rename(name: &str, display_name: &str) -> v1::UpdatePerformanceRequest {
     let (name, display_name) = (name.to_owned(), display_name.to_owned());
     v1::UpdatePerformanceRequest {
         performance: Some(v1::Performance { name, display_name, ..Default::default() }),

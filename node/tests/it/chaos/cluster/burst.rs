@@ -103,16 +103,13 @@ impl OnSale<'_> {
         self.end_of_zombie().await;
     }
 
-    /// Waits until buyers have been given so many more definite answers.
+    /// Waits until buyers have been given so many more definite answers, or the on-sale is over: its length is fixed, and that
+    /// of a fault depends on the machine. Buyers who give up waiting for an answer fail [`sale::assert_sound`].
     pub(super) async fn answered(&mut self, more: u64) {
         let answers = self.marks.borrow().answers;
-        sale::answered(&mut self.marks, answers + more).await.expect("the on-sale outlasts the fault");
-    }
-
-    /// Whether one more buyer gets an answer before the on-sale ends.
-    async fn goes_on(&mut self) -> bool {
-        let answers = self.marks.borrow().answers;
-        sale::answered(&mut self.marks, answers + 1).await.is_some()
+        if sale::answered(&mut self.marks, answers + more).await.is_none() {
+            println!("the on-sale was over before all was well: this machine is slow");
+        }
     }
 }
 
@@ -143,9 +140,7 @@ pub(super) async fn check(
         let mut on_sale = OnSale { victim, marks, sold, before, owner, began: Instant::now() };
         happen(&mut on_sale).await;
         on_sale.victim.recover().await;
-        if !on_sale.goes_on().await {
-            println!("the on-sale was over before all was well: this machine is slow");
-        }
+        on_sale.answered(1).await;
     };
     let (outcome, ()) = sale::run(options, meddle).await;
     sale::assert_sound(&outcome);

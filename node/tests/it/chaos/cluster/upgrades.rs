@@ -4,12 +4,15 @@ use std::time::Duration;
 
 use earlybird_persistence::testing::skips_postgres;
 use earlybird_persistence::{self as store, Form, PerformanceId, Sequence};
+use earlybird_proto::v1::admin_client::AdminClient;
 
 use super::Cluster;
 use super::burst::check_shared;
 use super::faults::Victim;
 use crate::chaos::eventually;
+use crate::chaos::house::{connect, request_id};
 use crate::chaos::server::Release;
+use crate::chaos::terms::rename;
 
 /// About how long nine restarts take.
 const UPGRADES: Duration = Duration::from_secs(35);
@@ -65,9 +68,15 @@ async fn an_on_sale_outlives_an_upgrade_and_the_way_back() {
         sale.answered(ANSWERS_AFTER).await;
     })
     .await;
-    let forms = victim.cluster.forms_of("upgraded").await;
+    // Buyers write nothing more if the house was sold out before the new form began.
+    let admin = AdminClient::new(connect(&victim.cluster.sites[0].endpoint()));
     let newest = Some(&Form::NEWEST.0);
-    assert!(forms.is_sorted() && forms.first() < newest && forms.last() == newest, "{forms:?}");
+    let forms = eventually("a change is written in the new form", async || {
+        admin.clone().update_performance(rename("performances/upgraded", &request_id())).await.ok()?;
+        Some(victim.cluster.forms_of("upgraded").await).filter(|forms| forms.last() == newest)
+    })
+    .await;
+    assert!(forms.is_sorted() && forms.first() < newest, "{forms:?}");
 
     // There is no way back any more, and who tries is told so.
     victim.servers[0].take().expect("it runs").terminate().await;
