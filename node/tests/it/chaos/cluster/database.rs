@@ -10,6 +10,8 @@ use crate::chaos::server::ChaosServer;
 
 /// How often connections are cut.
 const CUTS: usize = 10;
+/// Two default leases, in seconds.
+const OUTAGE: f64 = 6.0;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_outage_of_the_database_that_outlasts_the_leases_ends_no_node() {
@@ -17,13 +19,13 @@ async fn an_outage_of_the_database_that_outlasts_the_leases_ends_no_node() {
         return;
     }
     let postgres = TempPostgres::start_new().expect("a server");
-    let cluster = Cluster::on(&postgres, 3).await.with("CLUSTER__LEASE", "1s");
+    let cluster = Cluster::on(&postgres, 3).await;
     let mut servers = cluster.start().await;
     let crowds = cluster.crowds("", &[0, 1, 2]);
     until_acknowledged(&crowds, 10).await;
     tokio::task::block_in_place(|| postgres.stop());
     for server in &servers {
-        let silent = async || (server.metric("earlybird_store_silence_seconds").await > 3.0).then_some(());
+        let silent = async || (server.metric("earlybird_store_silence_seconds").await > OUTAGE).then_some(());
         eventually("the leases of all nodes are long over", silent).await;
     }
     tokio::task::block_in_place(|| postgres.start()).expect("the server starts again");

@@ -25,7 +25,7 @@ fn neighbour_of_room() -> String {
 
 impl Cluster {
     async fn of_three_for_a_room() -> Self {
-        Self::of(3).await.with("CLUSTER__REBALANCE", "manual").with("CLUSTER__LEASE", "2s")
+        Self::of(3).await.with("CLUSTER__REBALANCE", "manual")
     }
 
     /// Starts the nodes, with the room on node 1 and the performance on node 2.
