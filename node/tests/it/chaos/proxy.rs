@@ -6,7 +6,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio_util::task::AbortOnDropHandle;
+use tokio_util::sync::{CancellationToken, DropGuard};
 
 /// Bytes passed on at a time.
 const CHUNK_BYTES: usize = 64 << 10;
@@ -37,7 +37,7 @@ pub(super) struct Proxy {
     address: SocketAddr,
     cut: watch::Sender<Cut>,
     /// Ends with the value; connections end then, too.
-    _task: AbortOnDropHandle<()>,
+    _thread: DropGuard,
 }
 
 impl Proxy {
@@ -52,8 +52,17 @@ impl Proxy {
         let address = listener.local_addr().expect("its address");
         let cut = watch::Sender::new(Cut::None);
         let told = cut.subscribe();
-        let task = AbortOnDropHandle::new(tokio::spawn(accept(listener, server, told)));
-        Self { address, cut, _task: task }
+        let listener = listener.into_std().expect("a socket");
+        let dropped = CancellationToken::new();
+        let task = dropped.clone().run_until_cancelled_owned(async move {
+            accept(TcpListener::from_std(listener).expect("a socket"), server, told).await;
+        });
+        // On the test's runtime, each packet would wait behind the buyers of an on-sale.
+        std::thread::spawn(move || {
+            let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build();
+            runtime.expect("a runtime").block_on(task);
+        });
+        Self { address, cut, _thread: dropped.drop_guard() }
     }
 
     /// Where clients connect.

@@ -106,7 +106,8 @@ impl Site {
         for (name, value) in paying_through(provider) {
             self = self.with_variable(name, &value);
         }
-        self.with("PAYMENTS__TOSS__READ_TIMEOUT", "500ms").with("PAYMENTS__RETRY_AFTER", "20ms")
+        // With less patience, a busy machine misses every answer, and the retries keep it busy.
+        self.with("PAYMENTS__TOSS__READ_TIMEOUT", "3s")
     }
 
     /// Where it keeps files.

@@ -30,7 +30,7 @@ async fn books_are_equal_after_faults_actions_and_a_killed_node() {
         ..Default::default()
     };
     let site = Site::on_sqlite()
-        .with("PAYMENTS__STRIPE__READ_TIMEOUT", "500ms")
+        .with("PAYMENTS__STRIPE__READ_TIMEOUT", "3s")
         .with("PAYMENTS__STRIPE__ACTION_TIMEOUT", "3s")
         .with("PAYMENTS__STRIPE__PAYMENTS_PER_SECOND_MAX", "200");
     behaviour.webhooks.url = Some(format!("http://{}/webhooks/stripe", site.http()));
