@@ -37,7 +37,7 @@ async fn promote_standby(has_new_owner: bool) {
     if has_new_owner {
         server.kill().await;
         standby.take_over_from(&primary).await.expect("it is promoted");
-        shop.site = Site::on(&url).paying_through(&shop.provider);
+        shop.site = Site::on(&url).paying_impatiently(&shop.provider);
         server = shop.site.start().await;
     } else {
         standby.take_over_from(&primary).await.expect("it is promoted");

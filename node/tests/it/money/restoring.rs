@@ -134,7 +134,7 @@ async fn restore(site: Site, provider: &Simulator) -> Site {
         return site;
     }
     follow_page(&site, "createdb").await;
-    Site::on(&format!("{}/restored", server_address())).paying_through(provider)
+    Site::on(&format!("{}/restored", server_address())).paying_impatiently(provider)
 }
 
 /// The address of the tests' PostgreSQL server, without a database.

@@ -41,7 +41,7 @@ impl MoneyShop {
     pub(super) async fn at(site: Site) -> Self {
         let behaviour = Behaviour { latency_median_ms: 5.0, ..Behaviour::default() };
         let provider = provider_that(behaviour).await;
-        Self { site: site.paying_through(&provider), provider }
+        Self { site: site.paying_impatiently(&provider), provider }
     }
 
     /// The provider behaves otherwise from now on.
