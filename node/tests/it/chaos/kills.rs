@@ -9,7 +9,7 @@ use super::sale::{self, Marks};
 use super::server::{ChaosServer, Site};
 use super::{chance, crowd, eventually, house};
 
-/// Kills of one on-sale.
+/// Kills that have answers both before and after them.
 const KILLS: u64 = 12;
 /// Answers that an on-sale has at least between two kills: enough to show that the node served again.
 const ANSWERS_BETWEEN_MIN: u64 = 100;
@@ -33,24 +33,30 @@ async fn check(test: &str, site: Site, seed: u64) {
     // Small snapshots, so that restarts begin with one as well as without.
     let provider = sale::provider().await;
     let site = site.with("SHARD__SNAPSHOT_EVERY_ENTRIES", "1500").paying_through(&provider);
-    let server = site.start().await;
-    let options = sale::options(&site, &provider, 5.0, Duration::from_secs(16), seed);
-    let (outcome, (server, kills)) =
-        sale::run(options, async |marks| kill_again_and_again(&site, server, marks, &mut rng).await).await;
+    let mut server = site.start().await;
+    let (mut left, mut retried) = (KILLS, 0);
+    // An on-sale has a fixed length, so a machine that restarts slowly needs several.
+    let last = loop {
+        let options = sale::options(&site, &provider, 5.0, Duration::from_secs(16), seed);
+        let meddle = async |marks| kill_again_and_again(&site, server, marks, left, &mut rng).await;
+        let (outcome, (restarted, kills)) = sale::run(options, meddle).await;
+        server = restarted;
 
-    assert_eq!(kills.len() as u64, KILLS, "the on-sale lasted for all kills");
-    let mut served = 0;
-    for kill in &kills {
-        assert!(kill.answers >= served + ANSWERS_BETWEEN_MIN, "each kill met traffic");
-        served = kill.answers;
-    }
-    assert!(outcome.report.requests.answered > served, "and it went on after the last");
-    assert!(outcome.report.requests.disconnects >= KILLS, "every kill cut sessions");
-    assert!(outcome.report.requests.retried > 0, "and commands in flight");
-    let longest = kills.iter().map(|kill| kill.away).max().unwrap_or_default();
-    println!("{test}: {} kills, away for {longest:?} at most", kills.len());
-
-    sale::conclude(&outcome, server, &site).await;
+        let requests = &outcome.report.requests;
+        let survived = kills.iter().filter(|kill| kill.answers < requests.answered).count() as u64;
+        assert!(survived > 0, "the on-sale went on after a kill");
+        assert!(requests.disconnects >= survived, "every kill cut sessions");
+        let longest = kills.iter().map(|kill| kill.away).max().unwrap_or_default();
+        println!("{test}: {survived} kills, away for {longest:?} at most");
+        left -= survived;
+        retried += requests.retried;
+        if left == 0 {
+            break outcome;
+        }
+        sale::assert_sound(&outcome);
+    };
+    assert!(retried > 0, "kills cut commands in flight");
+    sale::conclude(&last, server, &site).await;
 }
 
 struct Kill {
@@ -60,15 +66,17 @@ struct Kill {
     away: Duration,
 }
 
+/// Spreads `count` kills over the on-sale, or as many as fit.
 async fn kill_again_and_again(
     site: &Site,
     mut server: ChaosServer,
     mut marks: Marks,
+    count: u64,
     rng: &mut StdRng,
 ) -> (ChaosServer, Vec<Kill>) {
-    let segment = sale::begun(&mut marks).await.planned / (KILLS + 1);
+    let segment = sale::begun(&mut marks).await.planned / (count + 1);
     let mut kills: Vec<Kill> = Vec::new();
-    for number in 0..KILLS {
+    for number in 0..count {
         let drawn = segment * number + rng.random_range(segment / 4..segment);
         let seen = marks.borrow().answers;
         if sale::answered(&mut marks, drawn.max(seen + ANSWERS_BETWEEN_MIN)).await.is_none() {

@@ -110,7 +110,7 @@ impl Site {
         self.with("PAYMENTS__TOSS__READ_TIMEOUT", "3s")
     }
 
-    /// The same with quick retries, for tests with few buyers that wait for many attempts.
+    /// Pays through `provider` with quick retries, for tests with few buyers that wait for many attempts.
     pub(crate) fn paying_impatiently(self, provider: &Simulator) -> Self {
         let site = self.paying_through(provider);
         site.with("PAYMENTS__TOSS__READ_TIMEOUT", "500ms").with("PAYMENTS__RETRY_AFTER", "20ms")
