@@ -32,6 +32,12 @@ pub(crate) async fn provider() -> (Simulator, Config) {
     (simulator, Config { payments, ..Config::default() })
 }
 
+/// For a node that must still answer after it is replaced: a renewal would tell it that its run is over.
+fn without_renewals(config: &Config) -> Config {
+    let cluster = ClusterConfig { lease: Duration::from_secs(600), ..ClusterConfig::default() };
+    Config { cluster, ..config.clone() }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_acknowledged_is_there_after_a_restart() {
     let house = House::new();
@@ -214,9 +220,7 @@ async fn a_full_inbox_and_a_past_deadline_change_nothing() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_lost_its_buckets_writes_nothing_and_says_so() {
     let house = House::new();
-    // It must not learn from a renewal that its run is over.
-    let cluster = ClusterConfig { lease: Duration::from_secs(600), ..ClusterConfig::default() };
-    let (old, shard) = house.start(&Config { cluster, ..Config::default() }).await;
+    let (old, shard) = house.start(&without_renewals(&Config::default())).await;
     held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let new =
         Node::start_for_tests(&Config::default(), Arc::clone(&old.store)).await.expect("the next run starts");
@@ -257,7 +261,7 @@ async fn a_second_attempt_to_move_a_bucket_does_not_open_it() {
 async fn orders_of_a_performance_that_another_node_owns_are_left_to_it() {
     let house = House::new();
     let (_simulator, config) = provider().await;
-    let (old, shard) = house.start(&config).await;
+    let (old, shard) = house.start(&without_renewals(&config)).await;
     let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     let payment = Action::BeginPayment {
         buyer: BuyerId::from("ann"),
