@@ -17,7 +17,7 @@ use crate::node::Node;
 use crate::node::node_tests::{House, until};
 use crate::runtime::clock::Clock;
 
-/// A node has half of it to connect again, also on a busy machine.
+/// Half a lease must be enough to reconnect, also on a busy machine.
 const LEASE: Duration = Duration::from_secs(3);
 
 /// Every use of `clock_timestamp()` in a database is shifted by this table.

@@ -32,7 +32,7 @@ pub(crate) async fn provider() -> (Simulator, Config) {
     (simulator, Config { payments, ..Config::default() })
 }
 
-/// For a node that must still answer after it is replaced: a renewal would tell it that its run is over.
+/// For a node that must still answer after it is replaced. The next renewal would stop that node.
 fn without_renewals(config: &Config) -> Config {
     let cluster = ClusterConfig { lease: Duration::from_secs(600), ..ClusterConfig::default() };
     Config { cluster, ..config.clone() }
