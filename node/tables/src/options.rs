@@ -17,6 +17,6 @@ pub struct ListOptions {
     pub encoding: Option<TextEncoding>,
     /// Whether rows that look like totals or notes are read too.
     pub reads_all_rows: bool,
-    /// Ids whose rows are read even if they look like totals or notes.
+    /// Ids whose first row is read even if it looks like a total or a note.
     pub known_keys: BTreeSet<String>,
 }

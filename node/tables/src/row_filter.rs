@@ -20,6 +20,8 @@ pub(crate) struct RowFilter<'a, const N: usize> {
     odd_rows: OddRows,
     /// The columns that have a value, but no heading.
     unnamed_columns: BTreeSet<usize>,
+    /// The known ids that no row has had yet. A total below the row of a member `sum` is still a total.
+    awaited_keys: BTreeSet<String>,
     pub(crate) first_note_line: Option<u64>,
     pub(crate) has_summary_rows: bool,
     pub(crate) skipped_keys: Vec<String>,
@@ -33,6 +35,7 @@ impl<'a, const N: usize> RowFilter<'a, N> {
             notes: Notes::default(),
             odd_rows: OddRows::default(),
             unnamed_columns: BTreeSet::new(),
+            awaited_keys: query.options.known_keys.clone(),
             first_note_line: None,
             has_summary_rows: false,
             skipped_keys: Vec::new(),
@@ -96,7 +99,11 @@ impl<'a, const N: usize> RowFilter<'a, N> {
         if row.line < header.row.line {
             return Ok(Some("lines above the header, which are not read"));
         }
-        let is_data = self.query.options.reads_all_rows || self.query.options.known_keys.contains(key);
+        let is_known = row.cells != header.row.cells && self.awaited_keys.remove(key);
+        if is_known {
+            self.notes.add("lines that are read because their id is already stored", || row.quote());
+        }
+        let is_data = self.query.options.reads_all_rows || is_known;
         if row.cells == header.row.cells || (!is_data && self.repeats_header(header, row)?) {
             return Ok(Some("lines that repeat the header, and are not read"));
         }

@@ -62,6 +62,10 @@ async fn member_whose_row_looks_like_a_total_or_a_note_loses_the_grade() {
         "member_id,grade\nann,vip\nbob,vip\nsum,\nMary Ann Lee,\ncount,2\nTotal,5\nExported on 5 May,\n";
     assert_eq!(import(changed).await, [5, 3, 2]);
     assert_eq!(import("member_id\nann\nmember\n").await, [2, 2, 0]);
+    for own_row in ["sum,silver", "sum,"] {
+        let with_total = format!("member_id,grade\n{own_row}\nbob,vip\n\nsum,2\n");
+        assert_eq!(import(&with_total).await, [2, 1, 1], "{own_row}");
+    }
     let listed = MembersClient::new(server.channel()).list_members(v1::ListMembersRequest::default()).await;
     let members = listed.unwrap().into_inner().members;
     let grades =
