@@ -273,6 +273,7 @@ pub(crate) enum Command {
     /// Finds an order, or the orders of a buyer
     Find {
         /// Order, such as swan-lake/7, a buyer id, or a part of a name, an address, a phone number or a booking reference
+        #[arg(value_parser = NonEmptyStringValueParser::new())]
         what: String,
         /// With --output json, searches for the text if no buyer with this id has an order. A table always does
         #[arg(long)]
@@ -577,7 +578,7 @@ impl SeatChoice {
 #[command(group = ArgGroup::new("place").multiple(true))]
 pub(crate) struct HistorySubject {
     /// Buyer id
-    #[arg(long, value_name = "ID", conflicts_with = "seat")]
+    #[arg(long, value_name = "ID", conflicts_with = "seat", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) buyer: Option<String>,
     /// Seat number, such as 7, with --row, or entry number, with --zone; needs both if several zones have that row and number
     #[arg(long, requires = "place")]
@@ -660,6 +661,22 @@ mod tests {
     #[test]
     fn the_command_line_is_consistent() {
         Cli::command().debug_assert();
+    }
+
+    #[test]
+    fn empty_buyer_id_does_not_stand_for_every_buyer() {
+        for line in [
+            "find",
+            "orders --buyer",
+            "history aida --buyer",
+            "mail list --buyer",
+            "tickets list aida --buyer",
+        ] {
+            let parse = |buyer| {
+                Cli::try_parse_from(["earlybirdctl"].into_iter().chain(line.split(' ')).chain([buyer]))
+            };
+            assert!(parse("ann").is_ok() && parse("").is_err(), "{line}");
+        }
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Arguments of the commands for mail.
 
 use clap::Subcommand;
+use clap::builder::NonEmptyStringValueParser;
 
 use super::box_office::RowLimit;
 use crate::names;
@@ -16,7 +17,7 @@ pub(crate) enum MailCommand {
         #[arg(long, value_parser = ["waiting", "sent", "failed", "dropped"], ignore_case = true)]
         state: Option<String>,
         /// Only messages to this buyer
-        #[arg(long, value_name = "ID")]
+        #[arg(long, value_name = "ID", value_parser = NonEmptyStringValueParser::new())]
         buyer: Option<String>,
         #[command(flatten)]
         rows: RowLimit,

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Subcommand;
+use clap::builder::NonEmptyStringValueParser;
 
 use super::box_office::RowLimit;
 use crate::names;
@@ -16,7 +17,7 @@ pub(crate) enum TicketsCommand {
         #[arg(value_name = "PERFORMANCE|ORDER", value_parser = read_parent)]
         parent: String,
         /// Only the tickets of this buyer
-        #[arg(long, value_name = "ID")]
+        #[arg(long, value_name = "ID", value_parser = NonEmptyStringValueParser::new())]
         buyer: Option<String>,
         /// Also prints the codes, each of which admits its holder
         #[arg(long)]

@@ -24,11 +24,10 @@ pub(crate) async fn find(
 ) -> Result<(), Failure> {
     let all =
         ListOrdersRequest { parent: "performances/-".to_owned(), with_names: true, ..Default::default() };
+    let of_buyer = ListOrdersRequest { buyer_id: what.to_owned(), ..all.clone() };
     let mut orders = match names::order(what) {
-        Some(name) => vec![on.orders().get_order(on.quick(GetOrderRequest { name })).await?.into_inner()],
-        None => {
-            list_orders(on, ListOrdersRequest { buyer_id: what.to_owned(), ..all.clone() }, limit).await?
-        }
+        Some(name) => find_order_or_buyer(on, name, of_buyer, limit).await?,
+        None => list_orders(on, of_buyer, limit).await?,
     };
     if orders.is_empty() && (search || output == Output::Table) && what.chars().count() <= TEXT_CHARS_MAX {
         orders = list_orders(on, ListOrdersRequest { text: what.to_owned(), ..all }, limit).await?;
@@ -37,6 +36,22 @@ pub(crate) async fn find(
         }
     }
     output.print(&orders.into_iter().collect::<Orders>())
+}
+
+/// A buyer id such as `shop/7` looks like the name of an order.
+async fn find_order_or_buyer(
+    on: &Node,
+    name: String,
+    of_buyer: ListOrdersRequest,
+    limit: u32,
+) -> Result<Vec<Order>, Failure> {
+    match on.orders().get_order(on.quick(GetOrderRequest { name })).await.map_err(Failure::from) {
+        Err(missing @ Failure::NotFound(..)) => {
+            let orders = list_orders(on, of_buyer, limit).await?;
+            if orders.is_empty() { Err(missing) } else { Ok(orders) }
+        }
+        reply => Ok(vec![reply?.into_inner()]),
+    }
 }
 
 async fn list_orders(on: &Node, request: ListOrdersRequest, limit: u32) -> Result<Vec<Order>, Failure> {

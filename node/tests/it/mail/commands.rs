@@ -36,6 +36,13 @@ async fn find_gives_a_script_no_order_of_another_buyer() {
 }
 
 #[tokio::test]
+async fn buyer_id_that_looks_like_an_order_is_found() {
+    let Some(theatre) = Theatre::open().await else { return };
+    theatre.run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|shop/7").await;
+    theatre.assert_prints("find|shop/7|--output|json", &["shop/7"]).await;
+}
+
+#[tokio::test]
 async fn counter_sale_has_a_name_that_every_list_shows() {
     let Some(theatre) = Theatre::open().await else { return };
     theatre.run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|ann|--name|=Ann Müller|--email|ann@example.com|--phone|010 1234 5678").await;
