@@ -35,15 +35,22 @@ impl<'m> Fields<'m> {
         found
     }
 
-    /// Reads a field whose key, and number or length, have one byte each. Most fields of a command are that short.
-    #[inline]
+    /// Reads a field whose key and length have one byte each, or whose number has up to three. Most fields of a command are that short.
+    #[inline(always)]
     fn read_short(&mut self) -> Option<(u32, Value<'m>)> {
-        let [key @ 0x08..0x80, number @ ..0x80, ref rest @ ..] = *self.0 else { return None };
+        let [key @ 0x08..0x80, first, ref rest @ ..] = *self.0 else { return None };
+        let bits = |byte: u8| u64::from(byte & 0x7f);
         let value;
-        (value, self.0) = match key & 7 {
-            VARINT => (Value::Varint(number.into()), rest),
-            LENGTH_DELIMITED => {
-                rest.split_at_checked(number.into()).map(|(bytes, rest)| (Value::Bytes(bytes), rest))?
+        (value, self.0) = match (key & 7, first, rest) {
+            (LENGTH_DELIMITED, ..0x80, _) => {
+                rest.split_at_checked(first.into()).map(|(bytes, rest)| (Value::Bytes(bytes), rest))?
+            }
+            (VARINT, ..0x80, _) => (Value::Varint(first.into()), rest),
+            (VARINT, _, [second @ ..0x80, rest @ ..]) => {
+                (Value::Varint(bits(first) | bits(*second) << 7), rest)
+            }
+            (VARINT, _, [second, third @ ..0x80, rest @ ..]) => {
+                (Value::Varint(bits(first) | bits(*second) << 7 | bits(*third) << 14), rest)
             }
             _ => return None,
         };
@@ -122,6 +129,15 @@ mod tests {
         assert_eq!(fields.expect("it is whole"), expected);
         assert_eq!(Fields(&message).bytes(2), Some(&b"ann"[..]));
         assert_eq!(Fields(&message).bytes(1), None, "of another kind");
+    }
+
+    #[test]
+    fn numbers_of_every_length_are_read() {
+        for tag in (0..64).flat_map(|shift| [1 << shift, u64::MAX >> shift, 0x9e37_79b9_7f4a_7c15 >> shift]) {
+            let message = v1::SessionRequest { tag, timeout_ms: 7, command: None }.encode_to_vec();
+            let fields: Result<Vec<_>, _> = Fields(&message).collect();
+            assert_eq!(fields.unwrap(), [(1, Value::Varint(tag)), (2, Value::Varint(7))]);
+        }
     }
 
     #[test]

@@ -26,7 +26,10 @@ impl RequestId {
     #[must_use]
     #[inline]
     pub fn hashed(self) -> Self {
-        let mut hash = sip128::SipHasher24::new_with_key(&self.0).hash(&[]).as_bytes();
+        // The library's functions that take and give bytes cannot be inlined.
+        let key = u128::from_le_bytes(self.0);
+        let hasher = sip128::SipHasher24::new_with_keys(key as u64, (key >> 64) as u64);
+        let mut hash = u128::from(hasher.hash(&[])).to_le_bytes();
         hash[12..].copy_from_slice(&HASHED_MARK);
         Self(hash)
     }
@@ -79,6 +82,13 @@ mod tests {
             (0xd06fa9b061c07d074f6ecf5d68617368, 2_367_251_318)
         );
         assert!(written.is_hashed() && !STAMP.is_hashed());
+    }
+
+    #[test]
+    fn id_is_the_key_in_the_byte_order_of_siphash() {
+        let id = *b"0123456789abcdef";
+        let expected = sip128::SipHasher24::new_with_key(&id).hash(&[]).as_bytes();
+        assert_eq!(RequestId(id).hashed().0[..12], expected[..12]);
     }
 
     #[test]

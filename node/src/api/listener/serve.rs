@@ -19,7 +19,7 @@ use futures::{FutureExt as _, StreamExt as _};
 use http::{Request, Response, Version};
 use hyper::body::Incoming;
 use hyper::service::service_fn;
-use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use parking_lot::Mutex;
 use tokio::net::{TcpListener, TcpStream};
@@ -52,7 +52,7 @@ const STREAM_WINDOW_BYTES: u32 = 256 * 1024;
 const CONNECTION_WINDOW_BYTES: u32 = 16 * 1024 * 1024;
 
 pub(crate) struct ConnectionServer {
-    http: auto::Builder<TokioExecutor>,
+    http: auto::Builder<BoxingExecutor>,
     tls: Option<Arc<Tls>>,
     visitors: Visitors,
     places: Arc<Connections>,
@@ -65,7 +65,7 @@ pub(crate) struct ConnectionServer {
 impl ConnectionServer {
     /// With `tls` every connection is encrypted.
     pub(crate) fn new(config: &GrpcConfig, tls: Option<Arc<Tls>>) -> Self {
-        let mut http = auto::Builder::new(TokioExecutor::new());
+        let mut http = auto::Builder::new(BoxingExecutor);
         // With a timer HTTP/1 has a time-out for the headers of a request.
         http.http1().timer(TokioTimer::new()).max_buf_size(HTTP1_BUFFER_BYTES_MAX);
         http.http2()
@@ -203,6 +203,17 @@ impl ConnectionServer {
             () = last_call => {}
             () = connection.backlog.wait_until_unread(self.idle_timeout) => {}
         }
+    }
+}
+
+/// Spawns the task of an HTTP/2 request. Tokio moves a future several times while it spawns and ends a task, and this one is large.
+#[derive(Clone, Copy)]
+struct BoxingExecutor;
+
+impl<F: Future<Output = ()> + Send + 'static> hyper::rt::Executor<F> for BoxingExecutor {
+    #[inline]
+    fn execute(&self, request: F) {
+        tokio::spawn(request.boxed());
     }
 }
 

@@ -348,7 +348,7 @@ fn write_refusal(tag: u64, reason: Reason, message: &str, seats: &[SeatIndex], b
 }
 
 /// Writes the same bytes as [`write_refusal`], from a template.
-#[inline]
+#[inline(always)]
 fn write_seat_taken(tag: u64, seats: &[SeatIndex], buffer: &mut Vec<u8>) {
     let seats_bytes: usize = seats.iter().map(|seat| encoded_len_varint(seat.0.into())).sum();
     let template = SEAT_TAKEN.as_slice();

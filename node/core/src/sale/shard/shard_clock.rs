@@ -44,6 +44,7 @@ impl ShardClock {
     }
 
     /// By how much it is ahead of the node's clock now. Each command asks: without a lead, it looks at no clock.
+    #[inline]
     pub(crate) fn lead(&self) -> Millis {
         if self.lead_ms == 0 {
             return Millis(0);
