@@ -90,7 +90,9 @@ pub(super) fn write_error(status: &Status) -> Response<Bytes> {
         json.extend_from_slice(start.as_bytes());
         push_json_text(text, json);
     };
-    push_field(r#"{"code":"#, code, &mut json);
+    json.extend_from_slice(br#"{"code":""#);
+    json.extend_from_slice(code.as_bytes());
+    json.push(b'"');
     if let Some(reason) = details.reason() {
         push_field(r#","reason":"#, reason, &mut json);
     }
@@ -107,7 +109,7 @@ pub(super) fn write_error(status: &Status) -> Response<Bytes> {
         let start = if place == 0 { r#","details":[{"type":"# } else { r#",{"type":"# };
         push_field(start, type_url.strip_prefix("type.googleapis.com/").unwrap_or(type_url), &mut json);
         json.extend_from_slice(br#","value":""#);
-        json.extend_from_slice(STANDARD_NO_PAD.encode(value).as_bytes());
+        push_base64(value, &mut json);
         json.extend_from_slice(br#""}"#);
     }
     json.extend((!details.all.is_empty()).then_some(b']'));
@@ -118,6 +120,12 @@ pub(super) fn write_error(status: &Status) -> Response<Bytes> {
         response.headers_mut().insert(RETRY_AFTER, delay_ms.div_ceil(1_000).into());
     }
     response
+}
+
+fn push_base64(bytes: &[u8], json: &mut Vec<u8>) {
+    let start = json.len();
+    json.resize(start + (bytes.len() * 4).div_ceil(3), 0);
+    STANDARD_NO_PAD.encode_slice(bytes, &mut json[start..]).expect("four characters hold three bytes");
 }
 
 fn respond(format: BodyFormat, body: Bytes) -> Response<Bytes> {
